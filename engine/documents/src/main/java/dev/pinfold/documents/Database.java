@@ -6,6 +6,7 @@ import dev.pinfold.documents.lock.LockTable;
 import dev.pinfold.documents.lock.LockView;
 import dev.pinfold.documents.lock.rules.Granule;
 import dev.pinfold.documents.storage.Envelope;
+import dev.pinfold.documents.storage.Fingerprint;
 import dev.pinfold.documents.storage.JournalReader;
 import dev.pinfold.documents.storage.Recovery;
 import dev.pinfold.documents.storage.Store;
@@ -15,6 +16,7 @@ import dev.pinfold.documents.transaction.CollectionState;
 import dev.pinfold.documents.transaction.CommittedChanges;
 import dev.pinfold.documents.transaction.Durability;
 import dev.pinfold.documents.transaction.Engine;
+import dev.pinfold.documents.transaction.EngineOptions;
 import dev.pinfold.documents.transaction.Expiry;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -22,6 +24,7 @@ import java.time.Clock;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
@@ -196,11 +199,45 @@ public final class Database implements AutoCloseable {
     Store.unsettle(directory);
   }
 
+  /// Begins a branch in a database that nobody has open, with numbers behind those of other
+  /// histories that it knows nothing of: a copy of yesterday does not know today's branches.
+  ///
+  /// @param known the greatest number that a commit has had in any of them
+  public static void beginBranch(Path directory, long known) {
+    beginBranch(directory);
+    try (Engine engine =
+        new Engine(
+            directory, EngineOptions.DEFAULT, Clock.systemUTC(), new SecureRandom(), null, 0)) {
+      engine.beginJournal(known);
+    }
+  }
+
+  /// Writes now what else comes before the first commit: the change to this format, a new branch.
+  ///
+  /// @return the last entry of the journal, which is on the device, and of the branch that goes on
+  public Envelope beginJournal() {
+    engine.beginJournal(0);
+    Envelope end = Objects.requireNonNull(journalEnd());
+    sync();
+    return end;
+  }
+
+  /// Drops the oldest of the journal, where more is kept than was asked for. Without this call that
+  /// happens every ten minutes.
+  public void trimJournal() {
+    engine.store().trimJournal();
+  }
+
+  /// Reads all records at one moment, while others write, to compare them with those of a copy.
+  public Fingerprint fingerprint() {
+    return Fingerprint.of(engine.store());
+  }
+
   /// Reads the journal behind an entry: all that was written since, as far as it is on the device.
   /// See [dev.pinfold.documents.storage.Replay].
   ///
   /// @param after [dev.pinfold.documents.storage.Replay#last] of a checkpoint, or the last entry
-  /// that was read
+  ///     that was read
   /// @throws ProblemException `journal_gone` if it is not kept: see [#open(Path, DatabaseOptions,
   ///     long)]
   public JournalReader journal(Envelope after) {

@@ -2,6 +2,7 @@ package dev.pinfold.documents;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -9,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.storage.Envelope;
+import dev.pinfold.documents.storage.Fingerprint;
 import dev.pinfold.documents.storage.JournalEntry;
 import dev.pinfold.documents.storage.JournalReader;
 import dev.pinfold.documents.storage.RecordCursor;
@@ -256,5 +258,38 @@ class JournalTest {
       }
     }
     assertEquals(before, records(copy));
+  }
+
+  @Test
+  void whatIsNotSyncedYetInAnOlderLogIsWaitedFor() {
+    try (Database database = openKeeping(original);
+        JournalReader journal = database.journal(database.beginJournal())) {
+      database.transact(
+          "count",
+          database.access(),
+          Durability.BUFFERED,
+          transaction -> {
+            transaction.add("counter", 1);
+            return 1;
+          });
+      database.compact();
+      assertNull(journal.next());
+      database.sync();
+      assertEquals(database.journalEnd(), journal.next().envelope());
+    }
+  }
+
+  @Test
+  void aCopyHasTheFingerprintOfItsMoment() {
+    try (Database database = openKeeping(original)) {
+      write(database, new Random(5), 20);
+      database.checkpoint(copy);
+      Fingerprint before = database.fingerprint();
+      database.collection("c0").put("new", "1".getBytes(UTF_8));
+      try (Replay replay = new Replay(copy, STORE)) {
+        assertEquals(before, replay.fingerprint());
+      }
+      assertNotEquals(before.sha256(), database.fingerprint().sha256());
+    }
   }
 }

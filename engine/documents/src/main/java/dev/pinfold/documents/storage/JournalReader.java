@@ -21,9 +21,6 @@ import org.jspecify.annotations.Nullable;
 /// For one thread, beside others that write.
 public final class JournalReader implements AutoCloseable {
 
-  /// Where RocksDB keeps logs that it does not need itself.
-  private static final String KEPT = "archive";
-
   private final Path directory;
   private final LongSupplier synced;
   private final Supplier<@Nullable Envelope> end;
@@ -34,6 +31,9 @@ public final class JournalReader implements AutoCloseable {
 
   private long place;
   private @Nullable LogReader in;
+
+  /// Whether the last read ended at an entry that is not synced yet, and not at the log's end.
+  private boolean waiting;
 
   /// @param synced RocksDB's number of the last write that is on the device
   /// @param end the last entry of the database, also one that is not synced; null if there is none
@@ -50,6 +50,11 @@ public final class JournalReader implements AutoCloseable {
 
   /// The log that has the next entry, or will have it.
   private long begin() {
+    // First: what is written from now on is in the logs that are listed, or in later ones.
+    Envelope written = end.get();
+    if (written == null || written.number() < last.number()) {
+      throw gone();
+    }
     NavigableMap<Long, Path> logs = logs();
     for (long number : logs.descendingKeySet()) {
       log = number;
@@ -59,9 +64,8 @@ public final class JournalReader implements AutoCloseable {
       }
     }
     // All that was written is in tables, and its log is gone.
-    Envelope written = end.get();
-    if (written != null && last.isSame(written) && !logs.isEmpty()) {
-      return logs.lastKey();
+    if (last.isSame(written) && !logs.isEmpty()) {
+      return logs.firstKey();
     }
     throw gone();
   }
@@ -77,7 +81,7 @@ public final class JournalReader implements AutoCloseable {
   private NavigableMap<Long, Path> logs() {
     NavigableMap<Long, Path> logs = new TreeMap<>();
     // A log moves from the first directory to the second.
-    for (Path at : new Path[] {directory, directory.resolve(KEPT)}) {
+    for (Path at : new Path[] {directory, KeptLogs.folder(directory)}) {
       try {
         LogSurvey.logs(at, 0).forEach(file -> logs.put(LogSurvey.number(file), file));
       } catch (NoSuchFileException _) {
@@ -107,7 +111,7 @@ public final class JournalReader implements AutoCloseable {
         // A log is complete when the next one is there: what was added meanwhile is read first.
         Long next = logs().higherKey(log);
         entry = next == null ? null : read(limit);
-        if (entry == null && next != null) {
+        if (entry == null && next != null && !waiting) {
           rewind();
           log = next;
           place = 0;
@@ -135,6 +139,11 @@ public final class JournalReader implements AutoCloseable {
     }
   }
 
+  /// Frees the room of the logs that were read to their end. For the only reader of a database.
+  public void release() {
+    KeptLogs.dropBefore(directory, log);
+  }
+
   /// Whether a log of which nothing was read can have the next entry: those between it and the last
   /// one may have been dropped.
   private boolean goesOn() {
@@ -149,6 +158,7 @@ public final class JournalReader implements AutoCloseable {
   ///
   /// @param limit RocksDB's number of the last write that counts
   private @Nullable JournalEntry read(long limit) {
+    waiting = false;
     try {
       if (in == null) {
         in = open();
@@ -158,6 +168,7 @@ public final class JournalReader implements AutoCloseable {
         long first = head.fixed(Long.BYTES);
         long writes = head.fixed(Integer.BYTES);
         if (writes > 0 && first + writes - 1 > limit) {
+          waiting = true;
           rewind();
           return null;
         }
@@ -175,7 +186,7 @@ public final class JournalReader implements AutoCloseable {
   }
 
   private @Nullable LogReader open() throws IOException {
-    for (Path at : new Path[] {directory, directory.resolve(KEPT)}) {
+    for (Path at : new Path[] {directory, KeptLogs.folder(directory)}) {
       try {
         return new LogReader(at.resolve(String.format("%06d.log", log)), place);
       } catch (NoSuchFileException | FileNotFoundException _) {

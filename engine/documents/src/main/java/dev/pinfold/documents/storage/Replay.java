@@ -3,6 +3,7 @@ package dev.pinfold.documents.storage;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 
 /// Applies the journal of a database to a copy of it, entry by entry. The copy then has what the
 /// database had at that moment, in every table.
@@ -57,6 +58,23 @@ public final class Replay implements AutoCloseable {
     }
     store.write(entry.writes(), false);
     last = entry.envelope();
+  }
+
+  /// The fingerprint of the copy as it is now.
+  public Fingerprint fingerprint() {
+    return Fingerprint.of(store);
+  }
+
+  /// Reads all files of the copy, and verifies all that is in them.
+  ///
+  /// @param found receives what is damaged
+  public void checkFiles(Consumer<String> found) {
+    store.checkFiles(found);
+  }
+
+  /// Writes what was applied to tables, so that opening the copy does not apply it again.
+  public void flush() {
+    store.flush();
   }
 
   @Override

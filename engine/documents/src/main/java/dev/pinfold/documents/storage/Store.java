@@ -65,6 +65,7 @@ public final class Store implements Tables, AutoCloseable {
   }
 
   private final Path directory;
+  private final long journalBytes;
   private final Deque<Part> parts = new ArrayDeque<>();
   private final RocksOptions rocks;
   private final RocksDB db;
@@ -96,6 +97,7 @@ public final class Store implements Tables, AutoCloseable {
   /// @throws ProblemException as the other
   public Store(Path directory, StoreOptions options, long journalBytes) {
     this.directory = directory;
+    this.journalBytes = journalBytes;
     boolean opened = false;
     try {
       parts.push(lock(directory)::close);
@@ -189,12 +191,18 @@ public final class Store implements Tables, AutoCloseable {
 
   /// The envelope of the journal's last entry; null if there is none yet.
   public @Nullable Envelope lastEntry() {
-    byte[] record = get(Table.CATALOG, Envelope.key());
+    try (View view = view()) {
+      return lastEntry(view);
+    }
+  }
+
+  static @Nullable Envelope lastEntry(View view) {
+    byte[] record = view.get(Table.CATALOG, Envelope.key());
     if (record == null) {
       return null;
     }
     Envelope last = Envelope.read(record);
-    try (RecordCursor changes = scanDown(Table.CHANGES, new byte[0], NO_CHANGE)) {
+    try (RecordCursor changes = view.scanDown(Table.CHANGES, new byte[0], NO_CHANGE)) {
       if (changes.next()) {
         byte[] value = changes.value();
         if (last.isOfSameDatabase(value, 0, value.length)) {
@@ -211,6 +219,12 @@ public final class Store implements Tables, AutoCloseable {
   /// @throws ProblemException `journal_gone`
   public JournalReader journal(Envelope after) {
     return new JournalReader(directory, mark::sequence, this::lastEntry, after);
+  }
+
+  /// Drops the oldest of the journal where more is kept than was asked for. RocksDB itself looks
+  /// every ten minutes.
+  public void trimJournal() {
+    KeptLogs.dropBeyond(directory, journalBytes);
   }
 
   private static DirectoryLock lock(Path directory) {

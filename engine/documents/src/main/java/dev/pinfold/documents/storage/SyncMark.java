@@ -134,8 +134,7 @@ final class SyncMark implements AutoCloseable {
   }
 
   /// Which file that is, and what tells this boot of the machine from all others; zeros for what
-  /// the
-  /// system does not say.
+  /// the system does not say.
   private static byte[] here(Path path) throws IOException {
     ByteBuffer here = ByteBuffer.allocate(PLACE_BYTES + BOOT_BYTES);
     if (path.getFileSystem().supportedFileAttributeViews().contains("unix")) {

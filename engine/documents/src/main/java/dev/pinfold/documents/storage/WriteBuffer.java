@@ -15,8 +15,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// family is a varint, key and value are a varint length and bytes; family 0 has tags of its own
 /// (01, 00, 0F) and no number. What follows the count is an entry of the journal, if it ends with
-/// an
-/// [Envelope]. Not safe for use by several threads.
+/// an [Envelope]. Not safe for use by several threads.
 public final class WriteBuffer {
 
   static final int HEADER = 12;

@@ -193,6 +193,18 @@ final class Committer {
     }
   }
 
+  /// Writes the entries that else come before the first commit: a later format, a new branch.
+  ///
+  /// @param known the greatest number that a commit has had in any history
+  void beginJournal(long known) {
+    pause(
+        sequence -> {
+          journal.avoid(known);
+          journal.begin(Math.max(lastTime, clock.millis()));
+          return sequence;
+        });
+  }
+
   private void lead() {
     List<Commit> group = new ArrayList<>();
     synchronized (monitor) {

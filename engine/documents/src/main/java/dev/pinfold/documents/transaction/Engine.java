@@ -579,6 +579,11 @@ public final class Engine implements AutoCloseable {
     return committer.pause(body);
   }
 
+  /// Writes what stands before the first commit, see [Committer#beginJournal].
+  public void beginJournal(long known) {
+    committer.beginJournal(known);
+  }
+
   /// The database's identity: random, and the same in all copies.
   public String identity() {
     return String.format("%016x", identityHash());

@@ -21,7 +21,7 @@ final class Journal {
   private final Store store;
   private final Catalog catalog;
   private final byte[] hashKey;
-  private final Branches branches;
+  private volatile Branches branches;
   private Envelope last;
 
   private boolean formatDue;
@@ -56,6 +56,15 @@ final class Journal {
   /// The branches, with the one that the next commit begins.
   Branches branches() {
     return branches;
+  }
+
+  /// Lets the branch that is due begin far behind a commit of another history, too.
+  void avoid(long commit) {
+    if (due != null && commit >= due.first() - 1) {
+      long first = due.first() + Branches.GAP * ((commit - due.first() + 1) / Branches.GAP + 2);
+      due = new Branch(due.id(), first, due.before(), 0);
+      branches = catalog.branches().and(due);
+    }
   }
 
   /// Whether entries can be added at once.

@@ -1,0 +1,59 @@
+package dev.pinfold.documents.storage;
+
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.concurrent.CancellationException;
+import org.jspecify.annotations.Nullable;
+
+/// A digest of all records of a database at one moment. Two copies with the same have the same in
+/// every table, however their files differ.
+///
+/// @param last the last entry of the journal at that moment; null if there was none
+public record Fingerprint(@Nullable Envelope last, long records, String sha256) {
+
+  /// Behind the keys of all tables.
+  private static final byte[] END = {(byte) 0xFF, (byte) 0xFF, (byte) 0xFF, (byte) 0xFF};
+
+  /// Reads all records, while others write.
+  ///
+  /// @throws CancellationException if the thread is interrupted
+  public static Fingerprint of(Store store) {
+    MessageDigest digest = digest();
+    ByteBuffer head = ByteBuffer.allocate(3 * Integer.BYTES);
+    long records = 0;
+    try (Store.View view = store.view()) {
+      for (Table table : Table.values()) {
+        try (RecordCursor cursor = view.scan(table, new byte[0], END)) {
+          while (cursor.next()) {
+            if (Thread.currentThread().isInterrupted()) {
+              throw new CancellationException();
+            }
+            byte[] key = cursor.key();
+            byte[] value = cursor.value();
+            digest.update(
+                head.clear()
+                    .putInt(table.ordinal())
+                    .putInt(key.length)
+                    .putInt(value.length)
+                    .array());
+            digest.update(key);
+            digest.update(value);
+            records++;
+          }
+        }
+      }
+      return new Fingerprint(
+          Store.lastEntry(view), records, HexFormat.of().formatHex(digest.digest()));
+    }
+  }
+
+  private static MessageDigest digest() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("Every Java has SHA-256", e);
+    }
+  }
+}
