@@ -84,6 +84,7 @@
     <jazzer.version>0.30.0</jazzer.version>
     <re2j.version>1.8</re2j.version>
     <zstd.version>1.5.7-9</zstd.version>
+    <aws.version>2.59.7</aws.version>
     <xz.version>1.12</xz.version>
     <caffeine.version>3.2.4</caffeine.version>
     <archunit.version>1.5.0</archunit.version>
@@ -100,7 +101,7 @@
     <!-- A tag names the part of the tests that a class or method belongs to; those without one run in every build:
          docs/testing.md. -->
     <tests.groups />
-    <tests.excludedGroups>contracts,daemons,histories,kills,long,models,nodes,packages</tests.excludedGroups>
+    <tests.excludedGroups>backups,contracts,daemons,histories,kills,long,models,nodes,packages</tests.excludedGroups>
     <surefire.excludeJUnit5Engines>zfs-guest</surefire.excludeJUnit5Engines>
 
     <!-- A fuzz test replays its stored inputs in the build. Without hooks it leaves the classes of other tests alone. -->
@@ -175,6 +176,12 @@
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-api</artifactId>
         <version>${slf4j.version}</version>
+      </dependency>
+      <dependency>
+        <!-- The driver asks for an older one than the client of S3. -->
+        <groupId>org.reactivestreams</groupId>
+        <artifactId>reactive-streams</artifactId>
+        <version>1.0.4</version>
       </dependency>
       <dependency>
         <groupId>com.scylladb</groupId>
@@ -265,6 +272,27 @@
         <groupId>com.github.luben</groupId>
         <artifactId>zstd-jni</artifactId>
         <version>${zstd.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>s3</artifactId>
+        <version>${aws.version}</version>
+        <!-- Java's own client of HTTP will do. -->
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>url-connection-client</artifactId>
+        <version>${aws.version}</version>
       </dependency>
       <dependency>
         <groupId>org.tukaani</groupId>

@@ -23,9 +23,22 @@
       <groupId>dev.pinfold</groupId>
       <artifactId>pinfold-documents</artifactId>
     </dependency>
+    <!-- Grids of retention. -->
+    <dependency>
+      <groupId>dev.pinfold</groupId>
+      <artifactId>pinfold-volumes-core</artifactId>
+    </dependency>
     <dependency>
       <groupId>com.github.luben</groupId>
       <artifactId>zstd-jni</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>s3</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>url-connection-client</artifactId>
     </dependency>
   </dependencies>
 </project>

@@ -77,7 +77,10 @@ public final class PemContext {
     }
   }
 
-  private static TrustManager[] trusted(Path file) {
+  /// What trusts the authorities in a file, for libraries that take no context.
+  ///
+  /// @throws ProblemException `unusable_tls_files`
+  public static TrustManager[] trusted(Path file) {
     List<Certificate> authorities = certificates(file);
     try {
       KeyStore store = empty();

@@ -1,126 +1,178 @@
 package dev.pinfold.backup;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pinfold.backup.targets.Disk;
+import dev.pinfold.backup.targets.Target;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/// What a backup has.
+/// The backup of one database, on a target.
 ///
-/// ```
-/// bases/ENTRY-BRANCH-…        which files a copy of the database has
-/// files/SHA-256               those files, each once
-/// journal/FIRST-LAST-…        what was written since, in pieces
-/// ```
+/// All that uses it may throw a [ProblemException]: `backup_unreachable`, `backup_damaged`,
+/// `backup_key`, `backup_newer`; and a [CancellationException] if its thread is interrupted.
 ///
 /// Safe for use by many threads.
-public final class Archive {
+public final class Archive implements AutoCloseable {
 
-  static final String BASES = "bases";
-  static final String FILES = "files";
-  static final String JOURNAL = "journal";
+  private static final String DATABASE = "about/database";
 
-  private final ArchiveFiles files;
+  private final Target target;
+  private final Seal seal;
+  private final LongAdder writes = new LongAdder();
+  private final LongAdder reads = new LongAdder();
+  private final LongAdder lists = new LongAdder();
+  private final LongAdder deletions = new LongAdder();
+  private final LongAdder bytesWritten = new LongAdder();
 
-  public Archive(Path directory) {
-    this.files = new ArchiveFiles(directory);
+  /// @param target is closed with it
+  /// @param key 32 bytes with which everything is encrypted before it leaves; null for none
+  public Archive(Target target, byte @Nullable [] key) {
+    this.target = target;
+    this.seal = new Seal(key);
   }
 
-  ArchiveFiles files() {
-    return files;
+  /// The calls of the target so far, by what object stores charge for.
+  public record Traffic(long writes, long reads, long lists, long deletions, long bytesWritten) {}
+
+  public Traffic traffic() {
+    return new Traffic(writes.sum(), reads.sum(), lists.sum(), deletions.sum(), bytesWritten.sum());
   }
 
-  /// A file of a base.
-  record Copied(String sha256, long size, String name) {}
-
-  /// The pieces, in the order of their entries.
-  List<Piece> pieces() {
-    return names(JOURNAL).stream().map(Piece::parse).filter(Objects::nonNull).toList();
+  /// Where it is, for people.
+  public String location() {
+    return target.location();
   }
 
-  /// The bases, the oldest first.
-  List<Base> bases() {
-    return names(BASES).stream()
-        .map(Base::parse)
-        .filter(Objects::nonNull)
-        .sorted(Comparator.comparingLong(Base::time).thenComparingLong(Base::entry))
-        .toList();
+  /// The identity of the database whose backup it is; null if nobody has written to it.
+  public @Nullable String database() {
+    return text(DATABASE);
   }
 
-  private List<String> names(String folder) {
-    try {
-      return files.names(folder);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  /// The files of a base.
-  List<Copied> filesOf(Base base) throws IOException {
-    List<Copied> copied = new ArrayList<>();
-    try (var in = files.open(BASES, base.name())) {
-      for (String line : new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList()) {
-        String[] parts = line.split(" ", 3);
-        copied.add(new Copied(parts[0], Long.parseLong(parts[1]), parts[2]));
-      }
-    }
-    return copied;
-  }
-
-  /// The newest base that the database had at a moment.
+  /// Makes it that of a database, unless it is another's.
   ///
-  /// @throws ProblemException `backup_missing`
-  Base base(Instant moment) {
-    List<Base> bases = bases();
-    Base found = newest(bases, moment);
-    if (found != null) {
-      return found;
+  /// @throws ProblemException `backup_of_another_database`, `backup_target_unsuitable`
+  void claim(String identity) {
+    if (database() == null
+        && putIfAbsent(DATABASE, identity.getBytes(UTF_8))
+        && putIfAbsent(DATABASE, identity.getBytes(UTF_8))) {
+      delete(List.of(DATABASE));
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.INVALID,
+              "backup_target_unsuitable",
+              location() + " ignores If-None-Match, so it cannot keep a second writer out"));
     }
-    throw new ProblemException(
-        Problem.of(
-                Problem.Kind.NOT_FOUND,
-                "backup_missing",
-                bases.isEmpty()
-                    ? "there is no backup in " + files.root()
-                    : "the backup begins later than " + moment)
-            .with("directory", files.root().toString())
-            .with("oldest", bases.isEmpty() ? "none" : bases.getFirst().moment().toString()));
+    if (!identity.equals(database())) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.CONFLICT,
+              "backup_of_another_database",
+              location()
+                  + " has the backup of another database: restore that, or name another place for this one"));
+    }
   }
 
-  /// The newest of some bases that the database had at a moment; null if there is none.
-  @Nullable Base newest(List<Base> bases, Instant moment) {
-    List<Piece> branches = branches(pieces());
-    return bases.reversed().stream()
-        .filter(base -> !base.moment().isAfter(moment))
-        .filter(base -> branches.stream().noneMatch(branch -> wasLeft(base, branch, moment)))
-        .findFirst()
+  /// Lists what it has.
+  public Timeline timeline() {
+    // Bases first: pieces that follow one are there before it. And pieces twice: a listing may miss
+    // both the parts of a merge and what it makes of them.
+    SortedMap<String, Long> bases = list(Base.FOLDER);
+    SortedMap<String, Long> pieces = list(Piece.FOLDER);
+    pieces.putAll(list(Piece.FOLDER));
+    return new Timeline(location(), bases.keySet(), pieces);
+  }
+
+  void put(String name, byte[] content) {
+    byte[] object = seal.close(name, content);
+    call(
+        writes,
+        () -> {
+          target.put(name, object);
+          return true;
+        });
+    bytesWritten.add(object.length);
+  }
+
+  boolean putIfAbsent(String name, byte[] content) {
+    return call(writes, () -> target.putIfAbsent(name, seal.close(name, content)));
+  }
+
+  byte @Nullable [] get(String name) {
+    return call(reads, () -> Optional.ofNullable(target.get(name)))
+        .map(object -> seal.open(name, object))
         .orElse(null);
   }
 
-  /// Whether what a base has was lost or taken back by a moment, as a branch began before it.
-  private static boolean wasLeft(Base base, Piece branch, Instant moment) {
-    return branch.branch() != base.branch()
-        && branch.first() <= base.entry()
-        && branch.from() >= base.time()
-        && !branch.begin().isAfter(moment);
+  @Nullable String text(String name) {
+    byte[] content = get(name);
+    return content == null ? null : new String(content, UTF_8);
   }
 
-  /// The first piece of each branch.
-  private static List<Piece> branches(List<Piece> pieces) {
-    Map<Long, Piece> firsts = new HashMap<>();
-    for (Piece piece : pieces) {
-      firsts.putIfAbsent(piece.branch(), piece);
+  /// An object that has to be there.
+  byte[] require(String name) {
+    byte[] content = get(name);
+    if (content == null) {
+      throw damaged(name + " is missing");
     }
-    return List.copyOf(firsts.values());
+    return content;
+  }
+
+  SortedMap<String, Long> list(String folder) {
+    return call(lists, () -> target.list(folder));
+  }
+
+  void delete(List<String> names) {
+    if (!names.isEmpty()) {
+      call(
+          deletions,
+          () -> {
+            target.delete(names);
+            return true;
+          });
+    }
+  }
+
+  private interface Call<T> {
+    T run() throws IOException;
+  }
+
+  private <T> T call(LongAdder count, Call<T> call) {
+    stopIfInterrupted();
+    count.increment();
+    try {
+      return call.run();
+    } catch (IOException e) {
+      stopIfInterrupted();
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.UNAVAILABLE,
+              "backup_unreachable",
+              "the backup at " + location() + " cannot be used: " + Disk.reason(e)),
+          e);
+    }
+  }
+
+  static void stopIfInterrupted() {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new CancellationException();
+    }
+  }
+
+  static ProblemException damaged(String how) {
+    return new ProblemException(
+        Problem.of(Problem.Kind.CORRUPT, "backup_damaged", "the backup is damaged: " + how));
+  }
+
+  @Override
+  public void close() {
+    target.close();
   }
 }

@@ -1,37 +1,36 @@
 package dev.pinfold.backup;
 
-import dev.pinfold.documents.storage.Envelope;
-import java.time.Instant;
-import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
-/// A copy of all files of a database, from which the journal goes on. The file of that name lists
-/// them: checksum, size and name. A file that several bases have is there once.
+import java.util.List;
+import java.util.Optional;
+
+/// A copy of all files of a database, from which the journal goes on. Its object lists the chunks
+/// of those files.
 ///
-/// @param entry the number of the last entry that is in it
-/// @param branch of that entry
-/// @param checksum of that entry
-/// @param time of that entry, in milliseconds since 1970
-record Base(long entry, long branch, int checksum, long time) {
+/// @param bytes of all files
+record Base(long term, Position end, long bytes) implements Part {
 
-  private static final Pattern NAME =
-      Pattern.compile("([0-9a-f]{16})-([0-9a-f]{16})-([0-9a-f]{8})-([0-9a-f]{12})");
+  static final String FOLDER = "bases";
 
-  static Base of(Envelope last) {
-    return new Base(last.number(), last.branch(), last.checksum(), last.time());
+  static Optional<Base> parse(String name) {
+    return Names.numbers(name, 7)
+        .map(n -> new Base(n[0], new Position(n[1], n[2], n[3], n[4], n[5]), n[6]));
   }
 
-  /// Reads a name; null if that is no name of a base.
-  static @Nullable Base parse(String name) {
-    long[] n = ArchiveFiles.numbers(NAME, name);
-    return n == null ? null : new Base(n[0], n[1], (int) n[2], n[3]);
+  @Override
+  public String name() {
+    return Names.of(
+        FOLDER, term, end.entry(), end.branch(), end.checksum(), end.commit(), end.time(), bytes);
   }
 
-  String name() {
-    return String.format("%016x-%016x-%08x-%012x", entry, branch, checksum, time);
+  @Override
+  public long from() {
+    return end.time();
   }
 
-  Instant moment() {
-    return Instant.ofEpochMilli(time);
+  /// Reads the list of its chunks.
+  List<Chunk> chunks(Archive archive) {
+    return new String(archive.require(name()), UTF_8).lines().map(Chunk::parse).toList();
   }
 }

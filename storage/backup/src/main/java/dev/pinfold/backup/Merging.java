@@ -1,90 +1,65 @@
 package dev.pinfold.backup;
 
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Makes one piece of many neighbours of about the same size. A piece a second would else be 30
-/// million files a year; so there are some dozens for each power of 32.
+/// Makes one piece of many neighbours: a piece a second would else be 30 million objects a year.
+/// Pieces that are yet to be merged stay in memory, so the archive is neither listed nor read.
 ///
 /// For one thread.
 final class Merging {
 
-  /// How many are merged at least.
-  static final int NEIGHBOURS = 32;
+  private static final int NEIGHBOURS = 32;
 
-  /// Size from which a piece is not merged any more.
-  private static final long BYTES_MAX = 256L << 20;
+  /// Size that a merged piece does not exceed.
+  private static final int BYTES_MAX = 4 << 20;
+
+  /// @param level how often its entries were merged
+  private record Open(PackedPiece packed, int level) {}
 
   private final Archive archive;
+
+  /// Neighbours in their order; levels never rise.
+  private final List<Open> open = new ArrayList<>();
 
   Merging(Archive archive) {
     this.archive = archive;
   }
 
-  /// Merges what can be.
-  void run() throws IOException {
-    List<Piece> neighbours = next();
-    while (!neighbours.isEmpty()) {
-      merge(neighbours);
-      neighbours = next();
+  /// Takes a piece that was archived, and merges what can be. After a failure the parts stay as
+  /// they are.
+  void add(PackedPiece next) {
+    if (!open.isEmpty() && !continues(open.getLast().packed.piece(), next.piece())) {
+      open.clear();
     }
-  }
-
-  /// The first neighbours that are to be merged, the smallest before larger ones.
-  private List<Piece> next() throws IOException {
-    List<Piece> pieces = archive.pieces();
-    List<Integer> sizes = new ArrayList<>();
-    for (Piece piece : pieces) {
-      sizes.add(size(archive.files().size(Archive.JOURNAL, piece.name())));
-    }
-    for (int size = 0; size < size(BYTES_MAX); size++) {
-      int from = 0;
-      for (int i = 0; i < pieces.size(); i++) {
-        if (sizes.get(i) > size || (i > from && !follows(pieces.get(i - 1), pieces.get(i)))) {
-          from = sizes.get(i) > size ? i + 1 : i;
-        } else if (i - from + 1 == NEIGHBOURS) {
-          return pieces.subList(from, i + 1);
-        }
+    if (open.stream().mapToLong(one -> one.packed.content().length).sum() + next.content().length
+        > BYTES_MAX) {
+      if (open.size() > 1) {
+        mergeLast(open.size());
       }
+      open.clear();
     }
-    return List.of();
+    open.add(new Open(next, 0));
+    while (open.size() >= NEIGHBOURS
+        && open.get(open.size() - NEIGHBOURS).level == open.getLast().level) {
+      mergeLast(NEIGHBOURS);
+    }
   }
 
-  /// How often 32 fits in.
-  private static int size(long bytes) {
-    return (Long.SIZE - Long.numberOfLeadingZeros(bytes)) / 5;
+  private static boolean continues(Piece last, Piece next) {
+    return next.term() == last.term()
+        && next.end().branch() == last.end().branch()
+        && next.follows(last.end());
   }
 
-  private static boolean follows(Piece one, Piece next) {
-    return next.branch() == one.branch()
-        && next.first() == one.last() + 1
-        && next.before() == one.checksum();
-  }
-
-  private void merge(List<Piece> neighbours) throws IOException {
-    Piece first = neighbours.getFirst();
-    Piece last = neighbours.getLast();
-    Piece both =
-        new Piece(
-            first.first(),
-            last.last(),
-            last.branch(),
-            first.before(),
-            last.checksum(),
-            first.from(),
-            last.to());
-    try (ArchiveFiles.Incoming merged = archive.files().incoming()) {
-      for (Piece piece : neighbours) {
-        try (InputStream in = archive.files().open(Archive.JOURNAL, piece.name())) {
-          in.transferTo(merged.out());
-        }
-      }
-      merged.finish(Archive.JOURNAL, both.name());
-    }
-    for (Piece piece : neighbours) {
-      archive.files().delete(Archive.JOURNAL, piece.name());
-    }
+  private void mergeLast(int count) {
+    List<Open> last = open.subList(open.size() - count, open.size());
+    int level = last.getFirst().level + 1;
+    List<PackedPiece> parts = last.stream().map(Open::packed).toList();
+    last.clear();
+    PackedPiece merged = PackedPiece.merged(parts);
+    archive.put(merged.piece().name(), merged.content());
+    open.add(new Open(merged, level));
+    archive.delete(parts.stream().map(part -> part.piece().name()).toList());
   }
 }

@@ -1,51 +1,54 @@
 package dev.pinfold.backup;
 
-import dev.pinfold.documents.storage.Envelope;
-import java.time.Instant;
-import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
+import java.util.Optional;
 
-/// A file with entries of one branch of the journal. Its name says where it belongs, so the list of
-/// names is all the index that an archive has.
+/// Consecutive entries of one branch of the journal, in one object.
 ///
 /// @param first the number of its first entry
-/// @param last that of its last one
-/// @param branch whose entries they are
-/// @param before the checksum of the entry before the first
-/// @param checksum that of the last
-/// @param from the time of the first entry, in milliseconds since 1970
-/// @param to that of the last
-record Piece(long first, long last, long branch, int before, int checksum, long from, long to) {
+/// @param before the checksum of the entry before that
+/// @param bytes of its object
+record Piece(long term, long first, long before, long from, Position end, long bytes)
+    implements Part {
 
-  private static final Pattern NAME =
-      Pattern.compile(
-          "([0-9a-f]{16})-([0-9a-f]{16})-([0-9a-f]{16})-([0-9a-f]{8})-([0-9a-f]{8})"
-              + "-([0-9a-f]{12})-([0-9a-f]{12})\\.zst");
+  static final String FOLDER = "journal";
 
-  static Piece of(Envelope first, Envelope last) {
-    return new Piece(
-        first.number(),
-        last.number(),
-        last.branch(),
-        first.before(),
-        last.checksum(),
-        first.time(),
-        last.time());
+  static Optional<Piece> parse(String name, long bytes) {
+    return Names.numbers(name, 9)
+        .map(
+            n ->
+                new Piece(
+                    n[0], n[1], n[2], n[3], new Position(n[4], n[5], n[6], n[7], n[8]), bytes));
   }
 
-  /// Reads a name; null if that is no name of a piece.
-  static @Nullable Piece parse(String name) {
-    long[] n = ArchiveFiles.numbers(NAME, name);
-    return n == null ? null : new Piece(n[0], n[1], n[2], (int) n[3], (int) n[4], n[5], n[6]);
+  @Override
+  public String name() {
+    return Names.of(
+        FOLDER,
+        term,
+        first,
+        before,
+        from,
+        end.entry(),
+        end.branch(),
+        end.checksum(),
+        end.commit(),
+        end.time());
   }
 
-  String name() {
-    return String.format(
-        "%016x-%016x-%016x-%08x-%08x-%012x-%012x.zst",
-        first, last, branch, before, checksum, from, to);
+  /// Whether it begins right behind an entry.
+  boolean follows(Position position) {
+    return first == position.entry() + 1 && before == position.checksum();
   }
 
-  Instant begin() {
-    return Instant.ofEpochMilli(from);
+  /// Whether an entry is one of its own.
+  boolean has(Position position) {
+    return position.branch() == end.branch()
+        && first <= position.entry()
+        && position.entry() <= end.entry();
+  }
+
+  /// Whether it has all that another one has, as after a merge.
+  boolean covers(Piece other) {
+    return term == other.term && first <= other.first && has(other.end);
   }
 }

@@ -1,183 +1,207 @@
 package dev.pinfold.backup;
 
+import com.github.luben.zstd.Zstd;
+import dev.pinfold.backup.targets.Disk;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseOptions;
-import dev.pinfold.documents.storage.Envelope;
-import dev.pinfold.documents.storage.JournalEntry;
 import dev.pinfold.documents.storage.Replay;
 import dev.pinfold.documents.storage.StoreOptions;
-import dev.pinfold.documents.transaction.Check;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
-import java.util.Comparator;
+import java.time.InstantSource;
 import java.util.List;
-import java.util.NavigableMap;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/// Makes a database of a backup, as it was at a moment.
+/// Makes a database of a backup, as it was at a moment. Every object is checked against its
+/// checksum, and every entry against the one before it.
 ///
-/// For one thread.
-public final class Restoration {
+/// @param progress is told the bytes that are done, and all; it may throw
+public record Restoration(Archive archive, InstantSource clock, BiConsumer<Long, Long> progress) {
 
-  private final Archive archive;
+  private static final int FETCHERS = 4;
 
-  /// The pieces, by the number of their first entry.
-  private NavigableMap<Long, List<Piece>> pieces = new TreeMap<>();
+  /// Enough of the journal for an archiver to go on from where the backup ends.
+  private static final long JOURNAL_BYTES = 1L << 30;
 
   public Restoration(Archive archive) {
-    this.archive = archive;
+    this(archive, InstantSource.system(), (_, _) -> {});
   }
 
   /// What was restored.
   ///
   /// @param commit the last one that is there
   /// @param time of the last entry
-  /// @param documents that are there
-  public record Restored(long commit, Instant time, long documents) {}
+  /// @param base the moment of the base
+  /// @param entries of the journal that were applied to it
+  /// @param beforeGap whether the backup lacks what followed, and goes on later
+  public record Restored(
+      long commit, Instant time, Instant base, long entries, boolean beforeGap) {}
 
-  /// Restores.
+  /// Restores. The database begins a branch, with numbers behind all that the archive knows.
   ///
-  /// @param moment of which all is wanted that was written by then
-  /// @param target a directory that does not exist, or is empty; it is there when all is done
-  /// @throws ProblemException `backup_missing`, `backup_incomplete`, `directory_not_empty`, or what
-  ///     is wrong with an entry
-  public Restored run(Instant moment, Path target) throws IOException {
-    verifyEmpty(target);
-    Base base = archive.base(moment);
+  /// @param directory one that does not exist, or is empty; it is there when all is done and synced
+  /// @param finish may read and change the database before that
+  /// @throws ProblemException `backup_missing`, `backup_incomplete`, `directory_not_empty`, and
+  ///     those of [Archive]
+  public Restored run(Moment moment, Path directory, BiConsumer<Database, Restored> finish)
+      throws IOException {
+    requireEmpty(directory);
+    Path target = Files.exists(directory) ? directory.toRealPath() : directory.toAbsolutePath();
     Path work = target.resolveSibling(target.getFileName() + ".restoring");
-    BaseCopy.delete(work);
-    Files.createDirectories(work);
-    for (Archive.Copied file : archive.filesOf(base)) {
-      copy(file, work.resolve(file.name()));
+    try {
+      Restored restored = copy(moment, work, _ -> {});
+      Database.beginBranch(work, archive.timeline().greatestCommit());
+      try (Database database =
+          Database.open(work, DatabaseOptions.DEFAULT.existingOnly(), JOURNAL_BYTES)) {
+        finish.accept(database, restored);
+      }
+      Disk.sync(work);
+      Files.deleteIfExists(target);
+      Files.move(work, target, StandardCopyOption.ATOMIC_MOVE);
+      Disk.sync(target.resolve(".."));
+      return restored;
+    } finally {
+      Disk.deleteTree(work);
     }
-    Envelope last;
-    try (Replay replay = new Replay(work, StoreOptions.DEFAULT)) {
-      follow(replay, moment.toEpochMilli());
-      last = replay.last();
-    }
-    Check.Report report;
-    try (Database database = Database.open(work, DatabaseOptions.DEFAULT.existingOnly())) {
-      report = database.check(false, _ -> {});
-    }
-    if (!report.isClean()) {
-      throw incomplete("what was restored is not well: " + report.findings().getFirst());
-    }
-    ArchiveFiles.sync(work);
-    Files.deleteIfExists(target);
-    Files.move(work, target, StandardCopyOption.ATOMIC_MOVE);
-    ArchiveFiles.sync(target.toAbsolutePath().resolveSibling(""));
-    return new Restored(report.sequence(), Instant.ofEpochMilli(last.time()), report.documents());
   }
 
-  private static void verifyEmpty(Path target) throws IOException {
-    if (Files.exists(target)) {
-      try (Stream<Path> found = Files.list(target)) {
+  private static void requireEmpty(Path directory) throws IOException {
+    if (Files.exists(directory)) {
+      try (Stream<Path> found = Files.list(directory)) {
         if (found.findAny().isPresent()) {
           throw new ProblemException(
               Problem.of(
-                      Problem.Kind.CONFLICT,
-                      "directory_not_empty",
-                      "a backup is restored to a new directory, and "
-                          + target
-                          + " has files already")
-                  .with("directory", target.toString()));
+                  Problem.Kind.CONFLICT,
+                  "directory_not_empty",
+                  "a backup is restored to a new directory, and "
+                      + directory
+                      + " has files: move it away, or name another"));
         }
       }
     }
   }
 
-  private void copy(Archive.Copied file, Path to) throws IOException {
-    try (InputStream in = archive.files().open(Archive.FILES, file.sha256())) {
-      Files.copy(in, to);
-    }
-    if (!BaseCopy.sha256(to).equals(file.sha256())) {
-      throw incomplete("the file " + file.sha256() + " is not as it was written");
-    }
-    ArchiveFiles.sync(to);
-  }
-
-  private static ProblemException incomplete(String what) {
-    return new ProblemException(Problem.of(Problem.Kind.CORRUPT, "backup_incomplete", what));
-  }
-
-  /// Applies what was written behind the base, by the history that was in force at the moment.
-  private void follow(Replay replay, long until) throws IOException {
-    look();
-    Piece next = next(replay.last(), until);
-    while (next != null) {
-      try (PieceFile.Reader in =
-          new PieceFile.Reader(archive.files().open(Archive.JOURNAL, next.name()))) {
-        if (!apply(in, replay, until)) {
-          return;
-        }
-      } catch (ProblemException e) {
-        // It may have been merged with others since the list was made.
-        if (archive.files().has(Archive.JOURNAL, next.name()) || !look()) {
-          throw e;
-        }
-      }
-      next = next(replay.last(), until);
-    }
-  }
-
-  /// Lists the pieces; says whether there are others than before.
-  private boolean look() {
-    var before = pieces;
-    pieces =
-        archive.pieces().stream()
-            .collect(Collectors.groupingBy(Piece::first, TreeMap::new, Collectors.toList()));
-    return !pieces.equals(before);
-  }
-
-  /// Applies entries up to the end of a piece, or to where a branch begins.
+  /// Makes an exact copy of a moment in a directory, whose content is lost.
   ///
-  /// @return false if the moment is reached
-  private boolean apply(PieceFile.Reader in, Replay replay, long until) throws IOException {
-    Envelope before = replay.last();
-    for (JournalEntry entry = in.next(); entry != null; entry = in.next()) {
-      if (entry.envelope().number() > replay.last().number()) {
-        if (entry.envelope().time() > until) {
-          return false;
+  /// @param inspect gets the copy when it is complete
+  Restored copy(Moment moment, Path work, Consumer<Replay> inspect) throws IOException {
+    // Before the hold, which would write to a place that has no backup, or with a wrong key.
+    archive.timeline().route(moment).base().chunks(archive);
+    try (Hold hold = new Hold(archive, clock)) {
+      Timeline timeline = archive.timeline();
+      Timeline.Route route = timeline.route(moment);
+      Tally done = new Tally(hold, progress, route.bytes());
+      Disk.deleteTree(work);
+      Files.createDirectories(work.toAbsolutePath().resolve("..").normalize());
+      Disk.makeDirectory(work);
+      fetch(route.base().chunks(archive), work, done);
+      try (Replay replay = new Replay(work, StoreOptions.DEFAULT)) {
+        for (Piece piece : route.pieces()) {
+          if (piece.end().entry() > replay.last().number()) {
+            apply(piece, replay, moment);
+          }
+          done.add(piece.bytes());
         }
-        replay.apply(entry);
-        if (branch(replay.last(), until) != null) {
-          return true;
-        }
+        replay.flush();
+        inspect.accept(replay);
+        Position end = Position.of(replay.last());
+        Position base = route.base().end();
+        return new Restored(
+            end.commit(),
+            end.moment(),
+            base.moment(),
+            end.entry() - base.entry(),
+            timeline.isBeforeGap(end));
       }
     }
-    if (replay.last().equals(before)) {
-      throw incomplete("a piece of the journal lacks entry " + (before.number() + 1));
+  }
+
+  /// Counts what is done, and keeps the hold meanwhile.
+  private static final class Tally {
+    private final Hold hold;
+    private final BiConsumer<Long, Long> progress;
+    private final long all;
+    private long done;
+
+    Tally(Hold hold, BiConsumer<Long, Long> progress, long all) {
+      this.hold = hold;
+      this.progress = progress;
+      this.all = all;
     }
-    return true;
+
+    void add(long bytes) {
+      done += bytes;
+      hold.keep();
+      progress.accept(done, all);
+    }
   }
 
-  /// The piece with the next entry; null if there is none.
-  private @Nullable Piece next(Envelope last, long until) {
-    Piece branch = branch(last, until);
-    return branch != null
-        ? branch
-        : pieces.headMap(last.number() + 1, true).descendingMap().values().stream()
-            .flatMap(List::stream)
-            .filter(piece -> piece.branch() == last.branch() && piece.last() > last.number())
-            .findFirst()
-            .orElse(null);
+  private void fetch(List<Chunk> chunks, Path work, Tally done) throws IOException {
+    try (ExecutorService fetchers = Executors.newFixedThreadPool(FETCHERS)) {
+      try {
+        for (Future<Integer> fetched :
+            chunks.stream().map(chunk -> fetchers.submit(() -> fetch(chunk, work))).toList()) {
+          done.add(fetched.get());
+        }
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new CancellationException();
+      } catch (ExecutionException e) {
+        switch (e.getCause()) {
+          case IOException cause -> throw cause;
+          case RuntimeException cause -> throw cause;
+          case null, default -> throw new IllegalStateException(e);
+        }
+      } finally {
+        fetchers.shutdownNow();
+      }
+    }
   }
 
-  /// The branch that was begun behind an entry by then, the latest if there were several.
-  private @Nullable Piece branch(Envelope last, long until) {
-    return pieces.getOrDefault(last.number() + 1, List.of()).stream()
-        .filter(piece -> piece.branch() != last.branch() && piece.before() == last.checksum())
-        .filter(piece -> piece.from() <= until)
-        .max(Comparator.comparingLong(Piece::from))
-        .orElse(null);
+  private int fetch(Chunk chunk, Path work) throws IOException {
+    byte[] content = Zstd.decompress(archive.require(chunk.name()), chunk.length());
+    try (RandomAccessFile file = new RandomAccessFile(work.resolve(chunk.file()).toFile(), "rw")) {
+      file.seek(chunk.offset());
+      file.write(content);
+      file.getFD().sync();
+    }
+    return content.length;
+  }
+
+  private void apply(Piece piece, Replay replay, Moment moment) throws IOException {
+    read(piece)
+        .read(
+            entry -> {
+              boolean wanted = moment.has(Position.of(entry.envelope()));
+              if (wanted && entry.envelope().number() > replay.last().number()) {
+                replay.apply(entry);
+              }
+              return wanted;
+            });
+  }
+
+  /// Reads a piece, or the one that it was merged into since it was listed.
+  private PackedPiece read(Piece piece) {
+    byte[] content = archive.get(piece.name());
+    return content != null
+        ? new PackedPiece(piece, content)
+        : read(
+            archive.timeline().pieces().stream()
+                .filter(other -> other.covers(piece) && !piece.covers(other))
+                .findFirst()
+                .orElseThrow(() -> Archive.damaged(piece.name() + " is missing")));
   }
 }

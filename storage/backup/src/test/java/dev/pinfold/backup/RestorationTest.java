@@ -1,281 +1,170 @@
 package dev.pinfold.backup;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static dev.pinfold.backup.Ledger.assertProblem;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
-import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.pinfold.base.ProblemException;
-import dev.pinfold.documents.Database;
-import dev.pinfold.documents.DatabaseOptions;
-import dev.pinfold.documents.storage.StoreOptions;
-import dev.pinfold.documents.transaction.EngineOptions;
-import java.io.IOException;
+import dev.pinfold.backup.targets.DirectoryTarget;
+import dev.pinfold.base.Problem;
+import dev.pinfold.documents.storage.Fingerprint;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
-import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Random;
-import java.util.TreeMap;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/// What comes back is what was there, at each moment, also of a database that came back itself.
-class BackupTest {
+/// What comes back is what was there, at each moment, or nothing does.
+class RestorationTest extends WithLedger {
 
-  private static final Duration DAY = Duration.ofDays(1);
-
-  @TempDir Path directory;
-
-  private final Random random = new Random(3);
-  private final Map<String, String> documents = new HashMap<>();
-
-  /// What there was since some moment, by that.
-  private final NavigableMap<Long, Map<String, String>> history = new TreeMap<>();
-
-  private int restored;
-
-  private static Database open(Path at, long journalBytes) {
-    EngineOptions small = EngineOptions.DEFAULT.with(new StoreOptions(8 << 20, 256 << 10));
-    return Database.open(at, DatabaseOptions.DEFAULT.with(small), journalBytes);
+  @Test
+  void momentsInMergedPiecesComeBack() throws Exception {
+    ledger.begin();
+    Instant first = ledger.write(3);
+    Instant middle = pieces(20);
+    ledger.database.compact();
+    Instant last = pieces(14);
+    assertEquals(3, timeline().pieces().size());
+    ledger.assertRestores(first, middle, last);
+    assertEquals(List.of(last), timeline().stretches().stream().map(Timeline.Stretch::to).toList());
+    assertFalse(ledger.assertRestores(last, Moment.NEWEST).beforeGap());
   }
 
-  private Archive archive() {
-    return new Archive(directory.resolve("archive"));
-  }
-
-  private Archiver archiver(Database database, Duration baseEvery) throws IOException {
-    return new Archiver(
-        database, archive(), directory.resolve("scratch"), baseEvery, Clock.systemUTC());
-  }
-
-  /// Commits one after the other, each in a millisecond of its own.
-  private void write(Database database, int commits) throws InterruptedException {
-    for (int i = 0; i < commits; i++) {
-      String id = "d" + random.nextInt(100);
-      if (random.nextInt(4) == 0) {
-        database.collection("docs").delete(id);
-        documents.remove(id);
-      } else {
-        String text =
-            "\"" + Integer.toString(random.nextInt(), 36).repeat(random.nextInt(50)) + "\"";
-        database.collection("docs").put(id, text.getBytes(UTF_8));
-        documents.put(id, text);
-      }
-      history.put(System.currentTimeMillis(), Map.copyOf(documents));
-      Thread.sleep(2);
+  @Test
+  void aLostDiskGoesOnInTheSameArchiveWithoutANewBase() throws Exception {
+    ledger.begin();
+    Instant first = pieces(2);
+    for (int life = 0; life < 2; life++) {
+      Instant archived = pieces(2);
+      ledger.write(2);
+      ledger.goOnFrom(Moment.NEWEST);
+      assertEquals(ledger.history.get(archived), Ledger.documents(ledger.database));
+      assertFalse(ledger.archive());
     }
+    ledger.assertRestores(first, pieces(1));
+    assertEquals(3, timeline().stretches().size());
   }
 
-  private static Map<String, String> documents(Path at) {
-    Map<String, String> found = new HashMap<>();
-    try (Database database = open(at, 0)) {
-      for (int i = 0; i < 100; i++) {
-        byte[] json = database.collection("docs").get("d" + i);
-        if (json != null) {
-          found.put("d" + i, new String(json, UTF_8));
-        }
-      }
+  @Test
+  void whatWasTakenBackComesBackTooAndNoNumberMeansTwoCommits() throws Exception {
+    ledger.begin();
+    Instant fork = ledger.write(3);
+    List<Instant> ends = new ArrayList<>(List.of(fork, pieces(3)));
+    for (int life = 0; life < 2; life++) {
+      long known = ledger.database.sequence();
+      ledger.goOnFrom(Moment.at(fork));
+      assertTrue(ledger.database.nextSequence() > known + 1_000_000);
+      assertTrue(ledger.archive());
+      ends.add(pieces(1));
+      assertProblem("changes_gone", () -> ledger.database.changes(known, 1));
     }
-    return found;
+    ledger.assertRestores(ends.toArray(Instant[]::new));
+    ledger.assertNewest();
+    ledger.assertRestores(
+        ends.get(1), Moment.NEWEST.in(timeline().stretches().getFirst().branch()));
+    assertEquals(List.of(), ledger.database.check(true, _ -> {}).findings());
   }
 
-  private Path restore(Instant moment) throws IOException {
-    Path target = directory.resolve("restored-" + restored++);
-    Restoration.Restored made = new Restoration(archive()).run(moment, target);
-    assertTrue(!made.time().isAfter(moment));
-    return target;
+  @Test
+  void piecesMayBeMergedUnderARestore() throws Exception {
+    ledger.begin();
+    Instant moment = pieces(31);
+    ledger.write(1);
+    target.before =
+        call -> {
+          if (call.startsWith("get journal")) {
+            target.mend();
+            ledger.archiver.step();
+          }
+        };
+    ledger.assertRestores(moment);
+    assertEquals(1, timeline().pieces().size());
   }
 
-  private void assertHistory(int moments) throws IOException {
-    Long[] times = history.keySet().toArray(Long[]::new);
-    for (int i = 0; i < moments; i++) {
-      long time = times[random.nextInt(times.length)];
-      assertEquals(history.get(time), documents(restore(Instant.ofEpochMilli(time))), "at " + time);
+  @Test
+  void aPieceMissingFromTheMiddleIsToldWithTheLastMomentBeforeIt() throws Exception {
+    ledger.begin();
+    Instant before = pieces(1);
+    Instant lost = pieces(1);
+    pieces(1);
+    Files.delete(root.resolve(timeline().pieces().get(1).name()));
+    Problem problem = assertProblem("backup_incomplete", () -> ledger.restore(Moment.NEWEST));
+    assertTrue(problem.message().endsWith(before.toString()), problem.message());
+    assertTrue(ledger.assertRestores(before, Moment.at(lost)).beforeGap());
+
+    ledger.archiver.survey();
+    assertTrue(ledger.archive());
+    ledger.assertNewest();
+  }
+
+  @Test
+  void aFlippedBitInAnyObjectIsToldAndLeavesNothing() throws Exception {
+    ledger.begin();
+    pieces(2);
+    Path to = directory.resolve("to");
+    for (String folder : List.of(Base.FOLDER, Chunk.FOLDER, Piece.FOLDER)) {
+      assertFalse(target.list(folder).isEmpty());
+      for (String name : target.list(folder).keySet()) {
+        flip(name);
+        Problem problem =
+            assertProblem(
+                "backup_damaged",
+                () -> new Restoration(ledger.archive).run(Moment.NEWEST, to, (_, _) -> {}));
+        assertTrue(problem.message().contains(name), problem.message());
+        assertFalse(Files.exists(to) || Files.exists(directory.resolve("to.restoring")));
+        flip(name);
+      }
     }
   }
 
   @Test
-  void aDatabaseIsBackAsItWasAtEachMoment() throws Exception {
-    try (Database database = open(directory.resolve("db"), 100 << 20);
-        Archiver archiver = archiver(database, DAY)) {
-      write(database, 10);
-      archiver.step();
-      history.headMap(history.lastKey()).clear();
-      for (int i = 0; i < 20; i++) {
-        write(database, 10);
-        if (i % 7 == 0) {
-          database.compact();
-        }
-        archiver.step();
-      }
-    }
-    assertEquals(documents, documents(restore(Instant.now())));
-    assertHistory(10);
+  void whatCannotBeIsRefused() throws Exception {
+    assertProblem("backup_missing", () -> ledger.restore(Moment.NEWEST));
+    assertFalse(Files.exists(root));
+    ledger.begin();
+    assertProblem("backup_missing", () -> ledger.restore(Moment.at(Instant.EPOCH)));
+    assertProblem(
+        "directory_not_empty",
+        () ->
+            new Restoration(ledger.archive)
+                .run(Moment.NEWEST, directory.resolve("db"), (_, _) -> {}));
+    Archive unmounted = new Archive(new DirectoryTarget(directory.resolve("share/pins")), null);
+    assertProblem("backup_unreachable", unmounted::timeline);
+    assertProblem("backup_damaged", () -> Chunk.parse("0".repeat(64) + " 0 1 ../elsewhere"));
   }
 
   @Test
-  void aDiskIsLostAgainAndAgain() throws Exception {
-    Path at = directory.resolve("db");
-    try (Database database = open(at, 100 << 20);
-        Archiver archiver = archiver(database, DAY)) {
-      archiver.step();
-    }
-    for (int life = 0; life < 6; life++) {
-      try (Database database = open(at, 100 << 20);
-          Archiver archiver = archiver(database, life == 3 ? Duration.ZERO : DAY)) {
-        for (int i = 0; i < 4; i++) {
-          write(database, 5);
-          archiver.step();
-        }
-        // What comes after the last step is lost.
-        Map<String, String> archived = Map.copyOf(documents);
-        long end = history.lastKey();
-        write(database, 3);
-        history.tailMap(end, false).clear();
-        documents.clear();
-        documents.putAll(archived);
-      }
-      at = restore(Instant.now());
-      assertEquals(documents, documents(at), "life " + life);
-    }
-    assertHistory(15);
+  void whoMayOnlyReadRestores() throws Exception {
+    ledger.begin();
+    pieces(1);
+    target.before =
+        FailingTarget.failing(call -> call.startsWith("put") || call.startsWith("delete"));
+    ledger.assertNewest();
   }
 
   @Test
-  void whatWasTakenBackComesBackToo() throws Exception {
-    long before;
-    Path earlier;
-    try (Database database = open(directory.resolve("db"), 100 << 20);
-        Archiver archiver = archiver(database, DAY)) {
-      archiver.step();
-      write(database, 10);
-      before = history.lastKey();
-      write(database, 10);
-      archiver.step();
-      earlier = restore(Instant.ofEpochMilli(before));
-    }
-    documents.clear();
-    documents.putAll(history.get(before));
-    try (Database database = open(earlier, 100 << 20);
-        Archiver archiver = archiver(database, DAY)) {
-      write(database, 10);
-      archiver.step();
-    }
-    assertEquals(documents, documents(restore(Instant.now())));
-    assertHistory(15);
-  }
+  void verificationFindsDamageAndANewBaseHealsIt() throws Exception {
+    ledger.begin();
+    pieces(3);
+    Verification verification = new Verification(new Restoration(ledger.archive), ledger.free());
+    Fingerprint original = ledger.database.fingerprint();
+    long commit = ledger.database.sequence();
+    ledger.write(2);
+    assertProblem("backup_damaged", () -> verification.run(ledger.database.fingerprint()));
+    assertNull(Verification.last(ledger.archive));
+    ledger.archive();
+    assertEquals(commit, verification.run(original).commit());
+    assertEquals(commit, Verification.last(ledger.archive).commit());
 
-  @Test
-  void piecesAreMergedAndPruned() throws Exception {
-    long kept;
-    try (Database database = open(directory.resolve("db"), 100 << 20)) {
-      try (Archiver archiver = archiver(database, DAY)) {
-        archiver.step();
-        for (int i = 0; i < 100; i++) {
-          write(database, 1);
-          archiver.step();
-        }
-      }
-      assertTrue(archive().pieces().size() < 40, () -> archive().pieces().size() + " pieces");
-      assertHistory(8);
-      try (Archiver archiver = archiver(database, Duration.ZERO)) {
-        archiver.step();
-        kept = history.lastKey();
-        write(database, 5);
-        archiver.step();
-      }
+    for (String chunk : target.list(Chunk.FOLDER).keySet()) {
+      flip(chunk);
     }
-    Pruning none = new Pruning(archive(), Instant.EPOCH);
-    assertEquals(0, none.bases().size() + none.pieces());
-    Pruning pruning = new Pruning(archive(), Instant.ofEpochMilli(kept));
-    assertEquals(1, pruning.bases().size());
-    assertEquals(3, archive().bases().size());
-    pruning.run();
-    assertEquals(2, archive().bases().size());
-    history.headMap(kept).clear();
-    assertHistory(4);
-    assertProblem("backup_missing", Instant.ofEpochMilli(kept - 50), directory.resolve("none"));
-  }
-
-  @Test
-  void aBaseOfALeftHistoryIsNotWhatIsNeeded() throws Exception {
-    long before;
-    try (Database database = open(directory.resolve("db"), 100 << 20);
-        Archiver archiver = archiver(database, DAY)) {
-      archiver.step();
-      write(database, 5);
-      before = history.lastKey();
-      write(database, 5);
-      archiver.step();
-    }
-    try (Database database = open(directory.resolve("db"), 100 << 20);
-        Archiver archiver = archiver(database, Duration.ZERO)) {
-      archiver.step();
-    }
-    assertEquals(2, archive().bases().size());
-    Path earlier = restore(Instant.ofEpochMilli(before));
-    documents.clear();
-    documents.putAll(history.get(before));
-    try (Database database = open(earlier, 100 << 20);
-        Archiver archiver = archiver(database, DAY)) {
-      write(database, 5);
-      archiver.step();
-    }
-    new Pruning(archive(), Instant.now()).run();
-    assertEquals(documents, documents(restore(Instant.now())));
-  }
-
-  @Test
-  void aGapBeginsANewBase() throws Exception {
-    try (Database database = open(directory.resolve("db"), 0);
-        Archiver archiver = archiver(database, DAY)) {
-      archiver.step();
-      for (int i = 0; i < 3; i++) {
-        write(database, 10);
-        database.compact();
-      }
-      archiver.step();
-      assertEquals(2, archive().bases().size());
-      write(database, 10);
-      archiver.step();
-      assertNotNull(archiver.archived());
-    }
-    assertEquals(documents, documents(restore(Instant.now())));
-  }
-
-  @Test
-  void saysWhatIsMissing() throws Exception {
-    assertProblem("backup_missing", Instant.now(), directory.resolve("none"));
-    try (Database database = open(directory.resolve("db"), 0);
-        Archiver archiver = archiver(database, DAY)) {
-      write(database, 3);
-      archiver.step();
-      write(database, 3);
-      archiver.step();
-    }
-    assertProblem("backup_missing", Instant.EPOCH, directory.resolve("none"));
-    assertProblem("directory_not_empty", Instant.now(), directory.resolve("db"));
-    Path files = directory.resolve("archive").resolve("files");
-    try (var found = Files.list(files)) {
-      Path one = found.sorted().findFirst().orElseThrow();
-      byte[] bytes = Files.readAllBytes(one);
-      bytes[0] ^= 1;
-      Files.write(one, bytes);
-    }
-    assertProblem("backup_incomplete", Instant.now(), directory.resolve("none"));
-  }
-
-  private void assertProblem(String code, Instant moment, Path target) {
+    assertProblem("backup_damaged", () -> verification.run(Moment.NEWEST));
+    ledger.archiver.distrust();
+    assertTrue(ledger.archive());
     assertEquals(
-        code,
-        assertThrows(ProblemException.class, () -> new Restoration(archive()).run(moment, target))
-            .problem()
-            .code());
+        ledger.database.sequence(), verification.run(ledger.database.fingerprint()).commit());
   }
 }

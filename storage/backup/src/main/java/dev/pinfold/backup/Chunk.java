@@ -1,0 +1,53 @@
+package dev.pinfold.backup;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// A part of a file of a base. Its object is named by its content, so what several bases have is
+/// there once, and tables of two histories are never taken for each other.
+record Chunk(String sha256, long offset, int length, String file) {
+
+  static final String FOLDER = "chunks";
+  static final int BYTES = 8 << 20;
+
+  private static final Pattern NAME = Pattern.compile(FOLDER + "/[0-9a-f]{64}");
+  private static final Pattern LINE =
+      Pattern.compile("([0-9a-f]{64}) (\\d{1,18}) (\\d{1,7}) (\\w[\\w.-]*)");
+
+  static Chunk of(String file, long offset, byte[] content) {
+    try {
+      byte[] digest = MessageDigest.getInstance("SHA-256").digest(content);
+      return new Chunk(HexFormat.of().formatHex(digest), offset, content.length, file);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("Every Java has SHA-256", e);
+    }
+  }
+
+  static Chunk parse(String line) {
+    Matcher parts = LINE.matcher(line);
+    if (!parts.matches()) {
+      throw Archive.damaged("a base lists what is no file of a database");
+    }
+    return new Chunk(
+        parts.group(1),
+        Long.parseLong(parts.group(2)),
+        Integer.parseInt(parts.group(3)),
+        parts.group(4));
+  }
+
+  static boolean isName(String name) {
+    return NAME.matcher(name).matches();
+  }
+
+  /// Its line in the list of a base.
+  String line() {
+    return sha256 + " " + offset + " " + length + " " + file + "\n";
+  }
+
+  String name() {
+    return FOLDER + "/" + sha256;
+  }
+}

@@ -1,0 +1,34 @@
+package dev.pinfold.backup;
+
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/// Names of objects that consist of numbers, so that a listing is all the index that an archive
+/// needs. Other names are none of the archive's, and are left alone.
+final class Names {
+
+  private static final Pattern NUMBERS = Pattern.compile("[0-9a-f]{8,16}(-[0-9a-f]{8,16})*");
+
+  private Names() {}
+
+  static String of(String folder, long... numbers) {
+    return Arrays.stream(numbers)
+        .mapToObj(number -> String.format("%08x", number))
+        .collect(Collectors.joining("-", folder + "/", ""));
+  }
+
+  /// The numbers of a name, if it consists of so many.
+  static Optional<long[]> numbers(String name, int count) {
+    return Optional.of(name.substring(name.indexOf('/') + 1))
+        .filter(NUMBERS.asMatchPredicate())
+        .map(
+            own ->
+                Arrays.stream(own.split("-", -1))
+                    .mapToLong(HexFormat::fromHexDigitsToLong)
+                    .toArray())
+        .filter(numbers -> numbers.length == count);
+  }
+}

@@ -1,0 +1,118 @@
+package dev.pinfold.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.zip.CRC32C;
+import javax.crypto.AEADBadTagException;
+import javax.crypto.Cipher;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
+
+/// The form of every object in an archive: its content, bound to its name by a checksum, and
+/// encrypted if there is a key.
+///
+/// ```
+/// format:1 0 content                 crc32c:4
+/// format:1 1 nonce:12 AES-256-GCM…   crc32c:4
+/// ```
+///
+/// The checksum tells damage from a wrong key. Nonces are random, which is good for 2^32 objects
+/// under one key: a century of a piece a second. Safe for use by many threads.
+final class Seal {
+
+  private static final int FORMAT = 1;
+  private static final int HEAD = 2;
+  private static final int NONCE = 12;
+  private static final int TAG = 16;
+  private static final int KEY_BYTES = 32;
+
+  private final @Nullable SecretKeySpec key;
+  private final SecureRandom random = new SecureRandom();
+
+  Seal(byte @Nullable [] key) {
+    if (key != null && key.length != KEY_BYTES) {
+      throw new IllegalArgumentException("a key has " + KEY_BYTES + " bytes");
+    }
+    this.key = key == null ? null : new SecretKeySpec(key, "AES");
+  }
+
+  byte[] close(String name, byte[] content) {
+    int more = key == null ? 0 : NONCE + TAG;
+    ByteBuffer out = ByteBuffer.allocate(HEAD + more + content.length + Integer.BYTES);
+    out.put((byte) FORMAT).put((byte) (key == null ? 0 : 1));
+    if (key == null) {
+      out.put(content);
+    } else {
+      byte[] nonce = new byte[NONCE];
+      random.nextBytes(nonce);
+      out.put(nonce);
+      try {
+        cipher(Cipher.ENCRYPT_MODE, name, out.array()).doFinal(ByteBuffer.wrap(content), out);
+      } catch (GeneralSecurityException e) {
+        throw new IllegalStateException("Every Java has AES-GCM", e);
+      }
+    }
+    return out.putInt(checksum(name, out.array())).array();
+  }
+
+  /// The content of an object.
+  ///
+  /// @throws ProblemException `backup_damaged`, `backup_newer`, `backup_key`
+  byte[] open(String name, byte[] object) {
+    int end = object.length - Integer.BYTES;
+    if (end < HEAD || ByteBuffer.wrap(object).getInt(end) != checksum(name, object)) {
+      throw Archive.damaged(name + " is not as it was written");
+    }
+    if (object[0] != FORMAT) {
+      throw new ProblemException(
+          Problem.of(
+                  Problem.Kind.INVALID,
+                  "backup_newer",
+                  "a newer version of Pinfold wrote this backup: use that")
+              .with("format", object[0]));
+    }
+    boolean encrypted = object[1] != 0;
+    if (encrypted != (key != null)) {
+      throw wrongKey(
+          encrypted
+              ? "the backup is encrypted, and no key is given"
+              : "a key is given, and the backup is not encrypted: an encrypted one needs a new place");
+    }
+    if (!encrypted) {
+      return Arrays.copyOfRange(object, HEAD, end);
+    }
+    try {
+      return cipher(Cipher.DECRYPT_MODE, name, object)
+          .doFinal(object, HEAD + NONCE, end - HEAD - NONCE);
+    } catch (AEADBadTagException _) {
+      throw wrongKey("the backup is encrypted with another key");
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("Every Java has AES-GCM", e);
+    }
+  }
+
+  private Cipher cipher(int mode, String name, byte[] object) throws GeneralSecurityException {
+    Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+    cipher.init(mode, key, new GCMParameterSpec(TAG * Byte.SIZE, object, HEAD, NONCE));
+    cipher.updateAAD(name.getBytes(UTF_8));
+    return cipher;
+  }
+
+  private static int checksum(String name, byte[] object) {
+    CRC32C sum = new CRC32C();
+    sum.update(name.getBytes(UTF_8));
+    sum.update(object, 0, object.length - Integer.BYTES);
+    return (int) sum.getValue();
+  }
+
+  private static ProblemException wrongKey(String message) {
+    return new ProblemException(Problem.of(Problem.Kind.INVALID, "backup_key", message));
+  }
+}

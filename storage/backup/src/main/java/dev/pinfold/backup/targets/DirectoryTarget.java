@@ -1,0 +1,129 @@
+package dev.pinfold.backup.targets;
+
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Objects as files of a directory, on another disk or a mounted share that has hard links.
+///
+/// The directory is made if need be, its parent never: a share that is not mounted is told, and not
+/// taken for an empty archive.
+public final class DirectoryTarget implements Target {
+
+  /// Where files are written before they have their names.
+  private static final String INCOMING = "incoming";
+
+  /// Age from which an incoming file is that of a process that was killed.
+  private static final Duration ABANDONED = Duration.ofHours(1);
+
+  private final Path root;
+
+  public DirectoryTarget(Path root) {
+    this.root = root.toAbsolutePath().normalize();
+  }
+
+  @Override
+  public void put(String name, byte[] bytes) throws IOException {
+    write(name, bytes, true);
+  }
+
+  @Override
+  public boolean putIfAbsent(String name, byte[] bytes) throws IOException {
+    return write(name, bytes, false);
+  }
+
+  private boolean write(String name, byte[] bytes, boolean replace) throws IOException {
+    Path file = root.resolve(name);
+    Path folder = Objects.requireNonNull(file.getParent());
+    Path incoming = root.resolve(INCOMING).resolve(UUID.randomUUID().toString());
+    requireParent();
+    for (Path directory : List.of(root, root.resolve(INCOMING), folder)) {
+      Disk.makeDirectory(directory);
+    }
+    try {
+      try (FileOutputStream out = new FileOutputStream(incoming.toFile())) {
+        out.write(bytes);
+        out.getFD().sync();
+      }
+      if (replace) {
+        Files.move(incoming, file, StandardCopyOption.ATOMIC_MOVE);
+      } else {
+        Files.createLink(file, incoming);
+      }
+      Disk.sync(folder);
+      return true;
+    } catch (FileAlreadyExistsException _) {
+      return false;
+    } finally {
+      Files.deleteIfExists(incoming);
+    }
+  }
+
+  private void requireParent() throws IOException {
+    Path parent = root.getParent();
+    if (parent != null && Files.notExists(parent)) {
+      throw new IOException("there is no directory " + parent + ": mount it, or make it");
+    }
+  }
+
+  @Override
+  public byte @Nullable [] get(String name) throws IOException {
+    Path file = root.resolve(name);
+    try {
+      if (Files.size(file) > BYTES_MAX) {
+        throw new IOException(name + " is too large to be a part of a backup");
+      }
+      return Files.readAllBytes(file);
+    } catch (NoSuchFileException _) {
+      requireParent();
+      return null;
+    }
+  }
+
+  @Override
+  public SortedMap<String, Long> list(String folder) throws IOException {
+    SortedMap<String, Long> sizes = new TreeMap<>();
+    try (Stream<Path> files = Files.list(root.resolve(folder))) {
+      files.forEach(file -> sizes.put(folder + "/" + file.getFileName(), file.toFile().length()));
+    } catch (NoSuchFileException _) {
+      requireParent();
+    } catch (UncheckedIOException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+    return sizes;
+  }
+
+  @Override
+  public void delete(List<String> names) throws IOException {
+    for (String name : names) {
+      Files.deleteIfExists(root.resolve(name));
+    }
+    long before = System.currentTimeMillis() - ABANDONED.toMillis();
+    for (String name : list(INCOMING).keySet()) {
+      if (root.resolve(name).toFile().lastModified() < before) {
+        Files.deleteIfExists(root.resolve(name));
+      }
+    }
+  }
+
+  @Override
+  public String location() {
+    return root.toString();
+  }
+
+  @Override
+  public void close() {}
+}

@@ -1,0 +1,71 @@
+package dev.pinfold.backup.targets;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Comparator;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/// What makes local files durable, and takes them away.
+public final class Disk {
+
+  private Disk() {}
+
+  /// Syncs a file, or the names in a directory.
+  public static void sync(Path path) throws IOException {
+    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+      channel.force(true);
+    }
+  }
+
+  /// Makes a directory durably, for its user alone, unless it is there. Its parent must be.
+  public static void makeDirectory(Path directory) throws IOException {
+    if (Files.isDirectory(directory)) {
+      return;
+    }
+    try {
+      if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+        Files.createDirectory(
+            directory,
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+      } else {
+        Files.createDirectory(directory);
+      }
+    } catch (FileAlreadyExistsException e) {
+      if (!Files.isDirectory(directory)) {
+        throw e;
+      }
+    }
+    sync(directory.resolve(".."));
+  }
+
+  /// Deletes a directory with all that is in it, if it is there.
+  public static void deleteTree(Path directory) throws IOException {
+    if (Files.exists(directory)) {
+      try (Stream<Path> found = Files.walk(directory)) {
+        for (Path path : found.sorted(Comparator.reverseOrder()).toList()) {
+          Files.delete(path);
+        }
+      }
+    }
+  }
+
+  /// A failure in words: Java names only the file for the most common ones.
+  public static String reason(IOException failure) {
+    return switch (failure) {
+      case AccessDeniedException e -> "this user may not use " + e.getFile();
+      case NoSuchFileException e -> e.getFile() + " is not there";
+      case FileAlreadyExistsException e -> e.getFile() + " is in the way";
+      case NotDirectoryException e -> e.getFile() + " is no directory";
+      default -> Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+    };
+  }
+}

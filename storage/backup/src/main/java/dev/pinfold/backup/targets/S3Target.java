@@ -1,0 +1,234 @@
+package dev.pinfold.backup.targets;
+
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.tls.PemContext;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.EnvironmentVariableCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
+import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.RetryableException;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
+import software.amazon.awssdk.services.s3.model.S3Error;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.utils.Md5Utils;
+
+/// Objects in a bucket. The store must obey `If-None-Match` when an object is put.
+///
+/// It speaks to its endpoint and to nothing else: no service of a cloud is asked for credentials.
+public final class S3Target implements Target {
+
+  private static final Duration CONNECT = Duration.ofSeconds(5);
+  private static final Duration SILENCE = Duration.ofSeconds(30);
+
+  /// For a call with its retries: a chunk gets through at 30 kB a second.
+  private static final Duration CALL = Duration.ofMinutes(5);
+
+  private static final int DELETED_AT_ONCE = 1_000;
+  private static final int PRECONDITION_FAILED = 412;
+  private static final int CONFLICT = 409;
+
+  private final Bucket bucket;
+  private final S3Client client;
+
+  /// Asks the store nothing yet.
+  ///
+  /// @throws ProblemException `backup_credentials`, `unusable_tls_files`
+  public S3Target(Bucket bucket) {
+    this.bucket = bucket;
+    var http = UrlConnectionHttpClient.builder().connectionTimeout(CONNECT).socketTimeout(SILENCE);
+    Path authorities = bucket.authorities();
+    if (authorities != null) {
+      http.tlsTrustManagersProvider(() -> PemContext.trusted(authorities));
+    }
+    var builder =
+        S3Client.builder()
+            .httpClientBuilder(http)
+            .region(Region.of(bucket.region()))
+            .defaultsMode(DefaultsMode.STANDARD)
+            .credentialsProvider(credentials(bucket.credentials()))
+            .overrideConfiguration(calls -> calls.apiCallTimeout(CALL))
+            // MD5 in a header is the checksum that all stores know.
+            .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+            .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
+            .addPlugin(LegacyMd5Plugin.create())
+            .serviceConfiguration(
+                s3 -> s3.chunkedEncodingEnabled(false).expectContinueEnabled(false));
+    if (bucket.endpoint() != null) {
+      builder.endpointOverride(bucket.endpoint()).forcePathStyle(true);
+    }
+    this.client = builder.build();
+  }
+
+  private static AwsCredentialsProvider credentials(@Nullable Path file) {
+    try {
+      AwsCredentialsProvider provider =
+          file == null
+              ? EnvironmentVariableCredentialsProvider.create()
+              : ProfileCredentialsProvider.builder()
+                  .profileName("default")
+                  .profileFile(
+                      ProfileFile.builder()
+                          .type(ProfileFile.Type.CREDENTIALS)
+                          .content(file)
+                          .build())
+                  .build();
+      provider.resolveCredentials();
+      return provider;
+    } catch (RuntimeException _) {
+      // Without its cause, which may quote the file.
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.INVALID,
+              "backup_credentials",
+              file == null
+                  ? "the object store needs credentials: name a file with them, or set"
+                      + " AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
+                  : file
+                      + " must have the lines [default], aws_access_key_id = ... and"
+                      + " aws_secret_access_key = ..., in UTF-8 without a byte order mark"));
+    }
+  }
+
+  @Override
+  public void put(String name, byte[] bytes) throws IOException {
+    try {
+      put(name, bytes, null);
+    } catch (SdkException e) {
+      throw failed(e);
+    }
+  }
+
+  private void put(String name, byte[] bytes, @Nullable String ifNoneMatch) {
+    client.putObject(
+        put ->
+            put.bucket(bucket.name())
+                .key(bucket.prefix() + name)
+                .contentMD5(Md5Utils.md5AsBase64(bytes))
+                .ifNoneMatch(ifNoneMatch),
+        RequestBody.fromBytes(bytes));
+  }
+
+  @Override
+  public boolean putIfAbsent(String name, byte[] bytes) throws IOException {
+    try {
+      put(name, bytes, "*");
+      return true;
+    } catch (SdkException e) {
+      if (e instanceof S3Exception refusal
+          && (refusal.statusCode() == PRECONDITION_FAILED || refusal.statusCode() == CONFLICT)) {
+        return false;
+      }
+      throw failed(e);
+    }
+  }
+
+  @Override
+  public byte @Nullable [] get(String name) throws IOException {
+    try {
+      // Inside the call, so that an answer that is cut off is asked for again.
+      return client.getObject(
+          get -> get.bucket(bucket.name()).key(bucket.prefix() + name),
+          (answer, body) -> {
+            if (answer.contentLength() > BYTES_MAX) {
+              throw new IOException(name + " is too large to be a part of a backup");
+            }
+            byte[] bytes = new byte[answer.contentLength().intValue()];
+            try {
+              new DataInputStream(body).readFully(bytes);
+            } catch (IOException e) {
+              throw RetryableException.create(name + " was cut off", e);
+            }
+            return bytes;
+          });
+    } catch (NoSuchKeyException _) {
+      return null;
+    } catch (SdkException e) {
+      throw failed(e);
+    }
+  }
+
+  @Override
+  public SortedMap<String, Long> list(String folder) throws IOException {
+    SortedMap<String, Long> sizes = new TreeMap<>();
+    try {
+      client
+          .listObjectsV2Paginator(
+              list -> list.bucket(bucket.name()).prefix(bucket.prefix() + folder + "/"))
+          .contents()
+          .forEach(
+              object -> sizes.put(object.key().substring(bucket.prefix().length()), object.size()));
+    } catch (SdkException e) {
+      throw failed(e);
+    }
+    return sizes;
+  }
+
+  @Override
+  public void delete(List<String> names) throws IOException {
+    for (int from = 0; from < names.size(); from += DELETED_AT_ONCE) {
+      List<ObjectIdentifier> objects =
+          names.subList(from, Math.min(names.size(), from + DELETED_AT_ONCE)).stream()
+              .map(name -> ObjectIdentifier.builder().key(bucket.prefix() + name).build())
+              .toList();
+      try {
+        List<S3Error> errors =
+            client
+                .deleteObjects(
+                    delete ->
+                        delete
+                            .bucket(bucket.name())
+                            .delete(all -> all.objects(objects).quiet(true)))
+                .errors();
+        if (!errors.isEmpty()) {
+          throw new IOException(
+              errors.getFirst().key() + " was not deleted: " + errors.getFirst().message());
+        }
+      } catch (SdkException e) {
+        throw failed(e);
+      }
+    }
+  }
+
+  /// Without the ids of requests, so that the same failure has the same words.
+  private static IOException failed(SdkException e) {
+    if (e instanceof S3Exception refusal && refusal.awsErrorDetails() != null) {
+      return new IOException(
+          "the store answers "
+              + refusal.statusCode()
+              + ": "
+              + Objects.requireNonNullElse(refusal.awsErrorDetails().errorMessage(), "no reason"),
+          e);
+    }
+    return new IOException(e.rawMessage(), e);
+  }
+
+  @Override
+  public String location() {
+    return bucket.toString();
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+}

@@ -1,0 +1,182 @@
+package dev.pinfold.backup;
+
+import static dev.pinfold.backup.Ledger.assertProblem;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.pinfold.backup.targets.Disk;
+import dev.pinfold.documents.Database;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/// Whatever befalls the archive, it gets whole again.
+class ArchiverTest extends WithLedger {
+
+  @Test
+  void aRestartGoesOnAtOnceAndLosesNoMoment() throws Exception {
+    ledger.begin();
+    pieces(1);
+    Instant unarchived = ledger.write(2);
+    ledger.database.close();
+    ledger.open(directory.resolve("db"));
+    ledger.write(1);
+    assertFalse(ledger.archive());
+    ledger.assertRestores(unarchived);
+    assertEquals(1, timeline().stretches().size());
+  }
+
+  @Test
+  void anHourAwayLosesNoMomentAndTheDiskIsFreeAfterwards() throws Exception {
+    ledger.begin();
+    target.before = FailingTarget.failing(_ -> true);
+    Instant meanwhile = ledger.write(3);
+    for (int i = 0; i < 3; i++) {
+      assertProblem("backup_unreachable", ledger::archive);
+      ledger.pass(Duration.ofMinutes(20));
+      ledger.database.compact();
+      ledger.write(1);
+    }
+    assertTrue(keptLogs() > 0);
+    target.mend();
+    assertFalse(ledger.archive());
+    assertEquals(0, keptLogs());
+    ledger.assertRestores(meanwhile);
+  }
+
+  private int keptLogs() {
+    return directory.resolve("db/archive").toFile().list().length;
+  }
+
+  @Test
+  void beyondTheBoundOfTheDiskAGapIsToldAndHealed() throws Exception {
+    ledger.journalBytes = 1;
+    ledger.begin();
+    Instant before = pieces(1);
+    Instant lost = ledger.write(2);
+    ledger.write(1);
+    ledger.database.compact();
+    ledger.database.trimJournal();
+    assertEquals(0, keptLogs());
+    ledger.archiver.step();
+    assertNull(ledger.archiver.progress().base());
+    assertTrue(ledger.archive());
+    assertNotNull(ledger.archiver.progress().base());
+    ledger.assertRestores(pieces(1));
+    assertTrue(ledger.assertRestores(before, Moment.at(lost)).beforeGap());
+    assertEquals(2, timeline().stretches().size());
+  }
+
+  @Test
+  void anArchiveThatIsGoneIsMadeAgain() throws Exception {
+    ledger.begin();
+    pieces(1);
+    Disk.deleteTree(root);
+    pieces(1);
+    ledger.pass(Ledger.LEASE);
+    assertTrue(ledger.archive());
+    ledger.assertNewest();
+  }
+
+  @Test
+  void aSecondWriterWaitsUntilTheLeaseHasEnded() throws Exception {
+    ledger.begin();
+    Instant copied = pieces(1);
+    try (Database copy = ledger.database(ledger.restore(Moment.NEWEST));
+        Archiver second = ledger.archiver(copy)) {
+      for (int i = 0; i < 3; i++) {
+        assertProblem("backup_in_use", second::step);
+        assertFalse(second.base());
+        ledger.pass(Ledger.LEASE.multipliedBy(2).dividedBy(3));
+        pieces(1);
+      }
+      // The first stands still in the middle of a put, for longer than its lease.
+      ledger.write(1);
+      target.before =
+          _ -> {
+            target.mend();
+            ledger.pass(Ledger.LEASE);
+            second.step();
+            assertTrue(second.base());
+          };
+      assertProblem("backup_in_use", ledger::archive);
+      assertNull(ledger.archiver.progress());
+      ledger.assertRestores(copied, Moment.NEWEST);
+    }
+    ledger.archive();
+    ledger.assertNewest();
+  }
+
+  @Test
+  void theLeaseOfAClockThatWasAheadEnds() {
+    new Lease(ledger.archive, "ahead", Ledger.LEASE, InstantSource.offset(ledger.clock, Ledger.DAY))
+        .take(() -> {});
+    Lease next = new Lease(ledger.archive, "right", Ledger.LEASE, ledger.clock);
+    assertProblem("backup_in_use", () -> next.take(() -> {}));
+    ledger.pass(Ledger.LEASE);
+    next.take(() -> {});
+    assertTrue(next.isFresh());
+  }
+
+  @Test
+  void anotherDatabaseNeverWrites() throws Exception {
+    ledger.begin().archiver.close();
+    try (Database other = ledger.database(ledger.free())) {
+      assertProblem("backup_of_another_database", ledger.archiver(other)::step);
+    }
+  }
+
+  @Test
+  void aBaseSendsWhatTheArchiveLacksAndNoDamagedTable() throws Exception {
+    ledger.begin();
+    byte[] noise = new byte[300_000];
+    new Random(1).nextBytes(noise);
+    ledger
+        .database
+        .collection("large")
+        .put("one", ('"' + HexFormat.of().formatHex(noise) + '"').getBytes(UTF_8));
+    ledger.database.compact();
+    ledger.pass(Ledger.DAY);
+    assertTrue(ledger.archive());
+    assertFalse(ledger.archive(), "nothing has changed");
+    long sent = ledger.archive.traffic().bytesWritten();
+    ledger.write(1);
+    assertTrue(ledger.archive());
+    assertTrue(ledger.archive.traffic().bytesWritten() - sent < noise.length / 10);
+
+    try (Stream<Path> files = Files.list(directory.resolve("db"))) {
+      flip(
+          files
+              .max(Comparator.comparingLong(file -> file.toFile().length()))
+              .orElseThrow()
+              .toString());
+    }
+    ledger.write(1);
+    assertProblem("storage_corrupt", ledger::archive);
+    assertEquals(3, timeline().bases().size());
+  }
+
+  @Test
+  void aSecondCostsOneRequestAndAnIdleOneNone() throws Exception {
+    ledger.begin();
+    List<String> calls = new ArrayList<>();
+    target.before = calls::add;
+    ledger.archive();
+    pieces(3);
+    calls.removeIf(call -> call.contains(" lease"));
+    assertEquals(3, calls.size(), calls::toString);
+  }
+}
