@@ -46,7 +46,7 @@ launch() {
   case "$command" in
     # More carriers than cores, as calls of RocksDB block the carrier of a virtual thread (docs/adr/0003-virtual-machine.md).
     serve | demo | agent) set -- -Xmx512m -Djdk.virtualThreadScheduler.parallelism=16 "$@" ;;
-    import | export | restore | migrate | events | db | zfs) set -- -XX:+UseSerialGC "$@" ;;
+    import | export | restore | backup | migrate | events | db | zfs) set -- -XX:+UseSerialGC "$@" ;;
     # What lives for a fraction of a second does not earn back what optimizing costs.
     *) set -- -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData "$@" ;;
   esac

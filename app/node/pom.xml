@@ -44,6 +44,10 @@
       <artifactId>pinfold-volumes</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.pinfold</groupId>
+      <artifactId>pinfold-backup</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.dataformat</groupId>
       <artifactId>jackson-dataformat-yaml</artifactId>
     </dependency>

@@ -32,6 +32,10 @@
     </dependency>
     <dependency>
       <groupId>dev.pinfold</groupId>
+      <artifactId>pinfold-backup</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.pinfold</groupId>
       <artifactId>pinfold-pins</artifactId>
     </dependency>
     <dependency>

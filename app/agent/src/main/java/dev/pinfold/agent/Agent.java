@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -55,7 +56,8 @@ public final class Agent implements AutoCloseable {
   private final KuboClient daemon;
   private final Clock clock;
   private final RandomGenerator random;
-  private final String session;
+  private final AtomicLong session;
+  private final Signal verifyNow = new Signal();
 
   private final Counter.Board counters = new Counter.Board();
   private final ServerLine server = new ServerLine(counters);
@@ -104,14 +106,20 @@ public final class Agent implements AutoCloseable {
     this.coordinator = coordinator;
     this.clock = clock;
     this.random = new SplittableRandom(random.nextLong());
-    this.session = HexFormat.of().toHexDigits(random.nextLong());
+    this.session = new AtomicLong(random.nextLong());
     AgentOptions.Limits limits = options.limits();
     this.table = new WorkTable(limits.queuedItems());
     this.outbox = new Outbox(limits.acknowledgements());
     this.collector = new Collector(daemon, this::daemonChanged);
     this.heartbeats =
         new Heartbeats(
-            coordinator, this::heartbeat, collector::ask, backoff(random), server, clock);
+            coordinator,
+            this::heartbeat,
+            collector::ask,
+            this::serverRestored,
+            backoff(random),
+            server,
+            clock);
     this.watch =
         new DaemonWatch(daemon, options.times(), backoff(random), counters, this::daemonChanged);
     this.intake =
@@ -241,11 +249,21 @@ public final class Agent implements AutoCloseable {
     heartbeats.hurry();
   }
 
+  /// Begins a new session: work that waits is of a history that was left, and the server knows the
+  /// daemon as it was at an earlier moment.
+  private void serverRestored() {
+    LOG.log(Level.WARNING, "the server was restored from a backup: comparing all pins anew");
+    table.dropWaiting();
+    session.incrementAndGet();
+    heartbeats.hurry();
+    verifyNow.raise();
+  }
+
   private Heartbeat heartbeat() {
     return new Heartbeat(
         options.peer(),
         options.name(),
-        session,
+        HexFormat.of().toHexDigits(session.get()),
         options.agentVersion(),
         options.tags(),
         watch.state(),
@@ -282,7 +300,7 @@ public final class Agent implements AutoCloseable {
         server.answered(ServerLine.Call.VERIFICATION);
         verifierBackoff.succeeded();
         compared.countDown();
-        Thread.sleep(verifierBackoff.around(options.times().verify()));
+        verifyNow.await(verifierBackoff.around(options.times().verify()));
       } catch (RuntimeException e) {
         if (!Thread.currentThread().isInterrupted()) {
           verificationFailed(e);

@@ -12,8 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param session made up at the start of the agent, so that the server notices a restart
 /// @param tags for allocation, for example `region` → `eu`
 /// @param collection the garbage collection that runs or was the last to run since the agent's
-/// start;
-///     null if there was none
+///     start; null if there was none
 public record Heartbeat(
     String peer,
     String name,
@@ -57,5 +56,6 @@ public record Heartbeat(
   ///
   /// @param interval until the next heartbeat
   /// @param collection id of a garbage collection that the daemon shall do; null if there is none
-  public record Answer(Duration interval, @Nullable String collection) {}
+  /// @param restore id of the last restore of the server's store; null if there was none
+  public record Answer(Duration interval, @Nullable String collection, @Nullable String restore) {}
 }

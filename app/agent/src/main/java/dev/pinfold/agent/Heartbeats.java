@@ -3,6 +3,7 @@ package dev.pinfold.agent;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -18,25 +19,30 @@ final class Heartbeats {
   private final Coordinator coordinator;
   private final Supplier<Heartbeat> current;
   private final Consumer<@Nullable String> onCollection;
+  private final Runnable onRestore;
   private final Backoff backoff;
   private final ServerLine server;
   private final Clock clock;
   private final Signal now = new Signal();
   private final CountDownLatch known = new CountDownLatch(1);
   private volatile @Nullable Instant last;
+  private @Nullable String restore;
 
   /// @param onCollection gets the id of the garbage collection that the server asks for with each
   ///     answer, or null
+  /// @param onRestore runs when the store of the server was restored since its last answer
   Heartbeats(
       Coordinator coordinator,
       Supplier<Heartbeat> current,
       Consumer<@Nullable String> onCollection,
+      Runnable onRestore,
       Backoff backoff,
       ServerLine server,
       Clock clock) {
     this.coordinator = coordinator;
     this.current = current;
     this.onCollection = onCollection;
+    this.onRestore = onRestore;
     this.backoff = backoff;
     this.server = server;
     this.clock = clock;
@@ -46,6 +52,10 @@ final class Heartbeats {
     while (true) {
       try {
         Heartbeat.Answer answer = coordinator.heartbeat(current.get());
+        if (last != null && !Objects.equals(restore, answer.restore())) {
+          onRestore.run();
+        }
+        restore = answer.restore();
         last = clock.instant();
         known.countDown();
         server.answered(ServerLine.Call.HEARTBEAT);

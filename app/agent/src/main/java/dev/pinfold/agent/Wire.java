@@ -54,7 +54,9 @@ final class Wire {
 
   static Heartbeat.Answer heartbeatAnswer(JsonNode node) throws JsonLines.BadAnswerException {
     return new Heartbeat.Answer(
-        Duration.ofMillis(number(node, "interval_ms")), optionalText(node, "gc"));
+        Duration.ofMillis(number(node, "interval_ms")),
+        optionalText(node, "gc"),
+        optionalText(node, "restore"));
   }
 
   static WorkItem workItem(JsonNode node) throws JsonLines.BadAnswerException {

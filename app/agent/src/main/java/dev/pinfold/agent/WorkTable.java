@@ -73,6 +73,20 @@ final class WorkTable {
     }
   }
 
+  /// Forgets all that waits; what runs may end.
+  void dropWaiting() {
+    lock.lock();
+    try {
+      pins.clear();
+      unpins.clear();
+      tasks.values().removeIf(task -> task.runner == null);
+      tasks.values().forEach(task -> task.next = null);
+      changed.signalAll();
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /// Ends taking for good; what runs may end.
   void close() {
     lock.lock();

@@ -631,4 +631,16 @@ final class AgentTest {
       assertFalse(log.hasTraces());
     }
   }
+
+  @Test
+  void aRestoredServerGetsANewSessionAndHearsWhatTheDaemonLacks() {
+    Agent agent = agent(LIMITS);
+    Await.until("it has compared", () -> agent.figures().lastVerification() != null);
+    String session = server.heartbeat().session();
+    server.believe("unpinned-since", Status.PINNED);
+    server.restored("first");
+    Await.until("it has compared again", () -> !server.drifts().isEmpty());
+    assertEquals(List.of(new Drift("unpinned-since", false)), server.drifts());
+    Await.until("there is a new session", () -> !server.heartbeat().session().equals(session));
+  }
 }

@@ -52,7 +52,8 @@ final class HttpCoordinatorTest {
             new GarbageCollection(
                 "gc-6", GarbageCollection.State.FAILED, 5, List.of("Qm1"), "no space"));
     assertEquals(
-        new Heartbeat.Answer(Duration.ofMillis(2500), "gc-7"), coordinator.heartbeat(heartbeat));
+        new Heartbeat.Answer(Duration.ofMillis(2500), "gc-7", null),
+        coordinator.heartbeat(heartbeat));
     ProtocolServer.Request request = server.requests.getFirst();
     assertEquals("Bearer s3cret", request.authorization());
     assertEquals(

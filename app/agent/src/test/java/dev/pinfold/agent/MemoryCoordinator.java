@@ -45,6 +45,7 @@ final class MemoryCoordinator implements Coordinator {
   private int acknowledgeCalls;
   private @Nullable String poison;
   private @Nullable String collection;
+  private volatile @Nullable String restore;
 
   private static Status queued(WorkItem item) {
     return item.action() == WorkItem.Action.PIN ? Status.QUEUED : Status.UNPIN_QUEUED;
@@ -97,6 +98,10 @@ final class MemoryCoordinator implements Coordinator {
   }
 
   /// Asks for a garbage collection with each heartbeat.
+  void restored(String id) {
+    restore = id;
+  }
+
   void collect(@Nullable String id) {
     locked(() -> collection = id);
   }
@@ -156,7 +161,7 @@ final class MemoryCoordinator implements Coordinator {
             entries.values().forEach(this::makeDue);
           }
           heartbeat = now;
-          return new Heartbeat.Answer(INTERVAL, collection);
+          return new Heartbeat.Answer(INTERVAL, collection, restore);
         });
   }
 

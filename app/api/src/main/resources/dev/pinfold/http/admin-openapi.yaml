@@ -47,6 +47,8 @@ tags:
     description: All pins move to another store, while they are used.
   - name: checkpoints
     description: Moments of the database that can be opened and restored, where it lies on ZFS.
+  - name: backup
+    description: The continuous backup of the embedded store, and what follows a restore.
 paths:
   /:
     get:
@@ -498,6 +500,12 @@ paths:
               allOf:
                 - $ref: "#/components/schemas/CidLine"
                 - $ref: "#/components/schemas/Wish"
+                - type: object
+                  properties:
+                    keyed:
+                      type: boolean
+                      default: true
+                      description: With false it is one more request, as of the Pinning Service API.
       responses:
         "200":
           $ref: "#/components/responses/BulkAnswers"
@@ -628,6 +636,9 @@ paths:
                   interval_ms:
                     type: integer
                     description: When to tell again.
+                  restore:
+                    type: string
+                    description: The id of the store's last restore, if there was one.
         default:
           $ref: "#/components/responses/Problem"
     delete:
@@ -1274,6 +1285,86 @@ paths:
                 $ref: "#/components/schemas/Checkpoint"
         "404":
           $ref: "#/components/responses/NoVolume"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/backup:
+    get:
+      operationId: backupStatus
+      tags: [backup]
+      summary: How the backup is, and whether the store was restored
+      responses:
+        "200":
+          description: Without `backup` if the server makes none, without `restored` if the store never was.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  backup:
+                    type: object
+                    required: [to, encrypted, commit, lag_ms, verifications, alerts]
+                    properties:
+                      to: {type: string}
+                      encrypted: {type: boolean}
+                      commit: {type: integer, description: The last one that is archived.}
+                      lag_ms: {type: integer, description: For how long the archive may have lacked a change.}
+                      base: {type: string, format: date-time}
+                      verifications: {type: integer, description: How many have ended since the start.}
+                      verified:
+                        type: object
+                        description: The last verification that passed.
+                        properties:
+                          at: {type: string, format: date-time}
+                          commit: {type: integer}
+                          documents: {type: integer}
+                      alerts:
+                        type: object
+                        additionalProperties: {type: string}
+                  restored:
+                    type: object
+                    required: [moment, unpins_held, unpins_waiting]
+                    properties:
+                      moment: {type: string, format: date-time}
+                      unpins_held: {type: boolean}
+                      unpins_waiting: {type: integer}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/backup/verify:
+    post:
+      operationId: verifyBackup
+      tags: [backup]
+      summary: Restore the backup for a trial, check it, and compare it with the database
+      description: |
+        It has ended when `verifications` of the status has reached the number in the answer, and
+        has failed if there is an alert `verification` then.
+      responses:
+        "202":
+          description: It begins as soon as it can.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [verification]
+                properties:
+                  verification: {type: integer}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/backup/release-unpins:
+    post:
+      operationId: releaseUnpins
+      tags: [backup]
+      summary: Let peers unpin again after a restore
+      responses:
+        "200":
+          description: They do.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [were_held, unpins_waiting]
+                properties:
+                  were_held: {type: boolean}
+                  unpins_waiting: {type: integer}
         default:
           $ref: "#/components/responses/Problem"
   /v1/move:
@@ -2186,6 +2277,7 @@ components:
         - peer_removed
         - store_moved
         - checkpoint_made
+        - unpins_released
     ClusterPin:
       type: object
       description: |

@@ -2,6 +2,8 @@ package dev.pinfold.cli;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.cli.backup.BackupCommand;
+import dev.pinfold.cli.backup.RestoreCommand;
 import dev.pinfold.cli.client.ClusterWords;
 import dev.pinfold.cli.client.EventsCommand;
 import dev.pinfold.cli.client.ExportCommand;
@@ -28,7 +30,6 @@ import dev.pinfold.cli.server.CqlCommand;
 import dev.pinfold.cli.server.DemoCommand;
 import dev.pinfold.cli.server.DoctorCommand;
 import dev.pinfold.cli.server.PlanCommand;
-import dev.pinfold.cli.server.RestoreCommand;
 import dev.pinfold.cli.server.ServeCommand;
 import dev.pinfold.cli.setup.InitCommand;
 import dev.pinfold.cli.volume.ZfsGroup;
@@ -93,8 +94,7 @@ public final class Pinfold implements RootCommand, Runnable {
       System.exit(code);
     }
     // To exit, Java would load the whole log, to note there that it does: a quarter of the time
-    // that
-    // a short command takes. All that is to be done at the end is done.
+    // that a short command takes. All that is to be done at the end is done.
     Runtime.getRuntime().halt(code);
   }
 
@@ -164,6 +164,7 @@ public final class Pinfold implements RootCommand, Runnable {
             .withGroup(PinCommand.NAME, PinCommand::commandLine)
             .with("import", ImportCommand::new)
             .with("export", ExportCommand::new)
+            .withGroup(BackupCommand.NAME, BackupCommand::commandLine)
             .with("restore", RestoreCommand::new)
             .withGroup(OwnerCommand.NAME, OwnerCommand::commandLine)
             .withGroup(TokenCommand.NAME, TokenCommand::commandLine)

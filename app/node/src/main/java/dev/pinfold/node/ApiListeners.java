@@ -122,6 +122,7 @@ final class ApiListeners implements Listeners {
                       config.cluster().owner(),
                       parts.clock())
                   .with(parts.checkpointing())
+                  .withBackups(parts.backups())
                   .router());
       listeners.add(new SocketListener(config.admin().endpoint(), api, config, connections));
     }

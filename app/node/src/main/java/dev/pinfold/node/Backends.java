@@ -12,6 +12,7 @@ import dev.pinfold.cql.session.CqlSessions;
 import dev.pinfold.cql.session.DriverCql;
 import dev.pinfold.cql.session.Health;
 import dev.pinfold.documents.Database;
+import dev.pinfold.node.config.BackupConfig;
 import dev.pinfold.node.config.CqlStoreConfig;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.StoreKind;
@@ -102,7 +103,12 @@ final class Backends implements Mover.Opener, AutoCloseable {
   }
 
   private synchronized Backend embedded() {
-    Database opened = Database.open(config.databaseDirectory(), config.database());
+    BackupConfig backup = config.backup();
+    Database opened =
+        Database.open(
+            config.databaseDirectory(),
+            config.database(),
+            backup == null ? 0 : backup.journalBytes());
     closing.add("database", opened::close);
     database = opened;
     return new Backend(
@@ -185,11 +191,15 @@ final class Backends implements Mover.Opener, AutoCloseable {
 
   /// What people know this node by, where several share a database.
   private static String name() {
-    long process = ProcessHandle.current().pid();
+    return host() + "/" + ProcessHandle.current().pid();
+  }
+
+  /// The name of this machine.
+  static String host() {
     try {
-      return InetAddress.getLocalHost().getHostName() + "/" + process;
+      return InetAddress.getLocalHost().getHostName();
     } catch (UnknownHostException _) {
-      return "localhost/" + process;
+      return "localhost";
     }
   }
 }

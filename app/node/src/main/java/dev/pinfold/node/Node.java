@@ -1,11 +1,16 @@
 package dev.pinfold.node;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.pinfold.backup.Archive;
 import dev.pinfold.base.Problem;
 import dev.pinfold.documents.Database;
 import dev.pinfold.http.cluster.Uploads;
+import dev.pinfold.node.backup.Archives;
+import dev.pinfold.node.backup.BackupWork;
+import dev.pinfold.node.config.BackupConfig;
 import dev.pinfold.node.config.ClusterConfig;
 import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.config.StoreKind;
 import dev.pinfold.node.metrics.MeteredPinStore;
 import dev.pinfold.node.metrics.NodeMetrics;
 import dev.pinfold.node.volume.Volume;
@@ -22,6 +27,7 @@ import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.PeerWork;
 import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.PinService;
+import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.pins.service.ServiceSettings;
 import dev.pinfold.pins.service.Sweeps;
 import dev.pinfold.pins.state.StateImport;
@@ -31,6 +37,7 @@ import java.time.Clock;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -105,12 +112,28 @@ public final class Node implements AutoCloseable {
       volumeWork = VolumeWork.prepare(volume, config.data());
       closing.add("volume's key", volumeWork::release);
     }
+    Archive archive = openArchive(config, closing);
     Backends backends = new Backends(config, metrics, clock);
     closing.add("stores", backends::close);
     Mover mover = Mover.start(backends.configured(), backends, clock);
     closing.add("move", mover::close);
     Serving serving = mover.serving();
     StateImport.requireWhole(serving.now());
+    BackupWork backup = null;
+    if (archive != null) {
+      backup =
+          new BackupWork(
+              Objects.requireNonNull(config.backup()),
+              config.data(),
+              Backends.host(),
+              Objects.requireNonNull(backends.database()),
+              archive,
+              () -> serving.name().equals(StoreKind.EMBEDDED.word()),
+              clock);
+      backup.start();
+      closing.add("backup", backup::close);
+      metrics.backup(backup, archive);
+    }
     MeteredPinStore store =
         new MeteredPinStore(serving.pins(), metrics.store(), config.log().slowFrom());
     readiness.check("store", () -> storeFailure(backends, serving, store));
@@ -121,7 +144,9 @@ public final class Node implements AutoCloseable {
     Peers peers = new Peers(registry, settings, clock);
     PinService service = new PinService(store, peers, settings, clock, random);
     Sweeps sweeps = new Sweeps(service, peers, registry);
-    PeerWork work = new PeerWork(service, peers, sweeps, settings, clock);
+    RestoreMark mark = new RestoreMark(registry);
+    metrics.restores(mark);
+    PeerWork work = new PeerWork(service, peers, sweeps, mark, settings, clock);
     metrics.watch(store, peers, owners, mover);
     closing.add("metrics", metrics::unwatch);
     Departures departures = new Departures(service, owners, registry, clock);
@@ -136,6 +161,7 @@ public final class Node implements AutoCloseable {
             clock,
             new ClockWatch(peers, work, sweeps, settings, clock)::step,
             audit::forget,
+            mark::step,
             departures::step);
     closing.add("housekeeping", housekeeping::close);
     housekeeping.start();
@@ -169,7 +195,8 @@ public final class Node implements AutoCloseable {
             metrics,
             readiness,
             uploads,
-            volumeWork == null ? null : volumeWork.checkpointing());
+            volumeWork == null ? null : volumeWork.checkpointing(),
+            backup);
     List<Listener> made = List.copyOf(listeners.of(parts));
     for (Listener listener : made) {
       // Before its start: one that began to listen and then failed has something to close.
@@ -182,6 +209,20 @@ public final class Node implements AutoCloseable {
     Node node = new Node(parts, backends, made, closing);
     node.logStart(System.nanoTime() - start);
     return node;
+  }
+
+  /// Opens the archive, and takes the database from it if that is wanted; null if there is none.
+  private static @Nullable Archive openArchive(NodeConfig config, Closing closing) {
+    BackupConfig backup = config.backup();
+    if (backup == null) {
+      return null;
+    }
+    Archive archive = Archives.open(backup);
+    closing.add("archive", archive::close);
+    if (backup.restoreIfEmpty()) {
+      Restore.ifEmpty(config, archive);
+    }
+    return archive;
   }
 
   private static @Nullable String storeFailure(
@@ -214,6 +255,10 @@ public final class Node implements AutoCloseable {
         .addKeyValue("pins", parts.service().store().pinCount())
         .addKeyValue("millis", nanos / 1_000_000)
         .log("the node is ready");
+    if (parts.work().restoreMark().holdsUnpins()) {
+      LOG.warn(
+          "the store was restored: no peer unpins anything before `pinfold backup release-unpins`");
+    }
   }
 
   /// What it is made of.

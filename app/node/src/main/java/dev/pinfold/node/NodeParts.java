@@ -1,5 +1,6 @@
 package dev.pinfold.node;
 
+import dev.pinfold.http.admin.Backups;
 import dev.pinfold.http.cluster.Uploads;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.metrics.NodeMetrics;
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// @param audit who changed what
 /// @param uploads what an IPFS daemon takes for the APIs; null without one
 /// @param checkpointing makes checkpoints; null if the data lies in a plain directory
+/// @param backups null if the server makes none
 /// @param mover which store serves, and what moves all pins to another one
 public record NodeParts(
     NodeConfig config,
@@ -42,4 +44,5 @@ public record NodeParts(
     NodeMetrics metrics,
     Readiness readiness,
     @Nullable Uploads uploads,
-    @Nullable Checkpointing checkpointing) {}
+    @Nullable Checkpointing checkpointing,
+    @Nullable Backups backups) {}

@@ -36,6 +36,7 @@ public final class AdminApi {
 
   private final Router.Builder routes;
   private volatile @Nullable Checkpoints checkpoints;
+  private volatile @Nullable Backups backups;
 
   /// An API over a service.
   ///
@@ -76,6 +77,7 @@ public final class AdminApi {
     routes.get("/v1/state", new StateResource(mover.serving(), clock)::export);
     move(new MoveResource(mover, audit));
     checkpoints(new CheckpointsResource(() -> checkpoints, audit));
+    backup(new BackupResource(() -> backups, work.restoreMark(), store, audit));
     routes.get("/v1/events", new EventsResource(log)::list);
   }
 
@@ -157,6 +159,19 @@ public final class AdminApi {
 
   private void checkpoints(CheckpointsResource resource) {
     routes.get("/v1/checkpoints", resource::list).post("/v1/checkpoints", resource::make);
+  }
+
+  private void backup(BackupResource backup) {
+    routes
+        .get("/v1/backup", backup::status)
+        .post("/v1/backup/verify", backup::verify)
+        .post("/v1/backup/release-unpins", backup::releaseUnpins);
+  }
+
+  /// Lets the API tell of the backup. Without one, it answers that there is none.
+  public AdminApi withBackups(@Nullable Backups given) {
+    backups = given;
+    return this;
   }
 
   /// Lets the API make checkpoints. Without them, it answers that there is no volume.

@@ -21,6 +21,7 @@ import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.service.GarbageCollections;
 import dev.pinfold.pins.service.PeerWork;
 import dev.pinfold.pins.service.Peers;
+import dev.pinfold.pins.service.RestoreMark;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -74,6 +75,10 @@ final class AgentResource {
               json.beginObject().number("interval_ms", interval.toMillis());
               if (collection != null) {
                 json.text("gc", collection);
+              }
+              RestoreMark.Restore restore = work.restoreMark().last();
+              if (restore != null) {
+                json.text("restore", restore.id());
               }
               json.endObject();
             }));

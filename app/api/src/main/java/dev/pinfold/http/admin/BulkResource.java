@@ -56,7 +56,8 @@ final class BulkResource {
           @Override
           public Wish read(Members line, @Nullable Operation operation) {
             Cid cid = WishJson.cid(line, "cid");
-            return new Wish(cid, wishes.read(line, "cid"), true, operation, null);
+            return new Wish(
+                cid, wishes.read(line, "cid", "keyed"), line.bool("keyed", true), operation, null);
           }
 
           @Override

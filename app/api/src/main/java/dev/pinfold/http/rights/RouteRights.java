@@ -86,6 +86,7 @@ public final class RouteRights {
           read        GET     /v1/statistics
           read        GET     /v1/move
           read        GET     /v1/checkpoints
+          read        GET     /v1/backup
           pin         PUT     /v1/owners/{owner}/pins/{cid}
           pin         DELETE  /v1/owners/{owner}/pins/{cid}
           pin         POST    /v1/owners/{owner}/bulk/pin
@@ -106,6 +107,8 @@ public final class RouteRights {
           administer  DELETE  /v1/peers/{peer}
           administer  GET     /v1/state
           administer  POST    /v1/checkpoints
+          administer  POST    /v1/backup/verify
+          administer  POST    /v1/backup/release-unpins
           administer  POST    /v1/move
           administer  PATCH   /v1/move
           administer  POST    /v1/move/pause

@@ -26,6 +26,7 @@ import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.PeerWork;
 import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.PinService;
+import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.pins.service.ServiceSettings;
 import dev.pinfold.pins.service.Sweeps;
 import java.nio.charset.StandardCharsets;
@@ -83,7 +84,7 @@ final class TestServer implements AutoCloseable {
             owners,
             departures,
             peers,
-            new PeerWork(service, peers, sweeps, settings, clock),
+            new PeerWork(service, peers, sweeps, new RestoreMark(registry), settings, clock),
             collections,
             sweeps,
             () -> notReady,

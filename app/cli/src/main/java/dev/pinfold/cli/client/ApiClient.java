@@ -33,7 +33,7 @@ public final class ApiClient {
   }
 
   /// A text as a part of a URL.
-  static String encode(String text) {
+  public static String encode(String text) {
     return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
 
@@ -100,7 +100,7 @@ public final class ApiClient {
   }
 
   /// Sends a body of any length; takes the lines of the answer as they come.
-  void exchange(String method, String path, InputStream body, Consumer<JsonNode> each) {
+  public void exchange(String method, String path, InputStream body, Consumer<JsonNode> each) {
     exchange(method, path, body, each, NEVER);
   }
 

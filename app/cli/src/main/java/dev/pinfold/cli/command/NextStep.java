@@ -71,7 +71,7 @@ public final class NextStep {
           "put a newer copy in its place, or go on without what is lost: pinfold db recover --db "
               + problem.details().get("directory");
       case "storage_corrupt", "catalog_corrupt", "counts_corrupt", "record_missing" ->
-          "go back to a checkpoint, a snapshot or an export; pinfold db check names what is"
+          "go back to a backup, a checkpoint, a snapshot or an export; pinfold db check names what is"
               + " damaged";
       case "zfs_pool_full", "zfs_insufficient_space" ->
           "pinfold zfs space tells what snapshots hold, pinfold zfs prune what of it may go";
@@ -90,6 +90,9 @@ public final class NextStep {
       case "zfs_tool_missing" ->
           "install OpenZFS 2.1 or newer, on Debian the package zfsutils-linux, and be able to run"
               + " it";
+      case "backup_missing", "backup_incomplete", "backup_damaged" ->
+          "pinfold backup ls tells which moments there are; pinfold restore --to TIME takes one";
+      case "backup_key" -> "backup.key-file or backup.key-command names the key";
       case "plan_stale" -> "look at what pinfold zfs plan prints now, and apply that";
       case "internal" -> "run the command again with --debug, and report what it prints";
       default -> null;

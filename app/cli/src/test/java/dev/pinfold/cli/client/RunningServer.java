@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Map;
 
 /// A server in this process, and commands that ask it.
-record RunningServer(Server server) implements AutoCloseable {
+public record RunningServer(Server server) implements AutoCloseable {
 
   /// Starts one.
   ///
   /// @param peers how many are in it that hold nothing
-  static RunningServer start(Path data, Map<String, String> more, int peers) {
+  public static RunningServer start(Path data, Map<String, String> more, int peers) {
     Map<String, String> keys = new HashMap<>(more);
     keys.put("data", data.toString());
     keys.put("log.level", "error");
@@ -26,7 +26,7 @@ record RunningServer(Server server) implements AutoCloseable {
   }
 
   /// Runs a command on it.
-  CommandRun run(String... arguments) {
+  public CommandRun run(String... arguments) {
     List<String> all =
         new ArrayList<>(
             List.of(

@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// @param service how pins are handled
 /// @param retry when a peer that failed is asked again
 /// @param changesKept how many changes the feed keeps
+/// @param backup null for none
 /// @param cql ScyllaDB or Cassandra, if pins are kept there
 /// @param privateFiles the files that secrets were read from
 /// @param given what is not as by default, by its path, without secrets
@@ -53,6 +54,7 @@ public record NodeConfig(
     MemoryConfig memory,
     long changesKept,
     LogConfig log,
+    @Nullable BackupConfig backup,
     CqlStoreConfig cql,
     List<Path> privateFiles,
     Map<String, String> given) {
@@ -148,10 +150,12 @@ public record NodeConfig(
 
   private static NodeConfig parse(ConfigLayers layers) {
     ConfigReader reader = new ConfigReader(layers);
+    Path data = reader.get(Settings.DATA);
+    StoreKind store = reader.get(Settings.STORE);
     NodeConfig config =
         new NodeConfig(
-            reader.get(Settings.DATA),
-            reader.get(Settings.STORE),
+            data,
+            store,
             VolumesConfig.read(reader),
             ClusterConfig.read(reader),
             PinningConfig.read(reader),
@@ -166,6 +170,7 @@ public record NodeConfig(
             MemoryConfig.read(reader),
             reader.get(Settings.CHANGES_KEPT),
             LogConfig.read(reader),
+            BackupConfig.read(reader, data, store),
             CqlStoreConfig.read(reader),
             reader.privateFiles(),
             reader.given());

@@ -360,6 +360,7 @@ final class Settings {
   static final List<EndpointSettings> ENDPOINTS = List.of(CLUSTER, PINNING, ADMIN, IPFS_PROXY);
 
   static {
+    DEFINED.addAll(BackupSettings.ALL);
     DEFINED.addAll(CqlSettings.ALL);
   }
 
@@ -402,6 +403,9 @@ final class Settings {
     sections.put("ipfs", "");
     sections.put("memory", "Memory of the storage, beside the Java heap.");
     sections.put("log", "");
+    sections.put(
+        "backup", "A continuous backup of the embedded store, from which every moment comes back.");
+    sections.put("backup.s3", "");
     sections.put("cql", "ScyllaDB or Cassandra, if pins are kept there.");
     sections.put("cql.retry", "When a statement that failed is sent again.");
     sections.put(

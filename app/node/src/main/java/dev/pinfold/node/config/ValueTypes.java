@@ -47,7 +47,7 @@ final class ValueTypes {
     }
   }
 
-  private static <T> ValueType<T> scalar(
+  static <T> ValueType<T> scalar(
       String name, String allowed, BiFunction<String, Path, @Nullable T> parser) {
     return new Scalar<>(parser, name, allowed);
   }
@@ -231,7 +231,7 @@ final class ValueTypes {
     return scalar("a path", "a path", ValueTypes::resolve);
   }
 
-  private static @Nullable Path resolve(String text, Path base) {
+  static @Nullable Path resolve(String text, Path base) {
     try {
       return text.isEmpty() ? null : base.resolve(text).normalize();
     } catch (InvalidPathException _) {

@@ -101,7 +101,10 @@ public final class Doctor {
               "file rights", "every user of this machine can read " + open.file(), open.advice()));
     }
     if (listeners.served().contains(config.admin().endpoint())) {
-      findings.addAll(new PeerCheck(probe).examine(config.admin()));
+      findings.addAll(new RunningServer(probe, config.admin()).examine());
+    }
+    if (config.backup() != null) {
+      findings.add(BackupCheck.examine(config.backup()));
     }
     IpfsCheck.Result ipfs = new IpfsCheck(probe).examine(config.ipfs());
     ClockCheck.OtherClock daemon =

@@ -1,62 +1,17 @@
 package dev.pinfold.node.doctor;
 
-import dev.pinfold.base.ProblemException;
-import dev.pinfold.http.json.Json;
-import dev.pinfold.http.json.JsonLimits;
 import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.http.json.JsonValue.JsonObject;
-import dev.pinfold.node.config.AdminConfig;
-import dev.pinfold.node.config.Secret;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Asks a running server how its peers are.
+/// Judges what a running server says of its peers.
 final class PeerCheck {
 
-  private static final String SUBJECT = "peers";
+  static final String SUBJECT = "peers";
   private static final int SHOWN_MAX = 20;
 
-  /// Enough for as many peers as a server takes.
-  private static final JsonLimits LIMITS = new JsonLimits(64 << 20, 32, 1 << 18);
-
-  private final HttpProbe probe;
-
-  PeerCheck(HttpProbe probe) {
-    this.probe = probe;
-  }
-
-  /// @param admin at which a server listens
-  List<Finding> examine(AdminConfig admin) {
-    Secret token = admin.token();
-    try {
-      HttpProbe.Answer answer =
-          probe.ask(
-              admin.endpoint(),
-              "/v1/peers",
-              token == null ? null : token.text(),
-              LIMITS.bytesMax());
-      if (answer.status() == 401) {
-        return List.of(
-            Finding.warning(
-                SUBJECT,
-                "the running Pinfold does not take the token of admin.token-file",
-                "start it again if the file was changed, else correct admin.token-file"));
-      }
-      return answer.isGood()
-          ? judge(Json.parse(answer.body(), LIMITS))
-          : List.of(unknown("status " + answer.status()));
-    } catch (IOException | ProblemException e) {
-      return List.of(unknown(String.valueOf(e.getMessage())));
-    }
-  }
-
-  private static Finding unknown(String reason) {
-    return Finding.warning(
-        SUBJECT,
-        "the running Pinfold did not say how they are (" + reason + ")",
-        "try `pinfold peer ls`, and see its log");
-  }
+  private PeerCheck() {}
 
   /// @param answer to `GET /v1/peers`
   static List<Finding> judge(JsonValue answer) {

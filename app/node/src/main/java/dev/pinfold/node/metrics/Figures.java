@@ -1,5 +1,7 @@
 package dev.pinfold.node.metrics;
 
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
@@ -73,6 +75,29 @@ final class Figures {
                     .value(value.doubleValue())
                     .build()));
     snapshots.metricSnapshot(figure.build());
+  }
+
+  /// A figure that only grows; its name gets `_total`.
+  void counter(String name, String help, long value) {
+    snapshots.metricSnapshot(
+        CounterSnapshot.builder()
+            .name(name)
+            .help(help)
+            .dataPoint(CounterDataPointSnapshot.builder().value((double) value).build())
+            .build());
+  }
+
+  /// As [#counter], one for each value of a label.
+  void counters(String name, String help, String label, Map<String, Long> values) {
+    CounterSnapshot.Builder counter = CounterSnapshot.builder().name(name).help(help);
+    values.forEach(
+        (labelled, value) ->
+            counter.dataPoint(
+                CounterDataPointSnapshot.builder()
+                    .labels(Labels.of(label, labelled))
+                    .value(value.doubleValue())
+                    .build()));
+    snapshots.metricSnapshot(counter.build());
   }
 
   MetricSnapshots build() {

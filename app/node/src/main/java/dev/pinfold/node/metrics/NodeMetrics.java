@@ -1,13 +1,17 @@
 package dev.pinfold.node.metrics;
 
+import dev.pinfold.backup.Archive;
 import dev.pinfold.cql.session.Health;
+import dev.pinfold.node.backup.BackupWork;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.move.Mover;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.Peers;
+import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.volumes.replica.ReplicaStatus;
 import dev.pinfold.volumes.watch.Watcher;
 import io.prometheus.metrics.core.metrics.Counter;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.ExpositionFormats;
@@ -91,6 +95,20 @@ public final class NodeMetrics {
       Supplier<List<ReplicaStatus>> replicas,
       InstantSource clock) {
     return new VolumeMetrics(registry, found, replicas, clock);
+  }
+
+  /// From now on a scrape has the figures of the backup.
+  public void backup(BackupWork work, Archive archive) {
+    registry.register(new BackupMetrics(work, archive));
+  }
+
+  /// From now on a scrape tells whether unpins are held back.
+  public void restores(RestoreMark mark) {
+    GaugeWithCallback.builder()
+        .name("pinfold_unpins_held")
+        .help("1 while no peer unpins anything, after a restore.")
+        .callback(figure -> figure.call(mark.holdsUnpins() ? 1 : 0))
+        .register(registry);
   }
 
   /// A request is over.

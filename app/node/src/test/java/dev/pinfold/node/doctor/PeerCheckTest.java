@@ -78,18 +78,22 @@ class PeerCheckTest {
                 "pinning.enabled", "false",
                 "admin.listen", "127.0.0.1:0",
                 "admin.token-file", token.toString()));
-    PeerCheck check = new PeerCheck(new HttpProbe(10_000));
+    HttpProbe probe = new HttpProbe(10_000);
     try (Server server = Server.start(config, 0)) {
       ListenAddress listen = new ListenAddress("127.0.0.1", server.adminUri().getPort());
       Endpoint endpoint = new Endpoint("admin", true, listen, null);
       assertEquals(
           List.of("WARNING peers: there is none, so nothing is pinned"),
           lines(
-              check.examine(new AdminConfig(endpoint, new Secret("a-token"), Duration.ofDays(1)))));
+              new RunningServer(
+                      probe, new AdminConfig(endpoint, new Secret("a-token"), Duration.ofDays(1)))
+                  .examine()));
       assertEquals(
           List.of("WARNING peers: the running Pinfold does not take the token of admin.token-file"),
           lines(
-              check.examine(new AdminConfig(endpoint, new Secret("another"), Duration.ofDays(1)))));
+              new RunningServer(
+                      probe, new AdminConfig(endpoint, new Secret("another"), Duration.ofDays(1)))
+                  .examine()));
     }
   }
 }

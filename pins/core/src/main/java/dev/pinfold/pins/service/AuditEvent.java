@@ -34,7 +34,8 @@ public record AuditEvent(
     SETTINGS_CHANGED,
     PEER_REMOVED,
     STORE_MOVED,
-    CHECKPOINT_MADE;
+    CHECKPOINT_MADE,
+    UNPINS_RELEASED;
 
     /// The name in stored data and on the wire; never changed.
     public String word() {

@@ -35,16 +35,28 @@ public final class PeerWork {
   private final Leases leases;
   private final ServiceSettings settings;
   private final Sweeps sweeps;
+  private final RestoreMark mark;
   private final Clock clock;
 
   public PeerWork(
-      PinService service, Peers peers, Sweeps sweeps, ServiceSettings settings, Clock clock) {
+      PinService service,
+      Peers peers,
+      Sweeps sweeps,
+      RestoreMark mark,
+      ServiceSettings settings,
+      Clock clock) {
     this.service = service;
     this.peers = peers;
     this.leases = new Leases(settings.lease());
     this.settings = settings;
     this.sweeps = sweeps;
+    this.mark = mark;
     this.clock = clock;
+  }
+
+  /// Whether the store was restored, and unpins are held back.
+  public RestoreMark restoreMark() {
+    return mark;
   }
 
   /// Records a heartbeat.
@@ -95,8 +107,10 @@ public final class PeerWork {
     int leased = leases.count(peer, now);
     List<Pin> candidates = new ArrayList<>();
     // Both kinds have a share, so that neither starves.
-    candidates.addAll(
-        service.store().work(peer, PinIntent.RELEASED, now, leased + Math.max(1, max / 4)));
+    if (!mark.holdsUnpins()) {
+      candidates.addAll(
+          service.store().work(peer, PinIntent.RELEASED, now, leased + Math.max(1, max / 4)));
+    }
     candidates.addAll(service.store().work(peer, PinIntent.HELD, now, leased + max));
     return leases.take(peer, turn, candidates, max, now);
   }
@@ -123,7 +137,14 @@ public final class PeerWork {
       }
     }
     service.arrivals().arrive(roomy);
-    return outcomes;
+    return mark.holdsUnpins() ? outcomes.stream().map(PeerWork::withoutUnpin).toList() : outcomes;
+  }
+
+  /// An agent does at once what the answer to a stale report says; epoch 0 says nothing.
+  private static Outcome withoutUnpin(Outcome outcome) {
+    return outcome instanceof Outcome.Stale(PinIntent now, _) && now == PinIntent.RELEASED
+        ? new Outcome.Stale(now, 0)
+        : outcome;
   }
 
   /// Pins with a placement on a peer, in the order of the store, without their metadata.

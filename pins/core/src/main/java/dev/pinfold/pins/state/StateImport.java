@@ -9,6 +9,7 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.pins.PastOperation;
 import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.move.Backend;
+import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.pins.state.StateLine.Begin;
 import dev.pinfold.pins.state.StateLine.End;
 import dev.pinfold.pins.state.StateLine.Small;
@@ -115,6 +116,7 @@ public final class StateImport {
                     "the file ends before the state does: its end was lost")
                 .with("lines", lines));
       }
+      RestoreMark.set(into.registry(), begin.at());
       into.registry().remove(KIND, MARK);
       return new Restored(begin.at(), found);
     } catch (JsonProcessingException e) {

@@ -334,4 +334,29 @@ class PeerWorkTest {
     assertNull(none.next());
     assertNotNull(stage.work.placements("a", null, 1).next());
   }
+
+  @Test
+  void afterARestoreNothingIsUnpinnedUntilAnyNodeIsTold() throws Exception {
+    want(0, 2);
+    long epoch = stage.service.store().pin(Stage.cid(0)).placements().get("a").epoch();
+    List<Command.Acknowledge> pinned =
+        List.of(new Command.Acknowledge(Stage.cid(0), "a", epoch, Observation.PINNED, "", 1));
+    stage.work.acknowledge(pinned);
+    stage.service.release(owner, withdrawals(0, 1));
+    RestoreMark.set(stage.registry, stage.clock.instant());
+    RestoreMark mark = new RestoreMark(stage.registry);
+    PeerWork restored =
+        new PeerWork(stage.service, stage.peers, stage.sweeps, mark, stage.settings, stage.clock);
+
+    assertEquals(
+        List.of(Stage.cid(1)),
+        restored.work("a", 10, Duration.ZERO).stream().map(Pin::cid).toList());
+    assertEquals(List.of(new Outcome.Stale(PinIntent.RELEASED, 0)), restored.acknowledge(pinned));
+
+    assertTrue(new RestoreMark(stage.registry).releaseUnpins());
+    mark.step();
+    assertEquals(
+        List.of(Stage.cid(0)),
+        restored.work("a", 10, Duration.ZERO).stream().map(Pin::cid).toList());
+  }
 }

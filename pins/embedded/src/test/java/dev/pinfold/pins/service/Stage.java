@@ -51,7 +51,7 @@ final class Stage implements AutoCloseable {
   final PeerWork work;
   final Housekeeping housekeeping;
   private final Path directory;
-  private final ServiceSettings settings;
+  final ServiceSettings settings;
 
   Stage(Path directory) {
     this(directory, SETTINGS, new HandClock(START));
@@ -68,7 +68,7 @@ final class Stage implements AutoCloseable {
     this.owners = new Owners(registry, clock, new SecureRandom());
     this.service = new PinService(store, peers, settings, clock, new SecureRandom());
     this.sweeps = new Sweeps(service, peers, registry);
-    this.work = new PeerWork(service, peers, sweeps, settings, clock);
+    this.work = new PeerWork(service, peers, sweeps, new RestoreMark(registry), settings, clock);
     this.housekeeping = new Housekeeping(service, peers, sweeps, settings, clock);
   }
 

@@ -45,7 +45,7 @@ final class Importing {
       out.write(
           ("POST /v1/import?owner="
                   + owner
-                  + " HTTP/1.1\r\nHost: bench\r\n"
+                  + " HTTP/1.1\r\nHost: localhost\r\n"
                   + "Content-Type: application/x-ndjson\r\nTransfer-Encoding: chunked\r\n\r\n")
               .getBytes(US_ASCII));
       importing.samples.add(new Sample(System.nanoTime(), 0));

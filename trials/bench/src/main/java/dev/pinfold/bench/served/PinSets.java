@@ -69,12 +69,18 @@ final class PinSets {
     Importing.run(server, WARM_UP_OWNER, pins, WARM_UP_FROM, WARM_UP, report);
   }
 
-  /// A set whose pins are pinned; no server runs on it.
-  Path settled(int pins, boolean plain) throws IOException, InterruptedException {
+  /// A set whose pins may still wait for their peers; no server runs on it.
+  Path imported(int pins, boolean plain) throws IOException, InterruptedException {
     Path set = path(pins, plain);
     if (!has(set, "imported")) {
       make(pins, plain);
     }
+    return set;
+  }
+
+  /// A set whose pins are pinned; no server runs on it.
+  Path settled(int pins, boolean plain) throws IOException, InterruptedException {
+    Path set = imported(pins, plain);
     if (!has(set, "settled")) {
       report.note("telling the server that its peers hold them");
       try (ServerProcess server = ServerProcess.start(plan, set);

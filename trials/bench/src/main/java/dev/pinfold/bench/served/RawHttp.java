@@ -66,7 +66,7 @@ final class RawHttp implements AutoCloseable {
   static byte[] request(String method, String path, String token, String body) {
     byte[] bytes = body.getBytes(UTF_8);
     StringBuilder head = new StringBuilder(256);
-    head.append(method).append(' ').append(path).append(" HTTP/1.1\r\nHost: bench\r\n");
+    head.append(method).append(' ').append(path).append(" HTTP/1.1\r\nHost: localhost\r\n");
     if (!token.isEmpty()) {
       head.append("Authorization: Bearer ").append(token).append("\r\n");
     }

@@ -48,14 +48,14 @@ final class ServerProcess implements AutoCloseable {
   }
 
   /// Starts one and waits until it is ready.
-  static ServerProcess start(Plan plan, Path data) throws IOException {
-    ServerProcess server = launch(plan, data);
+  static ServerProcess start(Plan plan, Path data, String... options) throws IOException {
+    ServerProcess server = launch(plan, data, options);
     server.awaitReady();
     return server;
   }
 
   /// Starts one and does not wait.
-  static ServerProcess launch(Plan plan, Path data) throws IOException {
+  static ServerProcess launch(Plan plan, Path data, String... options) throws IOException {
     Files.createDirectories(data);
     int[] ports = freePorts(3);
     List<String> command = command(plan);
@@ -69,6 +69,7 @@ final class ServerProcess implements AutoCloseable {
     command.addAll(List.of("--pinning-listen", "127.0.0.1:" + ports[1]));
     command.addAll(List.of("--admin-listen", "127.0.0.1:" + ports[2]));
     command.addAll(List.of("--set", "replication.min=2", "--set", "replication.max=3"));
+    command.addAll(List.of(options));
     Path log = data.resolve("server.log");
     long start = System.nanoTime();
     Process process =
@@ -113,8 +114,8 @@ final class ServerProcess implements AutoCloseable {
     return ports;
   }
 
-  /// Runs a command of `pinfold` to its end.
-  static void run(Plan plan, String... words) throws IOException, InterruptedException {
+  /// Runs a command of `pinfold` to its end, and returns what it said.
+  static String run(Plan plan, String... words) throws IOException, InterruptedException {
     List<String> command = command(plan);
     command.addAll(List.of(words));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -126,6 +127,7 @@ final class ServerProcess implements AutoCloseable {
       throw new IllegalStateException(
           String.join(" ", words) + " ended with " + code + ": " + said);
     }
+    return said;
   }
 
   /// Waits until a path of an API is answered with 200.

@@ -19,6 +19,7 @@ import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.PinService.Imported;
 import dev.pinfold.pins.service.Quota;
+import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.pins.service.ServiceSettings;
 import dev.pinfold.pins.service.Sweeps;
 import dev.pinfold.pins.service.Wish;
@@ -134,7 +135,7 @@ final class World {
         service,
         known,
         sweeps,
-        new PeerWork(service, known, sweeps, settings, clock),
+        new PeerWork(service, known, sweeps, new RestoreMark(registry), settings, clock),
         new Housekeeping(service, known, sweeps, settings, clock));
   }
 

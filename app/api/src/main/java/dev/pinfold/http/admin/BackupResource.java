@@ -1,0 +1,100 @@
+package dev.pinfold.http.admin;
+
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.http.Exchange;
+import dev.pinfold.http.json.Json;
+import dev.pinfold.http.json.JsonWriter;
+import dev.pinfold.model.PinIntent;
+import dev.pinfold.model.Rfc3339;
+import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.service.AuditEvent;
+import dev.pinfold.pins.service.RestoreMark;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Tells how the backup is, has it verified, and lets peers unpin after a restore.
+record BackupResource(
+    Supplier<@Nullable Backups> backups, RestoreMark mark, PinStore store, Audit audit) {
+
+  void status(Exchange exchange) {
+    Parameters.of(exchange);
+    Backups there = backups.get();
+    RestoreMark.Restore restore = mark.last();
+    exchange.json(
+        Json.document(
+            json -> {
+              json.beginObject();
+              if (there != null) {
+                print(there.status(), json.beginObject("backup")).endObject();
+              }
+              if (restore != null) {
+                json.beginObject("restored")
+                    .text("moment", Rfc3339.format(restore.moment()))
+                    .bool("unpins_held", restore.holdsUnpins())
+                    .number("unpins_waiting", unpins())
+                    .endObject();
+              }
+              json.endObject();
+            }));
+  }
+
+  private long unpins() {
+    return store.placementCounts(null).entrySet().stream()
+        .filter(count -> count.getKey().intent() == PinIntent.RELEASED)
+        .mapToLong(Map.Entry::getValue)
+        .sum();
+  }
+
+  private static JsonWriter print(Backups.Status status, JsonWriter json) {
+    json.text("to", status.to())
+        .bool("encrypted", status.encrypted())
+        .number("commit", status.commit())
+        .number("lag_ms", status.lag().toMillis())
+        .number("verifications", status.verifications());
+    if (status.base() != null) {
+      json.text("base", Rfc3339.format(status.base()));
+    }
+    Backups.Verified verified = status.verified();
+    if (verified != null) {
+      json.beginObject("verified")
+          .text("at", Rfc3339.format(verified.at()))
+          .number("commit", verified.commit())
+          .number("documents", verified.documents())
+          .endObject();
+    }
+    return json.texts("alerts", status.alerts());
+  }
+
+  void verify(Exchange exchange) {
+    Parameters.of(exchange);
+    Backups there = backups.get();
+    if (there == null) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.NOT_FOUND, "no_backup", "the server makes no backup; set backup.to"));
+    }
+    long number = there.verify();
+    exchange.answer(
+        202,
+        "application/json",
+        Json.document(json -> json.beginObject().number("verification", number).endObject()));
+  }
+
+  void releaseUnpins(Exchange exchange) {
+    Parameters.of(exchange);
+    long waiting = unpins();
+    boolean held = mark.releaseUnpins();
+    if (held) {
+      audit.note(exchange, AuditEvent.Kind.UNPINS_RELEASED, null, waiting + " were waiting");
+    }
+    exchange.json(
+        Json.document(
+            json ->
+                json.beginObject()
+                    .bool("were_held", held)
+                    .number("unpins_waiting", waiting)
+                    .endObject()));
+  }
+}

@@ -1,0 +1,33 @@
+package dev.pinfold.cli.backup;
+
+import dev.pinfold.cli.command.CommandGroup;
+import dev.pinfold.cli.command.Subcommands;
+import java.util.List;
+import picocli.CommandLine;
+
+/// `pinfold backup`.
+public final class BackupCommand {
+
+  public static final String NAME = "backup";
+
+  private BackupCommand() {}
+
+  /// The group, for the arguments behind its name.
+  public static CommandLine commandLine(List<String> arguments) {
+    return CommandGroup.commandLine(
+        NAME,
+        new Subcommands()
+            .with("status", StatusCommand::new)
+            .with("ls", ListCommand::new)
+            .with("verify", VerifyCommand::new)
+            .with("prune", PruneCommand::new)
+            .with("release-unpins", ReleaseCommand::new),
+        arguments,
+        "Tells how the continuous backup is, proves it, and prunes it.",
+        "",
+        "Examples:",
+        "  pinfold serve --set backup.to=/mnt/backup/pins",
+        "  pinfold backup verify",
+        "\"pinfold restore\" is the way back.");
+  }
+}

@@ -1,0 +1,67 @@
+package dev.pinfold.cli.backup;
+
+import dev.pinfold.backup.Archive;
+import dev.pinfold.backup.Timeline;
+import dev.pinfold.cli.command.Column;
+import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.cli.command.Output;
+import dev.pinfold.cli.command.SizeText;
+import dev.pinfold.cli.command.Table;
+import dev.pinfold.node.backup.Archives;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/// `pinfold backup ls`.
+@Command(
+    name = "ls",
+    description = "Lists the times of which every moment can be restored.",
+    footer = {
+      "",
+      "Examples:",
+      "  pinfold backup ls --config /etc/pinfold/pinfold.yaml",
+      "  pinfold backup ls --from /mnt/backup/pins"
+    })
+final class ListCommand implements Callable<Integer> {
+
+  private static final int BRANCH_SHOWN = 8;
+
+  @Mixin CommonOptions common = new CommonOptions();
+  @Mixin ArchiveOptions archive = new ArchiveOptions();
+
+  @Override
+  public Integer call() {
+    Output output = common.output();
+    try (Archive opened = Archives.open(archive.backup(common))) {
+      List<Timeline.Stretch> all = opened.timeline().stretches();
+      if (all.isEmpty()) {
+        output.note("there is no backup at " + opened.location());
+        return ExitCode.NOT_FOUND.number();
+      }
+      try (Table table =
+          output.table(
+              Column.whole("FROM"),
+              Column.whole("TO"),
+              Column.whole("BRANCH"),
+              Column.number("BASES"),
+              Column.number("JOURNAL"),
+              Column.number("PIECES").wide(),
+              Column.number("COMMIT").wide())) {
+        for (Timeline.Stretch one : all) {
+          table.row(
+              one,
+              one.from().toString(),
+              one.to().toString(),
+              one.branch().substring(0, BRANCH_SHOWN),
+              Integer.toString(one.bases()),
+              SizeText.of(one.bytes()),
+              Integer.toString(one.pieces()),
+              Long.toString(one.commit()));
+        }
+      }
+    }
+    return ExitCode.DONE.number();
+  }
+}

@@ -1,0 +1,74 @@
+package dev.pinfold.cli.backup;
+
+import dev.pinfold.backup.Archive;
+import dev.pinfold.backup.Pruning;
+import dev.pinfold.cli.command.Column;
+import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.cli.command.Json;
+import dev.pinfold.cli.command.Output;
+import dev.pinfold.cli.command.SizeText;
+import dev.pinfold.cli.command.Table;
+import dev.pinfold.node.backup.Archives;
+import dev.pinfold.node.config.BackupConfig;
+import java.time.Clock;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// `pinfold backup prune`.
+@Command(
+    name = "prune",
+    description = "Tells what of a backup is not to be kept, and deletes it with --yes.",
+    footer = {
+      "",
+      "Examples:",
+      "  pinfold backup prune --config /etc/pinfold/pinfold.yaml",
+      "  pinfold backup prune --from DIR --set backup.keep-moments=2d --yes",
+      "A server prunes by itself, by backup.keep-moments and backup.keep-bases."
+    })
+final class PruneCommand implements Callable<Integer> {
+
+  @Mixin CommonOptions common = new CommonOptions();
+  @Mixin ArchiveOptions archive = new ArchiveOptions();
+
+  @Option(names = "--yes", description = "Delete it.")
+  boolean yes;
+
+  @Override
+  public Integer call() {
+    BackupConfig config = archive.backup(common);
+    Output output = common.output();
+    try (Archive opened = Archives.open(config)) {
+      Pruning pruning = new Pruning(opened, config.keep(), Clock.systemUTC());
+      try (Table table =
+          output.table(
+              Column.whole("BASE"),
+              Column.number("SIZE"),
+              Column.whole("FATE"),
+              Column.text("WHY", 12))) {
+        for (Pruning.Fate base : pruning.bases()) {
+          table.row(
+              base,
+              base.moment().toString(),
+              SizeText.of(base.bytes()),
+              base.kept() ? "kept" : "goes",
+              base.why());
+        }
+      }
+      output.flush();
+      if (yes) {
+        pruning.run();
+      }
+      String amount =
+          String.format("%,d objects, %s", pruning.objects(), SizeText.of(pruning.bytes()));
+      output.note(
+          Json.object("objects", pruning.objects(), "bytes", pruning.bytes(), "deleted", yes),
+          pruning.objects() == 0
+              ? "nothing is to go"
+              : (yes ? "deleted: " : "--yes deletes ") + amount);
+    }
+    return ExitCode.DONE.number();
+  }
+}

@@ -1,0 +1,90 @@
+package dev.pinfold.cli.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.cli.command.Output;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/// `pinfold backup status`.
+@Command(
+    name = "status",
+    description = "Asks the server how its backup is.",
+    footer = {
+      "",
+      "Example:",
+      "  pinfold backup status",
+      "It ends with 1 if there is an alert, or no backup."
+    })
+final class StatusCommand implements Callable<Integer> {
+
+  @Mixin CommonOptions common = new CommonOptions();
+  @Mixin ServerOptions server = new ServerOptions();
+
+  static JsonNode ask(ApiClient admin) {
+    return Objects.requireNonNull(admin.ask("GET", "/v1/backup", null));
+  }
+
+  @Override
+  public Integer call() {
+    JsonNode status = ask(server.admin());
+    JsonNode backup = status.path("backup");
+    Output output = common.output();
+    if (output.isJson()) {
+      output.json(status);
+    } else {
+      printBackup(backup, output);
+      printRestore(status.path("restored"), output);
+    }
+    return (backup.isObject() && backup.path("alerts").isEmpty()
+            ? ExitCode.DONE
+            : ExitCode.NOT_FOUND)
+        .number();
+  }
+
+  private static void printBackup(JsonNode backup, Output output) {
+    if (!backup.isObject()) {
+      output.line("The server makes no backup; backup.to in its configuration begins one.");
+      return;
+    }
+    long commit = backup.path("commit").asLong();
+    output.line(
+        "to        "
+            + backup.path("to").asText()
+            + (backup.path("encrypted").asBoolean() ? ", encrypted" : ""));
+    output.line(
+        "archived  "
+            + (commit == 0
+                ? "nothing by this server"
+                : String.format(
+                    Locale.ROOT,
+                    "up to commit %d, all until %.1f s ago",
+                    commit,
+                    backup.path("lag_ms").asLong() / 1e3)));
+    output.line("base      " + output.time(backup.path("base").asText("none")));
+    output.line("verified  " + output.time(backup.at("/verified/at").asText("not yet")));
+    backup
+        .path("alerts")
+        .properties()
+        .forEach(
+            alert -> output.line("ALERT     " + alert.getKey() + ": " + alert.getValue().asText()));
+  }
+
+  private static void printRestore(JsonNode restored, Output output) {
+    if (restored.isObject()) {
+      output.line("restored  as of " + restored.path("moment").asText());
+    }
+    if (restored.path("unpins_held").asBoolean()) {
+      output.line(
+          "unpins    "
+              + restored.path("unpins_waiting").asLong()
+              + " wait for: pinfold backup release-unpins");
+    }
+  }
+}

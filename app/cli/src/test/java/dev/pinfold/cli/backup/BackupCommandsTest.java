@@ -1,0 +1,146 @@
+package dev.pinfold.cli.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.pinfold.cli.CommandRun;
+import dev.pinfold.cli.client.RunningServer;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.Priority;
+import dev.pinfold.model.RequestRef;
+import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.RequestQuery;
+import dev.pinfold.pins.service.Owner;
+import dev.pinfold.pins.service.PinService;
+import dev.pinfold.pins.service.Wish;
+import dev.pinfold.pins.service.Withdrawal;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A server with a backup, and what an operator types on a bad day.
+class BackupCommandsTest {
+
+  private static final String KEPT = "QmP63DkAFEnDYNjDYBpyNDfttu1fvUw99x1brscPzpqmmq";
+  private static final String DELETED = "QmP63DkAFEnDYNjDYBpyNDfttu1fvUw99x1brscPzpqmma";
+
+  @TempDir Path directory;
+
+  private String archive() {
+    return directory.resolve("archive").toString();
+  }
+
+  private RunningServer start(String data, int peers) {
+    return RunningServer.start(
+        directory.resolve(data),
+        Map.of(
+            "backup.to", archive(),
+            "backup.every", "100ms",
+            "backup.verify-every", "0s",
+            "backup.restore-if-empty", "true"),
+        peers);
+  }
+
+  private static String said(int code, CommandRun run) {
+    assertEquals(code, run.code(), run::toString);
+    return run.out() + run.err();
+  }
+
+  private static void assertSays(int code, String words, CommandRun run) {
+    assertTrue(said(code, run).contains(words), run::toString);
+  }
+
+  private static Set<List<Object>> requests(RunningServer running) {
+    RequestQuery all = RequestQuery.of(running.server().owners().require("alice").number());
+    return running.server().service().store().requests(all, 10, null).requests().stream()
+        .map(request -> List.<Object>of(request.cid(), request.keyed(), request.spec()))
+        .collect(Collectors.toSet());
+  }
+
+  private static Wish wish(String cid, String name, boolean keyed) {
+    PinSpec.Builder spec =
+        new PinSpec.Builder()
+            .name(name)
+            .metadata(Map.of("album", "\"2024\""))
+            .tags(List.of("photos"))
+            .priority(Priority.HIGH)
+            .expireAt(Instant.parse("2100-01-01T00:00:00Z"));
+    return Wish.of(Cid.parse(cid), spec.build(), keyed);
+  }
+
+  @Test
+  void deletedPinsAndThenTheWholeServerComeBack() throws Exception {
+    Set<List<Object>> wanted;
+    String before;
+    try (RunningServer running = start("data", 1)) {
+      assertSays(0, "every record is as in the database", running.run("backup", "verify"));
+      Owner alice = running.server().owners().ensure("alice");
+      PinService service = running.server().service();
+      service
+          .want(
+              alice,
+              List.of(
+                  wish(KEPT, "kept", true),
+                  wish(DELETED, "один", false),
+                  wish(DELETED, "two", false)))
+          .forEach(Outcome::orThrow);
+      wanted = requests(running);
+      before = Instant.now().toString();
+      assertSays(0, archive(), running.run("backup", "status"));
+      for (RequestRef request : service.store().pin(Cid.parse(DELETED)).requests()) {
+        service
+            .release(alice, List.of(new Withdrawal(Cid.parse(DELETED), request.id(), null, null)))
+            .forEach(Outcome::orThrow);
+      }
+      said(0, running.run("backup", "verify"));
+
+      assertSays(
+          0,
+          "один",
+          running.run("restore", "--from", archive(), "--to", before, "--pins", DELETED));
+      assertEquals(1, requests(running).size());
+      String[] back = {
+        "restore", "--from", archive(), "--to", before, "--pins", "alice," + KEPT, "--yes"
+      };
+      assertSays(0, "2 brought back, 1 still there", running.run(back));
+      assertSays(0, "0 brought back, 3 still there", running.run(back));
+      assertEquals(wanted, requests(running));
+      running.server().owners().ensure("last");
+    }
+
+    String earlier = directory.resolve("earlier").toString();
+    assertSays(
+        0,
+        "2 pins restored",
+        CommandRun.of("restore", "--from", archive(), "--to", before, "--check", earlier));
+    assertSays(4, "has files", CommandRun.of("restore", "--from", archive(), earlier));
+    assertSays(0, "\"bases\":1", CommandRun.of("backup", "ls", "--from", archive(), "--json"));
+    assertSays(0, "nothing is to go", CommandRun.of("backup", "prune", "--from", archive()));
+
+    try (RunningServer running = start("new-disk", 0)) {
+      assertEquals(wanted, requests(running));
+      assertNotNull(running.server().owners().find("last"), "a stop in order loses nothing");
+      assertSays(0, "wait for: pinfold backup release-unpins", running.run("backup", "status"));
+      assertSays(0, "peers unpin again", running.run("backup", "release-unpins"));
+      assertSays(0, "no unpins were held back", running.run("backup", "release-unpins"));
+      assertSays(0, "unpins_released", running.run("events"));
+    }
+  }
+
+  @Test
+  void mistakesAreToldWithTheNextStep() {
+    String data = directory.resolve("data").toString();
+    assertSays(2, "--from", CommandRun.of("restore"));
+    assertSays(
+        2, "zone", CommandRun.of("restore", "--from", archive(), "--to", "2026-12-18T10:15", data));
+    assertSays(1, "there is no backup", CommandRun.of("restore", "--from", archive(), data));
+    assertSays(5, "mount it", CommandRun.of("backup", "ls", "--from", archive() + "/below"));
+  }
+}

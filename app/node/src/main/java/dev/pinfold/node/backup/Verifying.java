@@ -1,0 +1,164 @@
+package dev.pinfold.node.backup;
+
+import dev.pinfold.backup.Archive;
+import dev.pinfold.backup.Archiver;
+import dev.pinfold.backup.Restoration;
+import dev.pinfold.backup.Verification;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.documents.Database;
+import dev.pinfold.documents.storage.Fingerprint;
+import dev.pinfold.http.admin.Backups;
+import dev.pinfold.node.config.BackupConfig;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Verifies the backup on schedule and on request, against the database that is being written.
+///
+/// [#step] is for one thread, the rest for any.
+final class Verifying {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Verifying.class);
+
+  private static final Duration RETRY = Duration.ofHours(1);
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration LOOK = Duration.ofMillis(50);
+
+  private final Database database;
+  private final Archive archive;
+  private final Archiver archiver;
+  private final BackupConfig config;
+  private final Clock clock;
+  private final Instant started;
+  private boolean noteRead;
+  private Instant tried = Instant.MIN;
+
+  private volatile Verification.@Nullable Passed passed;
+  private volatile @Nullable String failure;
+
+  /// Numbers of verifications.
+  private final AtomicLong begun = new AtomicLong();
+
+  private final AtomicLong wanted = new AtomicLong();
+  private volatile long ended;
+
+  Verifying(
+      Database database, Archive archive, Archiver archiver, BackupConfig config, Clock clock) {
+    this.database = database;
+    this.archive = archive;
+    this.archiver = archiver;
+    this.config = config;
+    this.clock = clock;
+    this.started = clock.instant();
+  }
+
+  /// Asks for one that begins from now on, and returns its number.
+  long request() {
+    return wanted.accumulateAndGet(begun.get() + 1, Math::max);
+  }
+
+  /// Verifies if that is due.
+  void step() throws InterruptedException {
+    if (wanted.get() > ended || isDue()) {
+      long number = begun.incrementAndGet();
+      failure = Chore.attempt(this::verify);
+      tried = clock.instant();
+      ended = number;
+    }
+  }
+
+  private boolean isDue() {
+    Archiver.Progress progress = archiver.progress();
+    if (progress == null || progress.base() == null) {
+      noteRead = false;
+      return false;
+    }
+    if (!noteRead) {
+      passed = Verification.last(archive);
+      noteRead = true;
+    }
+    Duration every = config.verifyEvery();
+    Verification.Passed last = passed;
+    return !every.isZero()
+        && (failure == null
+            ? last == null || isOver(last.at(), every)
+            : isOver(tried, Collections.min(List.of(every, RETRY))));
+  }
+
+  /// A time in the future is of a clock that was wrong, and counts likewise.
+  private boolean isOver(Instant since, Duration length) {
+    return Duration.between(since, clock.instant()).abs().compareTo(length) >= 0;
+  }
+
+  private void verify() throws IOException, InterruptedException {
+    Fingerprint original = database.fingerprint();
+    awaitArchived(Objects.requireNonNull(original.last()).number());
+    Path scratch = config.verifyIn().resolve("backup-trial-" + database.identity());
+    try {
+      Verification.Passed now =
+          new Verification(new Restoration(archive, clock, (_, _) -> {}), scratch).run(original);
+      passed = now;
+      LOG.atInfo()
+          .addKeyValue("commit", now.commit())
+          .addKeyValue("documents", now.documents())
+          .log("the backup was restored for a trial, and has what the database has");
+    } catch (ProblemException e) {
+      // What is equal to the database and not well gets no better by another copy.
+      if (e.problem().kind() == Problem.Kind.CORRUPT
+          && !e.problem().code().equals("backup_inconsistent")) {
+        archiver.distrust();
+      }
+      throw e;
+    }
+  }
+
+  private void awaitArchived(long entry) throws InterruptedException {
+    for (long looks = PATIENCE.plus(config.every()).dividedBy(LOOK); looks > 0; looks--) {
+      Archiver.Progress progress = archiver.progress();
+      if (progress != null && progress.base() != null && progress.entry() >= entry) {
+        return;
+      }
+      Thread.sleep(LOOK);
+    }
+    throw notReady("the archive does not catch up with the database");
+  }
+
+  static ProblemException notReady(String why) {
+    return new ProblemException(
+        Problem.of(
+            Problem.Kind.CONFLICT, "backup_not_ready", "nothing can be verified now: " + why));
+  }
+
+  long ended() {
+    return ended;
+  }
+
+  Backups.@Nullable Verified verified() {
+    Verification.Passed last = passed;
+    return last == null ? null : new Backups.Verified(last.at(), last.commit(), last.documents());
+  }
+
+  /// Why the last one failed; null if it did not.
+  @Nullable String failure() {
+    return failure;
+  }
+
+  /// Says that the last one that passed is too long ago; null if it is not.
+  @Nullable String overdue() {
+    Verification.Passed last = passed;
+    Instant since = last == null ? started : last.at();
+    return !config.verifyEvery().isZero() && isOver(since, config.verifyEvery().multipliedBy(2))
+        ? "no trial restore has passed since " + since
+        : null;
+  }
+}

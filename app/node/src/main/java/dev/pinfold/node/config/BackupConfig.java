@@ -1,0 +1,127 @@
+package dev.pinfold.node.config;
+
+import dev.pinfold.backup.Pruning;
+import dev.pinfold.backup.targets.Bucket;
+import dev.pinfold.volumes.spec.KeySource;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import org.jspecify.annotations.Nullable;
+
+/// The continuous backup of the embedded database.
+///
+/// @param to where it is kept, as a bucket or an absolute path
+/// @param bucket that place; null if it is a directory
+/// @param key null if nothing is encrypted
+/// @param verifyEvery zero for never
+/// @param verifyIn where a trial restore makes its directory
+/// @param journalBytes that wait on the local disk at most
+public record BackupConfig(
+    String to,
+    @Nullable Bucket bucket,
+    @Nullable KeySource key,
+    boolean restoreIfEmpty,
+    Duration every,
+    Duration baseEvery,
+    Pruning.Policy keep,
+    Duration verifyEvery,
+    Path verifyIn,
+    long journalBytes,
+    Duration lease) {
+
+  /// Reads it; null if there is to be none.
+  static @Nullable BackupConfig read(ConfigReader reader, Path data, StoreKind store) {
+    String to = Objects.requireNonNullElse(reader.get(BackupSettings.TO), "");
+    Path verifyIn = reader.get(BackupSettings.VERIFY_IN);
+    Duration every = reader.get(BackupSettings.EVERY);
+    BackupConfig config =
+        new BackupConfig(
+            to,
+            bucket(reader, to),
+            key(reader),
+            reader.get(BackupSettings.RESTORE_IF_EMPTY),
+            every,
+            reader.get(BackupSettings.BASE_EVERY),
+            new Pruning.Policy(
+                reader.get(BackupSettings.KEEP_MOMENTS), reader.get(BackupSettings.KEEP_BASES)),
+            reader.get(BackupSettings.VERIFY_EVERY),
+            verifyIn == null ? data : verifyIn,
+            reader.get(BackupSettings.JOURNAL_MAX),
+            // It is renewed when changes are archived.
+            Collections.max(List.of(reader.get(BackupSettings.LEASE), every.multipliedBy(3))));
+    if (to.isEmpty()) {
+      if (reader.sound(BackupSettings.TO)
+          && reader.given().keySet().stream().anyMatch(path -> path.startsWith("backup."))) {
+        reader.wrong(
+            BackupSettings.TO,
+            "other keys of a backup are set, but not its place",
+            "a directory, s3://BUCKET/PREFIX");
+      }
+      return null;
+    }
+    if (store != StoreKind.EMBEDDED) {
+      reader.wrong(
+          BackupSettings.TO,
+          "only the embedded store has a continuous backup",
+          "null; \"pinfold export --all\" saves every store");
+    } else if (config.bucket == null && Path.of(to).startsWith(data.toAbsolutePath().normalize())) {
+      reader.wrong(
+          BackupSettings.TO,
+          "it lies in the data directory, and would be lost with it",
+          "a directory on another disk");
+    }
+    return config;
+  }
+
+  private static @Nullable Bucket bucket(ConfigReader reader, String to) {
+    URI endpoint = reader.get(BackupSettings.S3_ENDPOINT);
+    String region = reader.get(BackupSettings.S3_REGION);
+    Path authorities = reader.get(BackupSettings.S3_CA_FILE);
+    Path credentials = reader.load(BackupSettings.S3_CREDENTIALS_FILE, file -> file);
+    if (endpoint != null && endpoint.getUserInfo() != null) {
+      reader.wrong(
+          BackupSettings.S3_ENDPOINT,
+          "credentials have no place in it",
+          "backup.s3.credentials-file");
+    }
+    if (authorities != null && endpoint != null && endpoint.getScheme().equals("http")) {
+      reader.wrong(
+          BackupSettings.S3_CA_FILE,
+          "the endpoint speaks no TLS",
+          "null, or an endpoint with https://");
+    }
+    Matcher place = BackupSettings.S3.matcher(to);
+    if (!place.matches()) {
+      if (endpoint != null && !to.isEmpty()) {
+        reader.wrong(
+            BackupSettings.TO,
+            "this is a directory, but backup.s3.endpoint names an object store",
+            "s3://BUCKET/PREFIX");
+      }
+      return null;
+    }
+    return new Bucket(
+        place.group(1),
+        place.group(2) == null ? "" : place.group(2) + "/",
+        endpoint,
+        region,
+        authorities,
+        credentials);
+  }
+
+  private static @Nullable KeySource key(ConfigReader reader) {
+    Path file = reader.get(BackupSettings.KEY_FILE);
+    List<String> command = reader.get(BackupSettings.KEY_COMMAND);
+    if (command.isEmpty()) {
+      return file == null ? null : new KeySource.InFile(file);
+    }
+    if (file != null) {
+      reader.wrong(BackupSettings.KEY_COMMAND, "there is a backup.key-file, too", "one of them");
+    }
+    return new KeySource.OfCommand(command);
+  }
+}

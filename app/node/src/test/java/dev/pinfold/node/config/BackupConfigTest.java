@@ -1,0 +1,55 @@
+package dev.pinfold.node.config;
+
+import static dev.pinfold.node.config.ConfigAssertions.mistakes;
+import static dev.pinfold.node.config.ConfigAssertions.parse;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.pinfold.backup.targets.Bucket;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class BackupConfigTest {
+
+  @ParameterizedTest
+  @CsvSource({"s3://pins, ''", "s3://pins/, ''", "s3://pins/a/b.c, a/b.c/", "s3://pins/a/, a/"})
+  void aBucketHasAPrefix(String to, String prefix) {
+    assertEquals(
+        new Bucket("pins", prefix, null, "us-east-1", null, null),
+        parse("backup.to: " + to).backup().bucket());
+  }
+
+  @Test
+  void aDirectoryIsAPathOrAUrl() {
+    assertNull(parse("").backup());
+    assertEquals("/mnt/pins", parse("backup: {to: /mnt/pins/}").backup().to());
+    assertEquals("/mnt/pins", parse("backup.to: file:///mnt/pins").backup().to());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "backup.to:                                        | there is no value",
+        "backup.to: gs://pins                              | neither a directory nor a bucket",
+        "backup.to: s3:/pins                               | neither a directory nor a bucket",
+        "backup.to: s3://id:hush@pins/a                    | neither a directory nor a bucket",
+        "backup.to: pinfold-data/backup                    | would be lost with it",
+        "backup.restore-if-empty: true                     | but not its place",
+        "{store: cql, backup.to: /b}                       | only the embedded store",
+        "backup: {to: /b, keep-bases: weekly}              | is not a grid",
+        "backup: {to: /b, key-file: }                      | there is no value",
+        "backup: {to: /b, key-file: pom.xml, key-command: cat} | key-file, too",
+        "backup: {to: pins, s3.endpoint: \"http://localhost\"} | names an object store",
+      })
+  void whatWouldProtectNothingIsRefused(String yaml, String words) {
+    List<String> found = mistakes(yaml);
+    assertEquals(1, found.size(), found::toString);
+    assertTrue(found.getFirst().contains(words), found::toString);
+    assertFalse(found.getFirst().contains("hush"));
+  }
+}

@@ -1,0 +1,144 @@
+package dev.pinfold.acceptance;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.File;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/// MinIO as a process of its own, with the bucket `pins`, behind a line that can be slow or break.
+final class ObjectStore implements AutoCloseable {
+
+  static final String SECRET = "a-secret-of-the-store";
+
+  /// How long each read of the line waits.
+  volatile int delayMillis;
+
+  /// Each read of the line that has more bytes passes so many, and ends its connection.
+  volatile int cutAt = Integer.MAX_VALUE;
+
+  private final Path directory;
+  private final ServerSocket line = listen();
+  private final int port;
+  private Process process;
+
+  /// Starts it; the test is left out where there is no `minio` on the `PATH`.
+  ObjectStore(Path directory) throws Exception {
+    assumeTrue(
+        Stream.of(System.getenv("PATH").split(File.pathSeparator))
+            .anyMatch(folder -> Files.isExecutable(Path.of(folder, "minio"))),
+        "there is no minio");
+    this.directory = directory;
+    try (ServerSocket free = listen()) {
+      this.port = free.getLocalPort();
+    }
+    Files.createDirectories(directory.resolve("drive/pins"));
+    Files.writeString(
+        credentials(),
+        "[default]\naws_access_key_id = pinfold\naws_secret_access_key = " + SECRET + "\n");
+    start();
+    Thread.startVirtualThread(this::accept);
+  }
+
+  private static ServerSocket listen() throws IOException {
+    return new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+  }
+
+  Path credentials() {
+    return directory.resolve("credentials");
+  }
+
+  URI endpoint() {
+    return URI.create("http://127.0.0.1:" + line.getLocalPort());
+  }
+
+  void start() throws Exception {
+    ProcessBuilder minio =
+        new ProcessBuilder(
+                "minio",
+                "server",
+                "--address",
+                "127.0.0.1:" + port,
+                "--certs-dir",
+                "certs",
+                "drive")
+            .directory(directory.toFile())
+            .redirectErrorStream(true)
+            .redirectOutput(Folders.target("servers").resolve("minio.log").toFile());
+    minio
+        .environment()
+        .putAll(
+            Map.of(
+                "MINIO_ROOT_USER",
+                "pinfold",
+                "MINIO_ROOT_PASSWORD",
+                SECRET,
+                "MINIO_UPDATE",
+                "off",
+                "MINIO_BROWSER",
+                "off"));
+    process = minio.start();
+    Http direct = Http.at(URI.create("http://127.0.0.1:" + port));
+    Await.until(
+        "the object store serves",
+        () -> direct.untilAnswered("GET", "/minio/health/cluster").status() == 200);
+  }
+
+  void kill() throws InterruptedException {
+    process.destroyForcibly().waitFor();
+  }
+
+  private void accept() {
+    while (!line.isClosed()) {
+      try {
+        Socket client = line.accept();
+        Thread.startVirtualThread(() -> connect(client));
+      } catch (IOException _) {
+        // It is closed.
+      }
+    }
+  }
+
+  private void connect(Socket client) {
+    try (client;
+        Socket store = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      Thread.startVirtualThread(() -> pass(store, client));
+      pass(client, store);
+    } catch (IOException _) {
+      // The store is away, as the client sees.
+    }
+  }
+
+  private void pass(Socket from, Socket to) {
+    byte[] buffer = new byte[1 << 16];
+    try (from;
+        to) {
+      to.setTcpNoDelay(true);
+      for (int read = from.getInputStream().read(buffer);
+          read >= 0;
+          read = from.getInputStream().read(buffer)) {
+        Thread.sleep(delayMillis);
+        int passed = Math.min(read, cutAt);
+        to.getOutputStream().write(buffer, 0, passed);
+        if (passed < read) {
+          return;
+        }
+      }
+    } catch (IOException | InterruptedException _) {
+      // One side has gone, and the other is closed with it.
+    }
+  }
+
+  @Override
+  public void close() throws IOException, InterruptedException {
+    line.close();
+    kill();
+  }
+}

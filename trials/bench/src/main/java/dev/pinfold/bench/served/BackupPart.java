@@ -1,0 +1,178 @@
+package dev.pinfold.bench.served;
+
+import dev.pinfold.backup.targets.Disk;
+import dev.pinfold.bench.Report;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// A server with a backup in a local directory: what the archive gets, against Litestream's way and
+/// against copies of all files, and how long the way back takes, against a plain copy.
+///
+/// A day of changes is one new pin for each hundred, one by one, and as many that peers report as
+/// pinned.
+record BackupPart(Plan plan, PinSets sets, Report report) {
+
+  private static final double RESTORE_SECONDS = 60;
+  private static final int CLIENTS = 64;
+  private static final double RATE = 2_000;
+  private static final double DAY = 86_400;
+
+  /// Litestream writes a file a second, and merges each 30 seconds, 5 minutes and hour.
+  private static final double LITESTREAM_WRITES = DAY + DAY / 30 + DAY / 300 + DAY / 3_600;
+
+  private static final String BASE = "pinfold_backup_base_timestamp_seconds";
+  private static final String BYTES = "pinfold_backup_written_bytes_total";
+
+  void run() throws IOException, InterruptedException {
+    for (int pins : plan.sizes()) {
+      Path data = sets.copy(sets.imported(pins, false), "backup");
+      Path archive = sets.empty("archive");
+      double journal = day(data, archive, pins);
+      double seconds = restore(archive, pins);
+      double plain = copy(data.resolve("pins"));
+      figure(
+          "restore, against a synced copy of the files",
+          pins,
+          seconds / plain,
+          "times",
+          Report.print(plain) + " s");
+      try (ServerProcess server = start(data, archive, "1s")) {
+        long begun = Instant.now().getEpochSecond() - 5;
+        Scrape scrape = await(server, now -> now.value(BASE) >= begun);
+        double sent = journal + scrape.value(BYTES);
+        figure(
+            "bytes a day, against a daily copy of all files",
+            pins,
+            sent / PinSets.bytes(data),
+            "times",
+            Report.print(journal / 1e6)
+                + " MB of journal, "
+                + Report.print(scrape.value(BYTES) / 1e6)
+                + " of the next base");
+      }
+      PinSets.delete(data);
+      PinSets.delete(archive);
+    }
+    requests();
+  }
+
+  private ServerProcess start(Path data, Path archive, String baseEvery) throws IOException {
+    return ServerProcess.start(
+        plan,
+        data,
+        "--set=backup.to=" + archive,
+        "--set=backup.verify-every=0s",
+        "--set=backup.base-every=" + baseEvery);
+  }
+
+  private static Scrape await(ServerProcess server, Predicate<Scrape> wanted)
+      throws IOException, InterruptedException {
+    for (Scrape now = server.scrape(); ; now = server.scrape()) {
+      if (wanted.test(now)) {
+        return now;
+      }
+      if (now.value("pinfold_backup_alert{alert=\"base\"}")
+              + now.value("pinfold_backup_alert{alert=\"archiving\"}")
+          > 0) {
+        throw new IllegalStateException("the backup fails; the log of the server says why");
+      }
+      Thread.sleep(100);
+    }
+  }
+
+  /// Makes the first base, and a day of changes behind it.
+  ///
+  /// @return the bytes that the archive got for those
+  private double day(Path data, Path archive, int pins) throws IOException, InterruptedException {
+    try (ServerProcess server = start(data, archive, "1d");
+        PretendPeers _ = PretendPeers.start(server)) {
+      long begun = System.nanoTime();
+      Scrape based = await(server, now -> now.value(BASE) > 0);
+      figure(
+          "first base",
+          pins,
+          (System.nanoTime() - begun) / 1e9,
+          "s",
+          Report.print(based.value(BYTES) / 1e6) + " MB");
+      while (server.scrape().pins() < based.pins() + pins / 100) {
+        post(server, RATE, Duration.ofMillis(500));
+      }
+      Settling.run(server, pins / 100, report);
+      Thread.sleep(2_000);
+      return server.scrape().value(BYTES) - based.value(BYTES);
+    }
+  }
+
+  private static void post(ServerProcess server, double rate, Duration time)
+      throws IOException, InterruptedException {
+    new OpenLoop(server.clusterPort(), CLIENTS, rate, time).run(Posts.fresh(Posts.CLUSTER, ""));
+  }
+
+  private double restore(Path archive, int pins) throws IOException, InterruptedException {
+    Path back = sets.empty("restored");
+    long begun = System.nanoTime();
+    String said =
+        ServerProcess.run(plan, "restore", "--from", archive.toString(), "--json", back.toString());
+    double seconds = (System.nanoTime() - begun) / 1e9;
+    report.note(said.strip());
+    report.figure(
+        Plan.Part.BACKUP,
+        "restore with a day of changes",
+        pins,
+        seconds,
+        "s",
+        Report.Goal.atMost(RESTORE_SECONDS),
+        "");
+    PinSets.delete(back);
+    return seconds;
+  }
+
+  private double copy(Path database) throws IOException {
+    Path copy = Files.createDirectory(sets.empty("copy"));
+    long begun = System.nanoTime();
+    try (Stream<Path> files = Files.list(database)) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        Disk.sync(Files.copy(file, copy.resolve(file.getFileName())));
+      }
+    }
+    double seconds = (System.nanoTime() - begun) / 1e9;
+    PinSets.delete(copy);
+    return seconds;
+  }
+
+  /// Counts the requests of a server that has changes in every second.
+  private void requests() throws IOException, InterruptedException {
+    try (ServerProcess server = start(sets.empty("backup"), sets.empty("archive"), "1d");
+        PretendPeers _ = PretendPeers.start(server)) {
+      await(server, now -> now.value(BASE) > 0);
+      post(server, 10, Duration.ofSeconds(2));
+      Scrape before = server.scrape();
+      long begun = System.nanoTime();
+      post(server, 10, Duration.ofSeconds(plan.quick() ? 32 : 96));
+      double days = (System.nanoTime() - begun) / 1e9 / DAY;
+      Scrape after = server.scrape();
+      for (String kind : List.of("write", "list", "read", "delete")) {
+        String name = "pinfold_backup_requests_total{kind=\"" + kind + "\"}";
+        double daily = (after.value(name) - before.value(name)) / days;
+        figure(
+            "requests: " + kind,
+            after.pins(),
+            daily,
+            "/day",
+            kind.equals("write")
+                ? Report.print(daily / LITESTREAM_WRITES) + " times Litestream's"
+                : "");
+      }
+    }
+  }
+
+  private void figure(String work, long pins, double value, String unit, String note) {
+    report.figure(Plan.Part.BACKUP, work, pins, value, unit, null, note);
+  }
+}
