@@ -3,6 +3,8 @@ package dev.pinfold.agent;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
@@ -49,6 +51,7 @@ final class Heartbeats {
   }
 
   void run() throws InterruptedException {
+    Duration interval = INTERVAL_MAX;
     while (true) {
       try {
         Heartbeat.Answer answer = coordinator.heartbeat(current.get());
@@ -61,10 +64,12 @@ final class Heartbeats {
         server.answered(ServerLine.Call.HEARTBEAT);
         backoff.succeeded();
         onCollection.accept(answer.collection());
-        now.await(backoff.around(clamp(answer.interval())));
+        interval = clamp(answer.interval());
+        now.await(backoff.around(interval));
       } catch (RuntimeException e) {
         server.failed(ServerLine.Call.HEARTBEAT, e);
-        now.await(backoff.failed());
+        // A server that is back waits for three intervals, and then takes the peer for down.
+        now.await(Collections.min(List.of(backoff.failed(), backoff.around(interval))));
       }
     }
   }

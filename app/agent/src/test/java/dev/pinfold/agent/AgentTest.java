@@ -643,4 +643,15 @@ final class AgentTest {
     assertEquals(List.of(new Drift("unpinned-since", false)), server.drifts());
     Await.until("there is a new session", () -> !server.heartbeat().session().equals(session));
   }
+
+  @Test
+  void heartbeatsKeepTheirIntervalWhileTheServerIsAway() {
+    Duration day = Duration.ofDays(1);
+    Duration soon = Duration.ofMillis(20);
+    Agent agent = agent(LIMITS, new AgentOptions.Times(soon, soon, day, day, day, soon, day, day));
+    Await.until("it has compared", () -> agent.figures().lastVerification() != null);
+    server.away(true);
+    int before = server.heartbeatCalls.get();
+    Await.until("it goes on asking", () -> server.heartbeatCalls.get() > before + 5);
+  }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,9 @@ final class MemoryCoordinator implements Coordinator {
   private @Nullable String poison;
   private @Nullable String collection;
   private volatile @Nullable String restore;
+
+  /// Also those that failed.
+  final AtomicInteger heartbeatCalls = new AtomicInteger();
 
   private static Status queued(WorkItem item) {
     return item.action() == WorkItem.Action.PIN ? Status.QUEUED : Status.UNPIN_QUEUED;
@@ -155,6 +159,7 @@ final class MemoryCoordinator implements Coordinator {
 
   @Override
   public Heartbeat.Answer heartbeat(Heartbeat now) {
+    heartbeatCalls.incrementAndGet();
     return call(
         () -> {
           if (heartbeat == null || !heartbeat.session().equals(now.session())) {
