@@ -110,7 +110,7 @@
     <!-- The lint of main code; a module may replace one part of it and keep the rest. -->
     <lint.javac>-Xlint:all,-processing,-serial</lint.javac>
     <lint.failOnWarning>true</lint.failOnWarning>
-    <lint.errorProne>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-.* -Xep:ArrayRecordComponent:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:RefactorSwitch:OFF -Xep:EnumOrdinal:OFF -Xep:NonApiType:OFF -Xep:IntLongMath:OFF -Xep:GuardedBy:ERROR -Xep:NullAway:ERROR -Xep:RequireExplicitNullMarking:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.pinfold -XepOpt:NullAway:JSpecifyMode=true</lint.errorProne>
+    <lint.errorProne>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/(lint/)?generated-.* -Xep:ArrayRecordComponent:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:RefactorSwitch:OFF -Xep:EnumOrdinal:OFF -Xep:NonApiType:OFF -Xep:IntLongMath:OFF -Xep:GuardedBy:ERROR -Xep:NullAway:ERROR -Xep:RequireExplicitNullMarking:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.pinfold -XepOpt:NullAway:JSpecifyMode=true</lint.errorProne>
     <lint.errorProne.tests>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:GuardedBy:ERROR -Xep:NullAway:OFF -Xep:RequireExplicitNullMarking:OFF -XepOpt:NullAway:AnnotatedPackages=dev.pinfold</lint.errorProne.tests>
   </properties>
 
@@ -580,6 +580,13 @@
         <lint.errorProne.tests>-Xlint:none</lint.errorProne.tests>
         <spotless.check.skip>true</spotless.check.skip>
       </properties>
+    </profile>
+    <profile>
+      <!-- Classes of its own, so that lint can run beside the tests, and passes over nothing that was compiled without it. -->
+      <id>lint</id>
+      <build>
+        <directory>${project.basedir}/target/lint</directory>
+      </build>
     </profile>
     <profile>
       <!-- What a library has beside its classes, and a description that needs no other: ./dev publish. -->

@@ -30,8 +30,6 @@ build_command() {
   local log=$target/build.log modules=("${poms[@]#"$root/"}")
   require_tools jdk maven
   say 'building the command: once, and after a change of the sources'
-  mkdir -p "$root/target"
-  touch "$root/target/without-lint"
   # Standard output belongs to the command that follows. Threads: two modules at a time need each other least. The compiler
   # of a build that takes seconds does not earn back what optimizing itself costs.
   if ! (cd "$root" && MAVEN_OPTS="-XX:+UseSerialGC -XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" \
