@@ -77,6 +77,9 @@ public final class Pinfold implements RootCommand, Runnable {
 
   /// Runs one command and ends the process with its exit code.
   public static void main(String[] arguments) {
+    // Else picocli opens every jar in search of Groovy, and loads converters that no option needs.
+    System.setProperty("picocli.disable.closures", "true");
+    System.setProperty("picocli.converters.excludes", "java.sql.*,java.time.*");
     int code;
     boolean isEnding;
     try (Interruption interruption = new Interruption()) {

@@ -242,13 +242,6 @@ public final class Node implements AutoCloseable {
   }
 
   private void logStart(long nanos) {
-    addresses()
-        .forEach(
-            (name, address) ->
-                LOG.atInfo()
-                    .addKeyValue("api", name)
-                    .addKeyValue("address", address)
-                    .log("an API is offered"));
     LOG.atInfo()
         .addKeyValue("data", parts.config().data())
         .addKeyValue("store", parts.mover().serving().name())

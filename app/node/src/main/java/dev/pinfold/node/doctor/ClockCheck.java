@@ -1,5 +1,6 @@
 package dev.pinfold.node.doctor;
 
+import java.time.temporal.ChronoUnit;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -50,7 +51,7 @@ final class ClockCheck {
     List<Finding> findings = new ArrayList<>();
     Instant now = clock.instant();
     if (now.isBefore(EARLIEST) || now.isAfter(EARLIEST.plus(LATEST_AHEAD))) {
-      findings.add(Finding.failed("clock", "it says " + now, "set the clock"));
+      findings.add(Finding.failed("clock", "it says " + now.truncatedTo(ChronoUnit.SECONDS), "set the clock"));
     }
     Finding steps = steps();
     if (steps != null) {
@@ -75,7 +76,7 @@ final class ClockCheck {
       }
     }
     if (findings.isEmpty()) {
-      findings.add(Finding.ok("clock", "it says " + now + " and goes evenly"));
+      findings.add(Finding.ok("clock", "it says " + now.truncatedTo(ChronoUnit.SECONDS) + " and goes evenly"));
     }
     return findings;
   }
