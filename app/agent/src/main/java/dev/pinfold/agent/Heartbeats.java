@@ -18,6 +18,9 @@ final class Heartbeats {
   private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
   private static final Duration INTERVAL_MAX = Duration.ofHours(1);
 
+  /// Until the server has named one.
+  private static final Duration INTERVAL_FIRST = Duration.ofSeconds(10);
+
   private final Coordinator coordinator;
   private final Supplier<Heartbeat> current;
   private final Consumer<@Nullable String> onCollection;
@@ -51,7 +54,7 @@ final class Heartbeats {
   }
 
   void run() throws InterruptedException {
-    Duration interval = INTERVAL_MAX;
+    Duration interval = INTERVAL_FIRST;
     while (true) {
       try {
         Heartbeat.Answer answer = coordinator.heartbeat(current.get());

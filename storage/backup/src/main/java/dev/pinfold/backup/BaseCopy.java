@@ -65,7 +65,10 @@ record BaseCopy(Database database, Archive archive, Path scratch, InstantSource 
 
   /// Whether the archive has all of some chunks.
   boolean areThere(List<Chunk> chunks) {
-    return archive.list(Chunk.FOLDER).keySet().containsAll(chunks.stream().map(Chunk::name).toList());
+    return archive
+        .list(Chunk.FOLDER)
+        .keySet()
+        .containsAll(chunks.stream().map(Chunk::name).toList());
   }
 
   private List<Chunk> send(Path file, Set<String> there, Hold hold) throws IOException {

@@ -62,14 +62,15 @@ final class PinReturn {
       past.forEach(names, this::add);
       flush();
     }
+    common.output().flush();
     common
         .output()
         .note(
             admin == null
                 ? String.format(
-                    "%,d requests; with --yes the running server gets those that it lacks", found)
+                    "requests: %,d; with --yes the running server gets those that it lacks", found)
                 : String.format(
-                    "%,d requests: %,d brought back, %,d still there, %,d refused",
+                    "requests: %,d; %,d brought back, %,d still there, %,d refused",
                     found, made, found - made - refused, refused));
     return refused == 0 ? ExitCode.DONE : ExitCode.INVALID;
   }

@@ -5,11 +5,14 @@ import dev.pinfold.backup.Moment;
 import dev.pinfold.backup.Restoration;
 import dev.pinfold.backup.Verification;
 import dev.pinfold.backup.targets.Disk;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.ServerOptions;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Input;
 import dev.pinfold.cli.command.Json;
+import dev.pinfold.cli.command.NextStep;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.Progress;
 import dev.pinfold.documents.Database;
@@ -187,6 +190,14 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   private void restoreState(String file) throws IOException {
+    Path path = Path.of(file);
+    if (!file.equals(Input.STANDARD) && (Files.isDirectory(path) || Files.notExists(path))) {
+      throw new ProblemException(
+          Problem.of(Problem.Kind.NOT_FOUND, "file_not_found", "there is no file " + file)
+              .with(
+                  NextStep.DETAIL,
+                  "a backup is named with --from, a new data directory with --data"));
+    }
     common.interruption().watch();
     Output output = common.output();
     try (Input in = common.open(file);

@@ -22,6 +22,8 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
 
 /// `pinfold backup verify`.
 @Command(
@@ -32,7 +34,7 @@ import picocli.CommandLine.Mixin;
       "Examples:",
       "  pinfold backup verify",
       "  pinfold backup verify --from /mnt/backup/pins --to 3d",
-      "The running server does it. With --from or --to this command does, in",
+      "The running server does it. With --from, --config or --to this command does, in",
       "backup.verify-in or among temporary files, and has nothing to compare with."
     })
 final class VerifyCommand implements Callable<Integer> {
@@ -44,9 +46,14 @@ final class VerifyCommand implements Callable<Integer> {
   @Mixin MomentOptions when = new MomentOptions();
   @Mixin ServerOptions server = new ServerOptions();
 
+  @Spec CommandSpec spec = CommandSpec.create();
+
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (archive.from != null || archive.keyFile != null || when.isGiven()) {
+    if (archive.from != null
+        || archive.keyFile != null
+        || spec.commandLine().getParseResult().hasMatchedOption("--config")
+        || when.isGiven()) {
       here();
     } else {
       byServer(server.admin());

@@ -137,6 +137,7 @@ class BackupCommandsTest {
   @Test
   void mistakesAreToldWithTheNextStep() {
     String data = directory.resolve("data").toString();
+    assertSays(1, "--from", CommandRun.of("restore", directory.toString()));
     assertSays(2, "--from", CommandRun.of("restore"));
     assertSays(
         2, "zone", CommandRun.of("restore", "--from", archive(), "--to", "2026-12-18T10:15", data));

@@ -1,9 +1,9 @@
 package dev.pinfold.node.doctor;
 
-import java.time.temporal.ChronoUnit;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -51,7 +51,9 @@ final class ClockCheck {
     List<Finding> findings = new ArrayList<>();
     Instant now = clock.instant();
     if (now.isBefore(EARLIEST) || now.isAfter(EARLIEST.plus(LATEST_AHEAD))) {
-      findings.add(Finding.failed("clock", "it says " + now.truncatedTo(ChronoUnit.SECONDS), "set the clock"));
+      findings.add(
+          Finding.failed(
+              "clock", "it says " + now.truncatedTo(ChronoUnit.SECONDS), "set the clock"));
     }
     Finding steps = steps();
     if (steps != null) {
@@ -76,7 +78,9 @@ final class ClockCheck {
       }
     }
     if (findings.isEmpty()) {
-      findings.add(Finding.ok("clock", "it says " + now.truncatedTo(ChronoUnit.SECONDS) + " and goes evenly"));
+      findings.add(
+          Finding.ok(
+              "clock", "it says " + now.truncatedTo(ChronoUnit.SECONDS) + " and goes evenly"));
     }
     return findings;
   }
