@@ -111,7 +111,9 @@ record BackupPart(Plan plan, PinSets sets, Report report) {
 
   private static void post(ServerProcess server, double rate, Duration time)
       throws IOException, InterruptedException {
-    new OpenLoop(server.clusterPort(), CLIENTS, rate, time).run(Posts.fresh(Posts.CLUSTER, ""));
+    // A connection that waits long for its first request is closed.
+    int clients = (int) Math.min(CLIENTS, rate);
+    new OpenLoop(server.clusterPort(), clients, rate, time).run(Posts.fresh(Posts.CLUSTER, ""));
   }
 
   private double restore(Path archive, int pins) throws IOException, InterruptedException {
