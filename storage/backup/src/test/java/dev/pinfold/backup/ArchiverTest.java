@@ -179,4 +179,11 @@ class ArchiverTest extends WithLedger {
     calls.removeIf(call -> call.contains(" lease"));
     assertEquals(3, calls.size(), calls::toString);
   }
+
+  @Test
+  void aTargetThatKeepsNoSecondWriterOutIsRefused() {
+    target.overwrites = true;
+    assertProblem("backup_target_unsuitable", ledger::begin);
+    assertProblem("backup_target_unsuitable", ledger::archive);
+  }
 }

@@ -17,6 +17,9 @@ final class FailingTarget implements Target {
   volatile Hook before = _ -> {};
   volatile Hook after = _ -> {};
 
+  /// As stores do that know no conditions.
+  volatile boolean overwrites;
+
   private final Target real;
 
   FailingTarget(Target real) {
@@ -46,7 +49,7 @@ final class FailingTarget implements Target {
   @Override
   public boolean putIfAbsent(String name, byte[] bytes) throws IOException {
     before.at("put " + name);
-    boolean stored = real.putIfAbsent(name, bytes);
+    boolean stored = real.putIfAbsent(name, bytes) || overwrites;
     after.at("put " + name);
     return stored;
   }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.volumes.spec.Grid;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,13 +25,13 @@ class RandomFailuresTest extends WithLedger {
 
   @Test
   void archivedMomentsComeBack() throws Exception {
-    run(0, 40, 3);
+    run(0, 40, 2);
   }
 
   @Tag("backups")
   @RepeatedTest(10)
   void archivedMomentsComeBackAtLength(RepetitionInfo seed) throws Exception {
-    run(seed.getCurrentRepetition(), 200, 20);
+    run(seed.getCurrentRepetition(), 200, 10);
   }
 
   private void run(long seed, int steps, int restores) throws Exception {
@@ -81,6 +82,17 @@ class RandomFailuresTest extends WithLedger {
     assertTrue(failures > 0);
     pieces(1);
     ledger.assertNewest();
+    assertSome(archived, restores, random);
+
+    List<Instant> kept = archived.subList(archived.size() * 3 / 4, archived.size());
+    Duration window = Duration.between(kept.getFirst(), ledger.history.lastKey());
+    ledger.pass(Duration.ofHours(1));
+    new Pruning(ledger.archive, new Pruning.Policy(window, ALL.bases()), ledger.clock).run();
+    ledger.assertRestores(kept.getFirst());
+    assertSome(kept, restores, random);
+  }
+
+  private void assertSome(List<Instant> archived, int restores, Random random) throws IOException {
     for (int i = 0; i < restores; i++) {
       ledger.assertRestores(archived.get(random.nextInt(archived.size())));
     }
