@@ -23,7 +23,7 @@ class HistoriesTest {
   private static final int MANY = Integer.getInteger("histories.runs", 200);
   private static final int SEEDS = 20;
   private static final String ENGINE = "dev.pinfold.documents.transaction.Engine";
-  private static final String TRANSACTION = "dev.pinfold.documents.transaction.Transaction";
+  private static final String LOCKS = "dev.pinfold.documents.transaction.TransactionLocks";
   private static final String DATABASE_TRANSACTION = "dev.pinfold.documents.DatabaseTransaction";
 
   @TempDir Path directory;
@@ -63,12 +63,12 @@ class HistoriesTest {
   /// An engine that is broken, and one of the names of what it then shows.
   enum Broken {
     READS_TAKE_NO_LOCKS(
-        "G-single", Mutation.redirect(TRANSACTION, "lock", "LockTable", "lock", "readsUnlocked")),
+        "G-single", Mutation.redirect(LOCKS, "lock", "LockTable", "lock", "readsUnlocked")),
     SEARCHES_LOCK_NO_COLUMNS(
         "phantom",
         Mutation.drop(DATABASE_TRANSACTION, "find", "DatabaseTransaction", "lockColumns")),
     WRITERS_LOCK_NO_COLUMNS(
-        "phantom", Mutation.redirect(TRANSACTION, "lock", "LockTable", "lock", "columnsUnlocked")),
+        "phantom", Mutation.redirect(LOCKS, "lock", "LockTable", "lock", "columnsUnlocked")),
     LOCKS_ARE_RELEASED_BEFORE_THE_COMMIT(
         "G-single",
         Mutation.redirect(ENGINE, "transact", "LockTable", "acquire", "acquireAndRemember"),
