@@ -90,6 +90,9 @@ final class Judge {
 
   private void unassigned(Pin before, Pin pin, String peer, Cause cause) {
     boolean hasIt = world.peer(peer) != null && world.has(peer, pin.cid());
+    if (hasIt) {
+      world.peer(peer).unassigned(pin.cid());
+    }
     check(
         Rule.COPIES_STAY,
         pin.replicationMin() > 0 || world.peer(peer) == null,
@@ -107,10 +110,13 @@ final class Judge {
         () -> peer + " is to unpin what others have taken over: " + world.describe(pin));
   }
 
-  /// True if none of the peers that are left was chosen after this one.
-  private static boolean isLast(Pin before, Pin after, String peer) {
+  /// True if none of the peers that are left was chosen after this one. Lost peers do not count:
+  /// they stay allocated for their return, and have taken nothing over.
+  private boolean isLast(Pin before, Pin after, String peer) {
+    Peers peers = world.server().peers();
     int place = before.allocations().indexOf(peer);
     return after.allocations().stream()
+        .filter(other -> peers.find(other) != null && !peers.isLost(peers.find(other)))
         .noneMatch(other -> before.allocations().indexOf(other) > place);
   }
 

@@ -74,6 +74,12 @@ final class SimulatedPeer {
     acknowledged.clear();
   }
 
+  /// The server wants a copy gone. If it takes that back, it cannot know whether the copy is still
+  /// there, and has to ask for it again.
+  void unassigned(Cid cid) {
+    acknowledged.remove(cid);
+  }
+
   boolean hasRoom() {
     return free != 0;
   }

@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Worlds in which peers come, go, fail and fill up while owners pin: copies are kept as promised.
 /// A failure names its seed and its last steps; `-Dworld.first=SEED -Dworld.count=1` does it again.
@@ -30,6 +32,13 @@ class WorldTest {
   @Test
   void copiesAreKept() {
     run(Long.getLong("world.first", 0), Long.getLong("world.count", 1_000), MemoryPinStore::new);
+  }
+
+  /// A lost peer behind one that returns; an unpin that is taken back before it is done.
+  @ParameterizedTest
+  @ValueSource(longs = {2_464, 53_581})
+  void copiesAreKeptInRareWorlds(long seed) {
+    run(seed, 1, MemoryPinStore::new);
   }
 
   @Test
