@@ -25,6 +25,7 @@ import dev.pinfold.pins.documents.DocumentPinStore;
 import dev.pinfold.pins.documents.DocumentRegistry;
 import dev.pinfold.pins.move.Backend;
 import dev.pinfold.pins.rules.PinRules;
+import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.pins.state.StateExport;
 import dev.pinfold.pins.state.StateImport;
 import java.io.ByteArrayInputStream;
@@ -239,6 +240,9 @@ class StateTest {
     }
     Backend store = store("store");
     restore(written, store);
+    // The one record that a restore adds.
+    assertTrue(new RestoreMark(store.registry()).holdsUnpins());
+    store.registry().remove("server", "restored");
     assertEquals(kept(written), kept(export(store, () -> {})));
   }
 
