@@ -156,7 +156,7 @@ final class Judge {
         before.status() != PinStatus.FAILED
             || after.status() == PinStatus.FAILED
             || cause != Cause.WORK
-            || !before.placements().keySet().containsAll(after.placements().keySet()),
+            || !wantedOn(before).containsAll(wantedOn(after)),
         () -> "it was failed, and is " + world.describe(after));
     check(
         Rule.PINNED_IS_FINAL,
@@ -164,6 +164,14 @@ final class Judge {
             || after.status() == PinStatus.PINNED
             || holders(after) == 0,
         () -> "it was pinned, and is " + world.describe(after));
+  }
+
+  /// The peers that are to hold a pin; not those that have yet to unpin it.
+  private static List<String> wantedOn(Pin pin) {
+    return pin.placements().entrySet().stream()
+        .filter(entry -> entry.getValue().status().intent() == PinIntent.HELD)
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   // ---- when trouble has ended

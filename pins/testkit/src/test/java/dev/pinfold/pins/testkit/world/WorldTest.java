@@ -34,9 +34,10 @@ class WorldTest {
     run(Long.getLong("world.first", 0), Long.getLong("world.count", 1_000), MemoryPinStore::new);
   }
 
-  /// A lost peer behind one that returns; an unpin that is taken back before it is done.
+  /// A lost peer behind one that returns; an unpin that is taken back before it is done; a new peer
+  /// that was to unpin a failed pin, and is given it.
   @ParameterizedTest
-  @ValueSource(longs = {2_464, 53_581})
+  @ValueSource(longs = {2_464, 53_581, 38_468, 62_453})
   void copiesAreKeptInRareWorlds(long seed) {
     run(seed, 1, MemoryPinStore::new);
   }
