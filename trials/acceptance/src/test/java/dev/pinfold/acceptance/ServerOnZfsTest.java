@@ -24,8 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 class ServerOnZfsTest {
 
   private static final JsonMapper JSON = new JsonMapper();
-  /// How a process ends that was asked to by SIGTERM.
-  private static final int STOPPED = 128 + 15;
 
   private static final String KEY = "9f".repeat(32);
 
@@ -57,7 +55,7 @@ class ServerOnZfsTest {
   }
 
   private static void stop(ServerProcess server) throws Exception {
-    assertEquals(STOPPED, server.stop(), server.log());
+    assertEquals(0, server.stop(), server.log());
   }
 
   private static Set<String> pin(ServerProcess server, String what, int count) throws Exception {
