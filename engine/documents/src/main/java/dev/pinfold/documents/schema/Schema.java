@@ -429,11 +429,11 @@ public final class Schema implements NodeAllocator {
     try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(counts))) {
       int nodes = in.readInt();
       for (int id = ROOT; id <= nodes; id++) {
-        SchemaNode node = node(id);
+        // A node that no commit has used is counted here, but may never have been written.
         int types = in.readUnsignedByte();
         for (ValueType type : ValueType.values()) {
           if ((types & (1 << type.code())) != 0) {
-            node.count(type, in.readLong());
+            node(id).count(type, in.readLong());
           }
         }
       }
