@@ -62,6 +62,8 @@ public final class Authority {
   private static final byte[] KEY_ID_OF_AUTHORITY = hex("0603551d23");
   private static final byte[] PURPOSE = hex("0603551d25");
   private static final byte[] OF_A_SERVER = sequence(hex("06082b06010505070301"));
+  private static final byte[] OF_SERVER_AND_CLIENT =
+      sequence(hex("06082b06010505070301"), hex("06082b06010505070302"));
   private static final byte[] TO_SIGN_CERTIFICATES = hex("03020106");
   private static final byte[] TO_SIGN = hex("03020780");
 
@@ -110,6 +112,15 @@ public final class Authority {
   ///
   /// @param names and addresses by which it is reached, at least one
   public Pair vouch(List<String> names, Instant now) {
+    return vouch(names, OF_A_SERVER, now);
+  }
+
+  /// Likewise for a server that also shows it to other servers, as their client.
+  public Pair vouchMutually(List<String> names, Instant now) {
+    return vouch(names, OF_SERVER_AND_CLIENT, now);
+  }
+
+  private Pair vouch(List<String> names, byte[] purpose, Instant now) {
     KeyPair keys = keys();
     List<byte[]> others = new ArrayList<>();
     names.forEach(name -> others.add(otherName(name)));
@@ -117,7 +128,7 @@ public final class Authority {
         sequence(
             extension(CONSTRAINTS, TRUE, sequence()),
             extension(KEY_USAGE, TRUE, TO_SIGN),
-            extension(PURPOSE, new byte[0], OF_A_SERVER),
+            extension(PURPOSE, new byte[0], purpose),
             extension(OTHER_NAMES, new byte[0], sequence(others.toArray(byte[][]::new))),
             extension(KEY_ID, new byte[0], Der.element(Der.OCTETS, id(keys.getPublic()))),
             extension(

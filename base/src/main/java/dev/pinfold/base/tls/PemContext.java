@@ -59,7 +59,10 @@ public final class PemContext {
     }
   }
 
-  private static KeyManager[] shown(Path chainFile, Path keyFile) {
+  /// What shows a certificate, for libraries that take no context.
+  ///
+  /// @throws ProblemException `unusable_tls_files`
+  public static KeyManager[] shown(Path chainFile, Path keyFile) {
     List<Certificate> chain = certificates(chainFile);
     PrivateKey key = privateKey(keyFile);
     try {
@@ -103,7 +106,7 @@ public final class PemContext {
   }
 
   /// The certificates in a file.
-  static List<Certificate> certificates(Path file) {
+  public static List<Certificate> certificates(Path file) {
     byte[] pem = read(file);
     try {
       List<Certificate> chain =

@@ -76,6 +76,12 @@ public final class Collection {
     return state().schema();
   }
 
+  /// The version of the schema: it grows with each path that is written, and is the same on all
+  /// replicas. A collection that is dropped or emptied begins anew.
+  public int schemaVersion() {
+    return engine.schemaVersion(state());
+  }
+
   private <T> T transact(String label, Function<Transaction, T> body) {
     return engine.transact(label, durability, List.of(), body);
   }

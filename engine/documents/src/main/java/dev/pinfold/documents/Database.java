@@ -47,11 +47,11 @@ public final class Database implements AutoCloseable {
 
   private final Engine engine;
   private final Durability durability;
-  private final Expiry expiry;
+  private final @Nullable Expiry expiry;
 
-  private Database(Engine engine, Durability durability) {
+  Database(Engine engine, Durability durability) {
     this.engine = engine;
-    this.expiry = new Expiry(engine, Clock.systemUTC());
+    this.expiry = engine.follows() ? null : new Expiry(engine, Clock.systemUTC());
     this.durability = durability;
   }
 
@@ -74,6 +74,7 @@ public final class Database implements AutoCloseable {
   /// @param journalBytes of the journal to keep, beyond what the database needs itself
   /// @throws ProblemException as the other
   public static Database open(Path directory, DatabaseOptions options, long journalBytes) {
+    Replica.verifyNone(directory);
     if (!options.createIfMissing()) {
       verifyIn(directory);
     }
@@ -361,7 +362,9 @@ public final class Database implements AutoCloseable {
 
   @Override
   public void close() {
-    expiry.close();
+    if (expiry != null) {
+      expiry.close();
+    }
     engine.close();
   }
 }

@@ -2,8 +2,8 @@ package dev.pinfold.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.pinfold.backup.targets.Disk;
 import dev.pinfold.backup.targets.Target;
+import dev.pinfold.base.Disk;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.pinfold.backup;
 
 import com.github.luben.zstd.Zstd;
-import dev.pinfold.backup.targets.Disk;
+import dev.pinfold.base.Disk;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;

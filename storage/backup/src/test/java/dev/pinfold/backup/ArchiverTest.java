@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.pinfold.backup.targets.Disk;
+import dev.pinfold.base.Disk;
 import dev.pinfold.documents.Database;
 import java.nio.file.Files;
 import java.nio.file.Path;

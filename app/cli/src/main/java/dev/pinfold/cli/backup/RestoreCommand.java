@@ -4,7 +4,7 @@ import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.Moment;
 import dev.pinfold.backup.Restoration;
 import dev.pinfold.backup.Verification;
-import dev.pinfold.backup.targets.Disk;
+import dev.pinfold.base.Disk;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.ServerOptions;

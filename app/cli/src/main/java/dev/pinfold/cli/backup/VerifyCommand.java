@@ -3,7 +3,7 @@ package dev.pinfold.cli.backup;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.Verification;
-import dev.pinfold.backup.targets.Disk;
+import dev.pinfold.base.Disk;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.client.ApiClient;

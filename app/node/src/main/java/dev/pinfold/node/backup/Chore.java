@@ -1,6 +1,6 @@
 package dev.pinfold.node.backup;
 
-import dev.pinfold.backup.targets.Disk;
+import dev.pinfold.base.Disk;
 import dev.pinfold.base.ProblemException;
 import java.io.IOException;
 import java.time.Duration;

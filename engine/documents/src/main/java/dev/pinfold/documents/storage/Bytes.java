@@ -1,5 +1,7 @@
 package dev.pinfold.documents.storage;
 
+import java.util.Arrays;
+
 /// Numbers and strings in records of RocksDB, one after the other.
 ///
 /// Not safe for use by several threads.
@@ -65,5 +67,12 @@ final class Bytes {
   /// Skips a string: a length, and so many bytes.
   void skipString() {
     skip(varint());
+  }
+
+  /// A string: a length, and so many bytes.
+  byte[] string() {
+    long length = varint();
+    skip(length);
+    return Arrays.copyOfRange(b, at - (int) length, at);
   }
 }

@@ -20,10 +20,17 @@ public record Fingerprint(@Nullable Envelope last, long records, String sha256) 
   ///
   /// @throws CancellationException if the thread is interrupted
   public static Fingerprint of(Store store) {
+    return of(store.view());
+  }
+
+  /// Reads all records of a view, and closes it.
+  ///
+  /// @throws CancellationException if the thread is interrupted
+  public static Fingerprint of(Store.View view) {
     MessageDigest digest = digest();
     ByteBuffer head = ByteBuffer.allocate(3 * Integer.BYTES);
     long records = 0;
-    try (Store.View view = store.view()) {
+    try (view) {
       for (Table table : Table.values()) {
         try (RecordCursor cursor = view.scan(table, new byte[0], END)) {
           while (cursor.next()) {

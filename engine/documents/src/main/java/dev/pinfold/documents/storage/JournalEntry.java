@@ -2,6 +2,7 @@ package dev.pinfold.documents.storage;
 
 import dev.pinfold.base.ProblemException;
 import java.util.Arrays;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// An entry of the journal: a group of commits, or something else that was written at once. All
@@ -61,6 +62,25 @@ public final class JournalEntry {
       return new WriteBuffer(bytes);
     } catch (IllegalArgumentException e) {
       throw Envelope.damaged("has a write that cannot be: " + e.getMessage());
+    }
+  }
+
+  /// Visits the keys that it writes in a table, in their order: each with its value, or null if it
+  /// is deleted. Ranges are left out.
+  public void forEach(Table table, BiConsumer<byte[], byte @Nullable []> write) {
+    Bytes in = new Bytes(bytes, bytes.length);
+    while (!in.isEmpty()) {
+      int tag = (int) in.fixed(1);
+      long family = tag == 0x04 || tag == 0x05 || tag == 0x0E ? in.varint() : 0;
+      boolean deletes = tag == 0x00 || tag == 0x04;
+      if (family == table.ordinal() && tag < 0x0E) {
+        write.accept(in.string(), deletes ? null : in.string());
+      } else {
+        in.skipString();
+        if (!deletes) {
+          in.skipString();
+        }
+      }
     }
   }
 }

@@ -14,13 +14,18 @@ import java.util.function.Consumer;
 public final class Replay implements AutoCloseable {
 
   private final Store store;
-  private Envelope last;
+  private volatile Envelope last;
 
   /// Opens the copy.
   ///
   /// @throws ProblemException as [Store]; `journal_missing` if it is of before there was a journal
   public Replay(Path copy, StoreOptions options) {
-    this.store = new Store(copy, options);
+    this(new Store(copy, options));
+  }
+
+  /// Takes over a copy that is open.
+  public Replay(Store store) {
+    this.store = store;
     Envelope found = store.lastEntry();
     if (found == null) {
       store.close();
@@ -28,7 +33,9 @@ public final class Replay implements AutoCloseable {
           Problem.of(
               Problem.Kind.INVALID,
               "journal_missing",
-              "the database in " + copy + " was last written before there was a journal"));
+              "the database in "
+                  + store.directory()
+                  + " was last written before there was a journal"));
     }
     this.last = found;
   }

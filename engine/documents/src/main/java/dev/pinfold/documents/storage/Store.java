@@ -79,6 +79,7 @@ public final class Store implements Tables, AutoCloseable {
   private final WriteOptions unhurried;
 
   private final AtomicReference<@Nullable ProblemException> firstFailure = new AtomicReference<>();
+  private volatile @Nullable ProblemException readFailure;
   private volatile long lastCommit;
   private volatile long backgroundErrors;
   private volatile boolean closed;
@@ -356,8 +357,19 @@ public final class Store implements Tables, AutoCloseable {
     try {
       return open().get(handle(table), options, key);
     } catch (RocksDBException e) {
-      throw StorageFailure.of(e, "read from " + directory);
+      throw unread(e);
     }
+  }
+
+  private ProblemException unread(RocksDBException e) {
+    ProblemException problem = StorageFailure.of(e, "read from " + directory);
+    readFailure = problem;
+    return problem;
+  }
+
+  /// The last failure of a read; null if none has failed.
+  public @Nullable ProblemException readFailure() {
+    return readFailure;
   }
 
   /// The latest committed document records. Each call reads its own snapshot.
@@ -414,7 +426,7 @@ public final class Store implements Tables, AutoCloseable {
       try {
         return new ArrayList<>(open().multiGetAsList(options, tables, keys));
       } catch (RocksDBException e) {
-        throw StorageFailure.of(e, "read from " + directory);
+        throw unread(e);
       }
     }
 
@@ -486,7 +498,7 @@ public final class Store implements Tables, AutoCloseable {
       try {
         iterator.status();
       } catch (RocksDBException e) {
-        throw StorageFailure.of(e, "read from " + directory);
+        throw unread(e);
       }
       return false;
     }

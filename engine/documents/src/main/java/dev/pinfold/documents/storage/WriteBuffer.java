@@ -150,6 +150,11 @@ public final class WriteBuffer {
     }
   }
 
+  /// Its bytes as an entry of the journal, for [JournalEntry#of].
+  public byte[] toEntry() {
+    return Arrays.copyOfRange(b, HEADER, length);
+  }
+
   byte[] toBatch() {
     byte[] batch = Arrays.copyOf(b, length);
     batch[8] = (byte) count;

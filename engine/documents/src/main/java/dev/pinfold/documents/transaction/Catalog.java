@@ -7,10 +7,12 @@ import dev.pinfold.documents.query.IndexRule;
 import dev.pinfold.documents.schema.Schema;
 import dev.pinfold.documents.storage.Keys;
 import dev.pinfold.documents.storage.RecordCursor;
+import dev.pinfold.documents.storage.Store;
 import dev.pinfold.documents.storage.Table;
 import dev.pinfold.documents.storage.Tables;
 import dev.pinfold.documents.storage.WriteBuffer;
 import dev.pinfold.documents.transaction.Branches.Branch;
+import dev.pinfold.documents.value.NodeNames;
 import dev.pinfold.documents.value.Path;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -57,10 +59,10 @@ final class Catalog {
 
   private static final int KEY_FORMAT = 0x01;
   private static final int KEY_HASH = 0x02;
-  private static final int KEY_COLLECTION = 0x10;
-  private static final int KEY_DROPPED = 0x11;
-  private static final int KEY_NODE = 0x20;
-  private static final int KEY_INDEX = 0x30;
+  static final int KEY_COLLECTION = 0x10;
+  static final int KEY_DROPPED = 0x11;
+  static final int KEY_NODE = 0x20;
+  static final int KEY_INDEX = 0x30;
   private static final int KEY_NEXT_INDEX = 0x31;
   private static final int KEY_COUNTS = 0x40;
   private static final int KEY_COUNTS_SEQUENCE = 0x41;
@@ -231,6 +233,14 @@ final class Catalog {
 
   void putNode(WriteBuffer batch, int collection, Schema.Written node) {
     batch.put(Table.CATALOG, key(KEY_NODE, collection, node.id()), node.record());
+  }
+
+  /// The number of the last schema node of a collection that is written.
+  static int lastNode(Store store, int collection) {
+    try (RecordCursor nodes =
+        store.scanDown(Table.CATALOG, key(KEY_NODE, collection), key(KEY_NODE, collection + 1))) {
+      return nodes.next() ? ByteBuffer.wrap(nodes.key()).getInt(5) : NodeNames.ROOT;
+    }
   }
 
   void putCounts(WriteBuffer batch, CollectionState collection) {

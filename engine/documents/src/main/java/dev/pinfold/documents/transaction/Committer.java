@@ -15,6 +15,8 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongFunction;
@@ -40,6 +42,8 @@ import org.jspecify.annotations.Nullable;
 /// 7. Each batch is an entry of the [Journal].
 /// 8. A pause queues like a commit, and is never part of a group: commits before it are
 ///    acknowledged when it begins, commits behind it are written after it.
+/// 9. On a replica the lead passes on when a batch is proposed, so several groups are under way.
+///    Each is acknowledged when it is applied. Who has to read what they write waits for them.
 ///
 /// Safe for use by many threads.
 final class Committer {
@@ -81,12 +85,13 @@ final class Committer {
   private final ChangeRecord changeRecord = new ChangeRecord();
   private final KeyMap<byte[]> edited = new KeyMap<>();
   private final Set<CollectionState> dirtyCounts = new LinkedHashSet<>();
+  private long lastNumbered;
   private long lastTime;
   private long countsSequence;
   private long firstRetained;
   private double changeBytes;
 
-  private volatile long lastSequence;
+  private final AtomicLong lastSequence;
   private volatile @Nullable Thread pausing;
   private final LongAdder syncs = new LongAdder();
 
@@ -104,9 +109,10 @@ final class Committer {
     this.clock = clock;
     this.catalog = catalog;
     this.journal = journal;
-    this.counters = new Counters(catalog);
+    this.counters = new Counters(catalog, journal::drain);
     this.changesRetained = changesRetained;
-    this.lastSequence = lastSequence;
+    this.lastSequence = new AtomicLong(lastSequence);
+    this.lastNumbered = lastSequence;
     this.lastTime = lastTime;
     this.firstRetained = firstRetained;
     this.countsSequence = countsSequence;
@@ -114,7 +120,12 @@ final class Committer {
 
   /// The sequence number of the last visible commit.
   long lastSequence() {
-    return lastSequence;
+    return lastSequence.get();
+  }
+
+  /// Notes that the database has all commits up to one.
+  void reached(long sequence) {
+    lastSequence.accumulateAndGet(sequence, Math::max);
   }
 
   Branches branches() {
@@ -123,7 +134,7 @@ final class Committer {
 
   /// The number that the next commit will have.
   long nextSequence() {
-    return journal.branches().next(lastSequence);
+    return journal.branches().next(lastSequence());
   }
 
   long syncs() {
@@ -182,8 +193,10 @@ final class Committer {
     pausing = Thread.currentThread();
     try {
       store.verifyWritable();
+      journal.drain();
+      reached(lastNumbered);
       store.sync();
-      return body.apply(lastSequence);
+      return body.apply(lastNumbered);
     } finally {
       pausing = null;
       synchronized (monitor) {
@@ -205,7 +218,7 @@ final class Committer {
         });
   }
 
-  private void lead() {
+  private List<Commit> takeGroup() {
     List<Commit> group = new ArrayList<>();
     synchronized (monitor) {
       int bytes = 0;
@@ -217,13 +230,27 @@ final class Committer {
         group.add(next);
       }
     }
+    return group;
+  }
+
+  private void lead() {
+    journal.awaitRoom();
+    List<Commit> group = takeGroup();
+    CompletableFuture<?> written;
+    try {
+      written = write(group);
+    } catch (RuntimeException e) {
+      written = CompletableFuture.failedFuture(e);
+    }
+    long last = lastNumbered;
+    handOn();
     RuntimeException failure = null;
     try {
-      write(group);
+      Journal.await(written);
+      reached(last);
     } catch (RuntimeException e) {
       failure = e;
     }
-    handOn();
     for (Commit commit : group) {
       if (failure != null) {
         commit.failed(failure);
@@ -249,12 +276,12 @@ final class Committer {
     }
   }
 
-  private void write(List<Commit> group) {
+  private CompletableFuture<?> write(List<Commit> group) {
     edited.clear();
     // First, as it may read: a failure here leaves everything unchanged.
     counters.add(group);
     boolean sync = false;
-    long first = nextSequence();
+    long first = journal.branches().next(lastNumbered);
     long sequence = first - 1;
     long time = Math.max(lastTime, clock.millis());
     journal.begin(time);
@@ -290,7 +317,7 @@ final class Committer {
       retain(sequence);
     }
     journal.end(batch, first, sequence, change, time);
-    store.write(batch, sync);
+    CompletableFuture<?> written = journal.write(batch, sync);
     counters.written();
     if (sync) {
       syncs.increment();
@@ -303,7 +330,8 @@ final class Committer {
     for (int i = 0; i < group.size(); i++) {
       group.get(i).committed(first + i);
     }
-    lastSequence = sequence;
+    lastNumbered = sequence;
+    return written;
   }
 
   private void schemaOf(CollectionState collection) {
@@ -324,6 +352,9 @@ final class Committer {
     if (before == null && outcome != null && lastTouched[slot(key)] <= edit.readSequence()) {
       after = outcome;
     } else {
+      if (before == null && lastTouched[slot(key)] > lastSequence()) {
+        journal.drain();
+      }
       after = edit.edit().apply(before != null ? before : store.get(Table.DOCUMENTS, key));
     }
     edited.put(key, after);
@@ -371,9 +402,9 @@ final class Committer {
     }
     try {
       batch.clear();
-      putCounts(lastSequence);
+      putCounts(lastNumbered);
       store.write(journal.end(batch, Kind.HOUSEKEEPING, lastTime), true);
-      countsSequence = lastSequence;
+      countsSequence = lastNumbered;
       dirtyCounts.clear();
     } finally {
       synchronized (monitor) {

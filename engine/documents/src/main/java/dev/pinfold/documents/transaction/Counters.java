@@ -14,7 +14,7 @@ import java.util.Map;
 ///
 /// Invariants:
 ///
-/// 1. A cached value is the one on disk: it is replaced after the batch has been written.
+/// 1. A cached value is that of the last batch: it is replaced after that was written or proposed.
 /// 2. A counter of 0 has no record.
 ///
 /// Sums wrap around like `long`, so additions commute and cannot fail. Used by the committer's
@@ -27,6 +27,7 @@ final class Counters {
   private static final int NAME_BYTES_MAX = 255;
 
   private final Catalog catalog;
+  private final Runnable beforeReading;
   private final Map<String, Long> remembered =
       new LinkedHashMap<>(16, 0.75f, true) {
         @Override
@@ -49,7 +50,9 @@ final class Counters {
     }
   }
 
-  Counters(Catalog catalog) {
+  /// @param beforeReading waits until the database has all earlier groups
+  Counters(Catalog catalog, Runnable beforeReading) {
+    this.beforeReading = beforeReading;
     this.catalog = catalog;
   }
 
@@ -97,7 +100,11 @@ final class Counters {
     Sum sum = sums.get(counter);
     if (sum == null) {
       Long known = remembered.get(counter);
-      sum = new Sum(known != null ? known : catalog.counter(name(counter)));
+      if (known == null) {
+        beforeReading.run();
+        known = catalog.counter(name(counter));
+      }
+      sum = new Sum(known);
       sums.put(counter, sum);
     }
     return sum;
@@ -113,7 +120,7 @@ final class Counters {
     }
   }
 
-  /// Caches the new values, which are on disk.
+  /// Caches the new values.
   void written() {
     sums.forEach((counter, sum) -> remembered.put(counter, sum.after));
     sums.clear();

@@ -48,6 +48,9 @@ import org.jspecify.annotations.Nullable;
 /// Safe for use by many threads. Calls block, some of them in native code.
 public final class Engine implements AutoCloseable {
 
+  /// The latest format of databases that this code knows.
+  public static final int FORMAT = Catalog.FORMAT;
+
   private static final int COLLECTION_NAME_BYTES_MAX = 255;
   private static final int COLLECTIONS_MAX = 100_000;
 
@@ -60,6 +63,7 @@ public final class Engine implements AutoCloseable {
 
   private final EngineOptions options;
   private final Store store;
+  private final @Nullable Consensus consensus;
   private final Catalog catalog;
   private final Committer committer;
   private final LockTable locks;
@@ -86,13 +90,34 @@ public final class Engine implements AutoCloseable {
       RandomGenerator random,
       @Nullable LockListener lockListener,
       long journalBytes) {
+    this(
+        new Store(directory, options.store(), journalBytes),
+        null,
+        options,
+        clock,
+        random,
+        lockListener);
+  }
+
+  /// Loads the database in a store.
+  ///
+  /// @param consensus takes all that is to be written, and the store stays the caller's; null if
+  ///     the engine writes and closes it
+  public Engine(
+      Store store,
+      @Nullable Consensus consensus,
+      EngineOptions options,
+      Clock clock,
+      RandomGenerator random,
+      @Nullable LockListener lockListener) {
+    this.consensus = consensus;
     this.options = options;
     this.encoder = new JsonEncoder(options.values());
     this.locks = new LockTable(options.lockTimeout(), this::collectionName, lockListener);
-    this.store = new Store(directory, options.store(), journalBytes);
+    this.store = store;
     try {
       this.catalog = new Catalog(store);
-      byte[] hashKey = catalog.hashKey(directory, random);
+      byte[] hashKey = catalog.hashKey(store.directory(), random);
       this.hashKey0 = ByteBuffer.wrap(hashKey).getLong();
       this.hashKey1 = ByteBuffer.wrap(hashKey).getLong(Long.BYTES);
       for (CollectionState collection :
@@ -103,12 +128,32 @@ public final class Engine implements AutoCloseable {
       this.committer = recover(clock, hashKey, random);
       byName.values().forEach(this::loadIndexes);
     } catch (RuntimeException e) {
-      store.close();
+      if (consensus == null) {
+        store.close();
+      }
       throw e;
     }
   }
 
-  private void register(CollectionState collection) {
+  /// Whether it only reads, and [Following] tells it what another one writes.
+  public boolean follows() {
+    return consensus instanceof Following;
+  }
+
+  @Nullable CollectionState numbered(int id) {
+    return byId.get(id);
+  }
+
+  /// The version of a collection's schema, as it is written.
+  public int schemaVersion(CollectionState collection) {
+    return Catalog.lastNode(store, collection.id());
+  }
+
+  Schema emptySchema(String name) {
+    return new Schema(name, options.schemaNodesMax(), options.values().nameBytesMax());
+  }
+
+  void register(CollectionState collection) {
     byName.put(collection.name(), collection);
     byId.put(collection.id(), collection);
     lastCollection.accumulateAndGet(collection.id(), Math::max);
@@ -136,7 +181,8 @@ public final class Engine implements AutoCloseable {
       applyCounts(view, countsSequence, byId);
     }
     Envelope entry = store.lastEntry();
-    Journal journal = new Journal(store, catalog, hashKey, identityHash(), entry, last, random);
+    Journal journal =
+        new Journal(store, consensus, catalog, hashKey, identityHash(), entry, last, random);
     if (catalog.format() == 0) {
       journal.begin(clock.millis());
     }
@@ -184,7 +230,7 @@ public final class Engine implements AutoCloseable {
     }
   }
 
-  private void loadIndexes(CollectionState collection) {
+  void loadIndexes(CollectionState collection) {
     List<IndexDefinition> maintained = new ArrayList<>();
     List<IndexDefinition> readable = new ArrayList<>();
     for (Catalog.StoredIndex stored : catalog.indexes(collection.id())) {
@@ -230,6 +276,12 @@ public final class Engine implements AutoCloseable {
       return found;
     }
     requireName(name);
+    if (follows()) {
+      // Numbers are the leader's to give. As it is dropped, its users ask again.
+      CollectionState absent = new CollectionState(0, name, emptySchema(name), false);
+      absent.drop();
+      return absent;
+    }
     synchronized (byId) {
       found = byName.get(name);
       if (found != null) {
@@ -242,7 +294,7 @@ public final class Engine implements AutoCloseable {
                 "too_many_collections",
                 "there are " + COLLECTIONS_MAX + " collections, more are not allowed"));
       }
-      Schema schema = new Schema(name, options.schemaNodesMax(), options.values().nameBytesMax());
+      Schema schema = emptySchema(name);
       CollectionState made =
           new CollectionState(lastCollection.incrementAndGet(), name, schema, false);
       register(made);
@@ -279,10 +331,7 @@ public final class Engine implements AutoCloseable {
   /// An empty collection under a number of its own, which nobody can find yet.
   CollectionState emptyLike(CollectionState other) {
     return new CollectionState(
-        lastCollection.incrementAndGet(),
-        other.name(),
-        new Schema(other.name(), options.schemaNodesMax(), options.values().nameBytesMax()),
-        false);
+        lastCollection.incrementAndGet(), other.name(), emptySchema(other.name()), false);
   }
 
   /// Gives a collection another name.
@@ -420,8 +469,10 @@ public final class Engine implements AutoCloseable {
       values.addAll(known);
       return packed;
     } catch (Schema.NewPath e) {
-      Schema alone =
-          new Schema(collection.name(), options.schemaNodesMax(), options.values().nameBytesMax());
+      if (follows()) {
+        throw Following.refusal();
+      }
+      Schema alone = emptySchema(collection.name());
       packing.pack(NodeNames.ROOT, alone, new TypeCounts());
       schema.checkRoom(alone, node);
       return packing.pack(node, schema, values);
@@ -477,6 +528,9 @@ public final class Engine implements AutoCloseable {
       Durability durability,
       Collection<? extends LockRequest> requests,
       Function<Transaction, T> body) {
+    if (follows()) {
+      throw Following.refusal();
+    }
     LockPlan plan = requests.isEmpty() ? LockPlan.EMPTY : LockPlan.of(requests);
     LockOwner owner = new LockOwner(ages.incrementAndGet(), label);
     for (int i = 0; i < options.triesMax(); i++) {
@@ -595,6 +649,9 @@ public final class Engine implements AutoCloseable {
 
   @Override
   public void close() {
+    if (consensus != null) {
+      return;
+    }
     try {
       committer.writeCounts();
     } finally {

@@ -6,6 +6,9 @@ import dev.pinfold.documents.storage.Store;
 import dev.pinfold.documents.storage.Table;
 import dev.pinfold.documents.storage.WriteBuffer;
 import dev.pinfold.documents.transaction.Branches.Branch;
+import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -18,20 +21,27 @@ import org.jspecify.annotations.Nullable;
 /// Used by the committer's leader. Its branches are for all threads.
 final class Journal {
 
+  private static final CompletableFuture<?> WRITTEN = CompletableFuture.completedFuture(true);
+
   private final Store store;
+  private final @Nullable Consensus consensus;
+  private final ArrayDeque<CompletableFuture<?>> underWay = new ArrayDeque<>();
   private final Catalog catalog;
   private final byte[] hashKey;
   private volatile Branches branches;
+  private CompletableFuture<?> newest = WRITTEN;
   private Envelope last;
 
   private boolean formatDue;
   private @Nullable Branch due;
 
+  /// @param consensus null if the database is no replica
   /// @param hashKey of the slots
   /// @param before the envelope of the last entry; null if there is none
   /// @param lastCommit that is there
   Journal(
       Store store,
+      @Nullable Consensus consensus,
       Catalog catalog,
       byte[] hashKey,
       long database,
@@ -39,14 +49,18 @@ final class Journal {
       long lastCommit,
       RandomGenerator random) {
     this.store = store;
+    this.consensus = consensus;
     this.catalog = catalog;
     this.hashKey = hashKey;
     this.last = before == null ? Envelope.beforeFirst(database, lastCommit) : before;
-    this.formatDue = catalog.format() < Catalog.FORMAT;
+    this.formatDue =
+        catalog.format() < Catalog.FORMAT
+            && (consensus == null || consensus.format() >= Catalog.FORMAT);
     Branches known = catalog.branches();
     if (before == null) {
       due = new Branch(random.nextLong(), lastCommit + 1, lastCommit, 0);
-    } else if (!store.continuesHere()) {
+    } else if (consensus == null && !store.continuesHere()) {
+      // Not on a replica: what that has lost, its log brings back.
       long first = known.next(lastCommit) + Branches.GAP;
       due = new Branch(random.nextLong(), first, lastCommit, 0);
     }
@@ -77,7 +91,7 @@ final class Journal {
     if (formatDue) {
       WriteBuffer format = new WriteBuffer();
       catalog.putFormat(format, hashKey);
-      store.write(end(format, Kind.FORMAT, time), true);
+      await(write(end(format, Kind.FORMAT, time), true));
       formatDue = false;
     }
     if (due != null) {
@@ -103,5 +117,40 @@ final class Journal {
   void end(WriteBuffer entry, long first, long lastCommit, byte[] change, long time) {
     Envelope next = last.next(Kind.COMMITS, first, lastCommit, time);
     last = entry.end(Table.CHANGES, ChangeRecord.key(lastCommit), change, next);
+  }
+
+  /// Writes an entry, or proposes it.
+  ///
+  /// @return what completes when the database has it
+  CompletableFuture<?> write(WriteBuffer entry, boolean sync) {
+    if (consensus == null) {
+      store.write(entry, sync);
+      return WRITTEN;
+    }
+    newest = consensus.propose(entry.toEntry());
+    underWay.add(newest);
+    return newest;
+  }
+
+  /// Waits until one more entry may be under way. Meanwhile its group grows.
+  void awaitRoom() {
+    while (consensus != null && underWay.size() >= consensus.underWayMax()) {
+      // Its own group is told of a failure, and all behind it fail too.
+      underWay.remove().handle((_, _) -> true).join();
+    }
+  }
+
+  /// Waits until the database has all entries.
+  void drain() {
+    await(newest);
+  }
+
+  /// Waits for an entry, also if the thread is interrupted.
+  static void await(CompletableFuture<?> written) {
+    try {
+      written.join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
+    }
   }
 }

@@ -1,5 +1,6 @@
 package dev.pinfold.backup.targets;
 
+import dev.pinfold.base.Disk;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,4 +1,4 @@
-package dev.pinfold.backup.targets;
+package dev.pinfold.base;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Comparator;
@@ -24,6 +25,15 @@ public final class Disk {
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       channel.force(true);
     }
+  }
+
+  /// Gives a file other content, at once and durably.
+  public static void replace(Path file, byte[] content) throws IOException {
+    Path next = file.resolveSibling("next." + file.getFileName());
+    Files.write(next, content);
+    sync(next);
+    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+    sync(file.resolveSibling("."));
   }
 
   /// Makes a directory durably, for its user alone, unless it is there. Its parent must be.
