@@ -36,6 +36,7 @@
     <module>testbeds/cassandra-ring</module>
     <module>testbeds/zfs-bed</module>
     <module>engine/documents</module>
+    <module>engine/replication</module>
     <module>engine/bom</module>
     <module>engine/verify</module>
     <module>storage/volumes</module>
@@ -69,6 +70,7 @@
     <netty.version>4.1.138.Final</netty.version>
     <flatten.version>1.7.3</flatten.version>
     <rocksdb.version>11.1.2</rocksdb.version>
+    <ratis.version>3.3.0</ratis.version>
     <jackson.version>2.22.4</jackson.version>
     <jetty.version>12.1.16</jetty.version>
     <prometheus.version>1.4.1</prometheus.version>
@@ -101,7 +103,7 @@
     <!-- A tag names the part of the tests that a class or method belongs to; those without one run in every build:
          docs/testing.md. -->
     <tests.groups />
-    <tests.excludedGroups>backups,contracts,daemons,histories,kills,long,models,nodes,packages</tests.excludedGroups>
+    <tests.excludedGroups>backups,contracts,daemons,histories,kills,long,members,models,nodes,packages</tests.excludedGroups>
     <surefire.excludeJUnit5Engines>zfs-guest</surefire.excludeJUnit5Engines>
 
     <!-- A fuzz test replays its stored inputs in the build. Without hooks it leaves the classes of other tests alone. -->
@@ -125,6 +127,32 @@
         <groupId>dev.pinfold</groupId>
         <artifactId>pinfold-documents</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pinfold</groupId>
+        <artifactId>pinfold-replication</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pinfold</groupId>
+        <artifactId>pinfold-replication</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.ratis</groupId>
+        <artifactId>ratis-server</artifactId>
+        <version>${ratis.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.ratis</groupId>
+        <artifactId>ratis-grpc</artifactId>
+        <version>${ratis.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.ratis</groupId>
+        <artifactId>ratis-metrics-default</artifactId>
+        <version>${ratis.version}</version>
       </dependency>
       <dependency>
         <groupId>dev.pinfold</groupId>

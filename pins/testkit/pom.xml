@@ -42,5 +42,16 @@
       <artifactId>pinfold-pins</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.pinfold</groupId>
+      <artifactId>pinfold-replication</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.pinfold</groupId>
+      <artifactId>pinfold-replication</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -26,16 +26,22 @@ import dev.pinfold.verify.histories.Observed.ReadList;
 import dev.pinfold.verify.histories.Observed.ReadRegister;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /// Random transactions of all kinds on a real database, and read views beside them; what they saw
 /// is searched for anomalies. Public, so that it can be loaded again beside mutated classes.
@@ -68,6 +74,7 @@ public final class HistoryRun implements Callable<List<String>> {
   private static final int WIDENED = 12;
   private static final int TAGS = 64;
   private static final int VIEWS_MAX = 150;
+  private static final String MARKS = "marks";
   private static final String[] LISTS = {"x.a", "x.b", "y"};
   private static final JsonMapper JSON = new JsonMapper();
 
@@ -85,6 +92,10 @@ public final class HistoryRun implements Callable<List<String>> {
   private final AtomicInteger numbers = new AtomicInteger();
   private final List<Observed> history = new ArrayList<>();
   private final ConcurrentLinkedQueue<String> failures = new ConcurrentLinkedQueue<>();
+  private final Map<String, List<Operation>> unknown = new ConcurrentHashMap<>();
+
+  /// Whether each transaction leaves a document of its name.
+  private boolean marked;
 
   /// @param transactions of each thread
   /// @param tornViews whether what stands for a view reads one document after another instead
@@ -117,39 +128,92 @@ public final class HistoryRun implements Callable<List<String>> {
     try (Database database =
         Database.open(
             java.nio.file.Path.of(directory), DatabaseOptions.DEFAULT.with(Durability.BUFFERED))) {
-      if (indexed) {
-        database.collection("docs").createIndex("k", Path.of("k"));
-        database.collection("right").createIndex("tag", Path.of("tag"));
+      return on(body -> body.accept(database), body -> body.accept(database));
+    }
+  }
+
+  /// Gives a database to a body. Throws `not_leader` if what that did may count or not.
+  public interface Host {
+    void use(Consumer<Database> body);
+  }
+
+  /// Runs it where the database may change its place.
+  List<String> onReplicas(Host leader, Host reader)
+      throws InterruptedException, ExecutionException {
+    marked = true;
+    return on(leader, reader);
+  }
+
+  private List<String> on(Host leader, Host reader)
+      throws InterruptedException, ExecutionException {
+    leader.use(this::fill);
+    SplittableRandom random = new SplittableRandom(seed);
+    try (ExecutorService executor = Executors.newFixedThreadPool(threads + 1)) {
+      List<Future<?>> futures = new ArrayList<>();
+      for (int t = 0; t < threads; t++) {
+        SplittableRandom own = random.split();
+        String name = "t" + t + "-";
+        futures.add(
+            executor.submit(
+                () -> {
+                  for (int i = 0; i < transactions; i++) {
+                    transaction(leader, name + i, own.split());
+                  }
+                }));
       }
-      fill(database);
-      SplittableRandom random = new SplittableRandom(seed);
-      try (ExecutorService executor = Executors.newFixedThreadPool(threads + 1)) {
-        List<Future<?>> futures = new ArrayList<>();
-        for (int t = 0; t < threads; t++) {
-          SplittableRandom own = random.split();
-          String name = "t" + t + "-";
-          futures.add(
-              executor.submit(
-                  () -> {
-                    for (int i = 0; i < transactions; i++) {
-                      transaction(database, name + i, own.split());
-                    }
-                  }));
-        }
-        Future<?> views = executor.submit(() -> views(database, futures));
-        for (Future<?> future : futures) {
-          future.get();
-        }
-        views.get();
+      Future<?> views = executor.submit(() -> views(reader, futures));
+      for (Future<?> future : futures) {
+        future.get();
       }
-      add(view(database, "end"));
+      views.get();
+    }
+    reader.use(database -> add(view(database, "end")));
+    if (marked) {
+      reader.use(this::resolve);
     }
     List<String> findings = new ArrayList<>(Anomalies.of(history));
     findings.addAll(failures);
     return findings;
   }
 
+  /// How many transactions were not told what became of them.
+  int unknown() {
+    return unknown.size();
+  }
+
+  /// Learns from the feed what became of those, and that none is lost that was acknowledged.
+  private void resolve(Database database) {
+    Map<String, Long> commits = new HashMap<>();
+    database
+        .changes(0, Integer.MAX_VALUE)
+        .forEach(
+            commit ->
+                commit.changes().forEach(change -> commits.put(change.id(), commit.sequence())));
+    for (Observed told : history) {
+      if (told.name().startsWith("t") && told.sequence() != commits.getOrDefault(told.name(), 0L)) {
+        failures.add(
+            told.name()
+                + " was told commit "
+                + told.sequence()
+                + ", and has "
+                + commits.get(told.name()));
+      }
+    }
+    unknown.forEach(
+        (name, operations) ->
+            add(
+                new Observed(
+                    name,
+                    commits.containsKey(name) ? Fate.COMMITTED : Fate.ABORTED,
+                    commits.getOrDefault(name, 0L),
+                    operations)));
+  }
+
   private void fill(Database database) {
+    if (indexed) {
+      database.collection("docs").createIndex("k", Path.of("k"));
+      database.collection("right").createIndex("tag", Path.of("tag"));
+    }
     for (int i = 0; i < DOCUMENTS; i++) {
       int value = numbers.incrementAndGet();
       database
@@ -170,36 +234,45 @@ public final class HistoryRun implements Callable<List<String>> {
 
   // ---- transactions
 
-  private void transaction(Database database, String name, SplittableRandom random) {
+  private void transaction(Host host, String name, SplittableRandom random) {
     int steps = 1 + random.nextInt(4);
     boolean aborts = random.nextInt(12) == 0;
     long seedOfBody = random.nextLong();
-    Access access = database.access();
-    if (random.nextBoolean()) {
-      declare(access, new SplittableRandom(seedOfBody), steps);
-    }
+    boolean declared = random.nextBoolean();
     List<Operation> operations = new ArrayList<>();
+    Function<DatabaseTransaction, DatabaseTransaction> body =
+        transaction -> {
+          operations.clear();
+          SplittableRandom chance = new SplittableRandom(seedOfBody);
+          for (int i = 0; i < steps; i++) {
+            step(transaction, chance, operations);
+          }
+          if (aborts) {
+            throw new Aborted();
+          }
+          if (marked) {
+            transaction.put(MARKS, name, bytes("{}"));
+          }
+          return transaction;
+        };
     try {
-      DatabaseTransaction done =
-          database.transact(
-              name,
-              access,
-              Durability.BUFFERED,
-              transaction -> {
-                operations.clear();
-                SplittableRandom chance = new SplittableRandom(seedOfBody);
-                for (int i = 0; i < steps; i++) {
-                  step(transaction, chance, operations);
-                }
-                if (aborts) {
-                  throw new Aborted();
-                }
-                return transaction;
-              });
-      add(new Observed(name, Fate.COMMITTED, done.sequence(), List.copyOf(operations)));
+      AtomicLong sequence = new AtomicLong();
+      host.use(
+          database -> {
+            Access access = database.access();
+            if (declared) {
+              declare(access, new SplittableRandom(seedOfBody), steps);
+            }
+            sequence.set(database.transact(name, access, Durability.BUFFERED, body).sequence());
+          });
+      add(new Observed(name, Fate.COMMITTED, sequence.get(), List.copyOf(operations)));
     } catch (Aborted e) {
       add(new Observed(name, Fate.ABORTED, 0, List.copyOf(operations)));
     } catch (RuntimeException e) {
+      if (e instanceof ProblemException lost && lost.problem().code().equals("not_leader")) {
+        unknown.put(name, List.copyOf(operations));
+        return;
+      }
       if (!(e instanceof ProblemException problem)
           || !problem.problem().code().equals("transaction_restarted")) {
         failures.add(name + " failed: " + e);
@@ -350,9 +423,10 @@ public final class HistoryRun implements Callable<List<String>> {
 
   // ---- views
 
-  private void views(Database database, List<Future<?>> until) {
+  private void views(Host host, List<Future<?>> until) {
     for (int i = 0; i < VIEWS_MAX && until.stream().anyMatch(f -> !f.isDone()); i++) {
-      add(tornViews ? torn(database, "v" + i) : view(database, "v" + i));
+      String name = "v" + i;
+      host.use(database -> add(tornViews ? torn(database, name) : view(database, name)));
     }
   }
 

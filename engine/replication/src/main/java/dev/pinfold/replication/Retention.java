@@ -1,0 +1,67 @@
+package dev.pinfold.replication;
+
+import dev.pinfold.documents.Database;
+import dev.pinfold.replication.log.Group;
+import dev.pinfold.replication.log.JournalMachine;
+import dev.pinfold.replication.log.Position;
+import java.io.IOException;
+import java.util.Objects;
+
+/// Saves how far the log is applied, and keeps it short: by bytes, and by age, as a quiet one never
+/// reaches them.
+///
+/// For one thread.
+final class Retention {
+
+  private final Home home;
+  private final Database database;
+  private final JournalMachine machine;
+  private final MemberOptions.Tuning tuning;
+
+  // What was applied when the last half of the log began.
+  private long index;
+  private long bytes;
+  private long time = System.nanoTime();
+
+  Retention(Home home, Database database, JournalMachine machine, MemberOptions.Tuning tuning) {
+    this.home = home;
+    this.database = database;
+    this.machine = machine;
+    this.tuning = tuning;
+    this.index = machine.position().index();
+    this.bytes = -home.log().bytes() / 2;
+  }
+
+  /// Does what is due.
+  ///
+  /// @param needed whether a checkpoint is on its way, behind which the log will be needed
+  void step(Group group, boolean needed) throws IOException {
+    Position now = machine.position();
+    Position saved = Objects.requireNonNull(home.membership()).position();
+    boolean due =
+        machine.bytes() - bytes > tuning.logBytes() / 2
+            || System.nanoTime() - time > tuning.logAge().toNanos() / 2;
+    if (due || !now.voters().equals(saved.voters()) || !now.charter().equals(saved.charter())) {
+      save();
+    }
+    if (due) {
+      if (!needed) {
+        group.purgeBefore(index);
+        index = now.index();
+      }
+      bytes = machine.bytes();
+      time = System.nanoTime();
+    }
+  }
+
+  /// Takes a Raft snapshot: syncs the database, and notes the position.
+  void save() throws IOException {
+    Position now = machine.position();
+    Home.Membership before = Objects.requireNonNull(home.membership());
+    if (now.index() > before.position().index()) {
+      database.sync();
+      home.save(before.at(now, false));
+      machine.saved(now);
+    }
+  }
+}

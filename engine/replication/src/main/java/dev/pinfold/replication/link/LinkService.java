@@ -1,0 +1,158 @@
+package dev.pinfold.replication.link;
+
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.apache.ratis.grpc.GrpcUtil;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.Server;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.jspecify.annotations.Nullable;
+
+/// Takes the links that other members open, each in a thread of its own.
+///
+/// @param tls null for none
+/// @param cluster the id of this member's; empty while it has none
+/// @param handler answers a link; the message of a problem that it throws reaches the other side
+public record LinkService(
+    InetSocketAddress address,
+    @Nullable GrpcTlsConfig tls,
+    Supplier<String> cluster,
+    BiConsumer<Topic, Link> handler) {
+
+  private static final System.Logger LOG = System.getLogger(LinkService.class.getName());
+
+  /// After so long a silence the other side is asked whether it is there, and has as long to say
+  /// so.
+  static final int KEEP_ALIVE_SECONDS = 20;
+
+  /// Adds it to a server.
+  public NettyServerBuilder addTo(NettyServerBuilder server) {
+    ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(Topic.SERVICE);
+    for (Topic topic : Topic.values()) {
+      service.addMethod(topic.method(), (call, headers) -> take(topic, call, headers));
+    }
+    return server
+        .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+        .keepAliveTimeout(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+        .permitKeepAliveTime(KEEP_ALIVE_SECONDS / 2, TimeUnit.SECONDS)
+        .addService(service.build());
+  }
+
+  /// Listens without Raft.
+  ///
+  /// @return what ends that, and frees the port
+  /// @throws ProblemException `cannot_listen`
+  public Runnable listen() {
+    Server server =
+        addTo(NettyServerBuilder.forAddress(address))
+            .sslContext(GrpcUtil.buildSslContextForServer(tls))
+            .build();
+    try {
+      server.start();
+    } catch (IOException e) {
+      throw new ProblemException(
+          Problem.of(
+                  Problem.Kind.UNAVAILABLE,
+                  "cannot_listen",
+                  "A listener cannot listen on its address.")
+              .with("listener", "replicated")
+              .with("host", address.getHostString())
+              .with("port", address.getPort())
+              .with(
+                  "reason",
+                  String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage())),
+          e);
+    }
+    return () -> {
+      try {
+        server.shutdownNow().awaitTermination();
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+      }
+    };
+  }
+
+  private ServerCall.Listener<byte[]> take(
+      Topic topic, ServerCall<byte[], byte[]> call, Metadata headers) {
+    Incoming link = new Incoming(call);
+    call.request(Link.AHEAD);
+    boolean ours = topic == Topic.REPORT || cluster.get().equals(headers.get(Link.CLUSTER));
+    Thread.startVirtualThread(() -> answer(topic, link, ours));
+    return new ServerCall.Listener<>() {
+      @Override
+      public void onMessage(byte[] frame) {
+        link.arrived(frame);
+      }
+
+      @Override
+      public void onReady() {
+        link.becameReady();
+      }
+
+      @Override
+      public void onCancel() {
+        link.ended("the other side has closed the link");
+      }
+    };
+  }
+
+  private void answer(Topic topic, Incoming link, boolean ours) {
+    try {
+      if (!ours) {
+        throw Link.broken("it is no member of this cluster");
+      }
+      handler.accept(topic, link);
+    } catch (ProblemException e) {
+      link.outcome = Status.ABORTED.withDescription(e.problem().message());
+    } catch (RuntimeException e) {
+      LOG.log(System.Logger.Level.ERROR, "a member's question for " + topic + " has failed", e);
+      link.outcome = Status.INTERNAL.withDescription(e.toString());
+    } finally {
+      link.close();
+    }
+  }
+
+  private static final class Incoming extends Link {
+    private final ServerCall<byte[], byte[]> call;
+    private Status outcome = Status.OK;
+    private boolean begun;
+
+    Incoming(ServerCall<byte[], byte[]> call) {
+      this.call = call;
+    }
+
+    @Override
+    boolean isReady() {
+      return call.isReady();
+    }
+
+    @Override
+    void write(byte[] frame) {
+      if (!begun) {
+        begun = true;
+        call.sendHeaders(new Metadata());
+      }
+      call.sendMessage(frame);
+    }
+
+    @Override
+    void request(int count) {
+      call.request(count);
+    }
+
+    @Override
+    void finish() {
+      call.close(outcome, new Metadata());
+    }
+  }
+}

@@ -1,0 +1,36 @@
+package dev.pinfold.replication.link;
+
+import dev.pinfold.base.tls.PemContext;
+import java.nio.file.Path;
+import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
+
+/// The certificate that a member shows, and the authority that vouches for all of them.
+///
+/// @param directory has three PEM files
+public record MutualTls(Path directory) {
+
+  public Path authority() {
+    return directory.resolve("ca.crt");
+  }
+
+  public Path certificate() {
+    return directory.resolve("tls.crt");
+  }
+
+  public Path key() {
+    return directory.resolve("tls.key");
+  }
+
+  /// Reads the files.
+  ///
+  /// @throws dev.pinfold.base.ProblemException `unusable_tls_files`
+  public GrpcTlsConfig read() {
+    return GrpcTlsConfig.newBuilder()
+        .setKeyManager(PemContext.shown(certificate(), key())[0])
+        .setTrustManager(PemContext.trusted(authority())[0])
+        .setMutualTls(true)
+        .setSslProvider(SslProvider.JDK)
+        .build();
+  }
+}

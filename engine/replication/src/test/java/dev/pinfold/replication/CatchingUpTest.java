@@ -1,0 +1,177 @@
+package dev.pinfold.replication;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.pinfold.base.Disk;
+import dev.pinfold.documents.Database;
+import dev.pinfold.documents.DatabaseOptions;
+import dev.pinfold.documents.Replica;
+import dev.pinfold.documents.storage.Store;
+import dev.pinfold.documents.storage.StoreOptions;
+import dev.pinfold.documents.storage.Table;
+import dev.pinfold.documents.storage.WriteBuffer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A member that was away, or has lost something, comes back by itself.
+@Tag("members")
+class CatchingUpTest extends OnCluster {
+
+  /// Starts all with a database of three megabytes in tables, and stops a follower.
+  private String stoppedFollower() {
+    try (Database alone = Database.open(cluster.database("m2"))) {
+      IntStream.range(0, 300).forEach(i -> alone.collection("c").put("d" + i, noise(i, 10_000)));
+      alone.compact();
+    }
+    cluster.startAll();
+    put(300, 305);
+    assertAllHave(305);
+    String follower = cluster.followers().getFirst();
+    cluster.stop(follower);
+    return follower;
+  }
+
+  private long sent(String member) {
+    return cluster.member(member).status().checkpointBytes();
+  }
+
+  private void awaitShortLogs() {
+    cluster.await(
+        "logs are short",
+        () ->
+            Stream.concat(Stream.of(cluster.leader()), cluster.followers().stream())
+                .allMatch(name -> cluster.report(name).progress().logBytes() < 100_000));
+  }
+
+  @Test
+  void byEntries() {
+    String away = stoppedFollower();
+    put(305, 320);
+    cluster.startAll();
+    assertAllHave(320);
+    assertEquals(0, sent(away));
+  }
+
+  @Test
+  void byTheTablesItLacksAlthoughItIsNeededForAMajority() {
+    // Far from the bound on bytes: it is their age that takes entries away.
+    cluster.logBytes = 600_000;
+    cluster.logAge = Duration.ofSeconds(1);
+    String away = stoppedFollower();
+    put(305, 325);
+    awaitShortLogs();
+    cluster.stop(cluster.leader());
+    cluster.start(away);
+    put(325, 330);
+    assertTrue(sent(away) > 100_000 && sent(away) < 600_000, "sent " + sent(away));
+    cluster.startAll();
+    assertAllHave(330);
+  }
+
+  @Test
+  void theLogIsBoundedByBytes() {
+    cluster.logBytes = 200_000;
+    cluster.startAll();
+    put(0, 100);
+    cluster.await(
+        "it is short",
+        () -> {
+          put(0, 1);
+          return cluster.report("m1").progress() != null
+              && cluster.report("m1").progress().logBytes() < 300_000;
+        });
+    assertAllHave(100);
+  }
+
+  @Test
+  void withAnEmptyDiskUnderANewIdGoingOnWhereTheCheckpointBroke() throws IOException {
+    cluster.checkpointRate = 1 << 20;
+    String away = stoppedFollower();
+    Set<String> before = Set.copyOf(cluster.report(cluster.leader()).progress().voters());
+    Disk.deleteTree(directory.resolve(away));
+    long start = System.nanoTime();
+    cluster.start(away);
+    cluster.await("half is there", () -> sent(away) > 1_200_000);
+    assertNotNull(cluster.member(away).status().unready());
+    cluster.stop(away);
+    assertTrue(System.nanoTime() - start > 1e9, "the rate is bounded");
+    cluster.startAll();
+    assertAllHave(305);
+    assertTrue(sent(away) < 1_500_000, "sent " + sent(away));
+    assertFalse(before.contains(cluster.report(away).voter()));
+    assertEquals(3, cluster.report(away).progress().voters().size());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"log", "no log", "membership", "table", "no database"})
+  void afterDamage(String what) throws IOException {
+    String away = stoppedFollower();
+    switch (what) {
+      case "log" -> flip(largest(cluster.home(away), "log_"), 2_000);
+      case "no log" -> Disk.deleteTree(cluster.home(away).resolve("raft"));
+      case "membership" -> flip(cluster.home(away).resolve("membership"), 40);
+      case "table" -> flip(largest(cluster.database(away), ".sst"), 1_000_000);
+      default -> Disk.deleteTree(cluster.database(away));
+    }
+    cluster.startAll().administer(Administration::compare);
+    cluster.await("it has taken a checkpoint", () -> sent(away) > 0);
+    assertAllHave(305);
+  }
+
+  @Test
+  void neverFromADatabaseThatIsOlderThanWhatItHadApplied() throws IOException {
+    cluster.startAll();
+    Path old = directory.resolve("old");
+    cluster.read("m3", database -> database.checkpoint(old));
+    new Replica(old, DatabaseOptions.DEFAULT, 0).close();
+    put(0, 5);
+    assertAllHave(5);
+    cluster.stopAll();
+    Disk.deleteTree(cluster.database("m3"));
+    Files.move(old, cluster.database("m3"));
+    cluster.start("m3");
+    cluster.awaitReason("m3", "older than what it had applied");
+    cluster.startAll();
+    assertAllHave(5);
+  }
+
+  @Test
+  void fromAPositionFarBehindItsDatabaseAsAfterACrash() throws IOException {
+    String away = stoppedFollower();
+    Path membership = cluster.home(away).resolve("membership");
+    byte[] early = Files.readAllBytes(membership);
+    cluster.startAll();
+    put(305, 320);
+    assertAllHave(320);
+    cluster.stop(away);
+    Files.write(membership, early);
+    cluster.startAll();
+    assertAllHave(320);
+    assertEquals(0, sent(away));
+  }
+
+  @Test
+  void whenItsDatabaseDiffers() {
+    cluster.compareEvery = Duration.ofSeconds(4);
+    String away = stoppedFollower();
+    try (Store store = new Store(cluster.database(away), StoreOptions.DEFAULT)) {
+      store.write(new WriteBuffer().put(Table.INDEXES, json("stray"), new byte[0]), true);
+    }
+    cluster.start(away);
+    cluster.await(
+        "its database is set aside", () -> Database.isIn(cluster.home(away).resolve("set-aside")));
+    assertAllHave(305);
+  }
+}

@@ -1,0 +1,74 @@
+package dev.pinfold.pins.testkit;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.pinfold.model.Cid;
+import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.documents.DocumentPinStore;
+import dev.pinfold.pins.rules.PinRules;
+import dev.pinfold.pins.testkit.history.Call;
+import dev.pinfold.pins.testkit.history.RandomClient;
+import dev.pinfold.pins.testkit.history.Recorder;
+import dev.pinfold.replication.TestCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Histories of pins are linearizable while leaders go in the middle of calls.
+@Tag("members")
+class ReplicatedLinearizabilityTest {
+
+  private static final int CLIENTS = 5;
+
+  @Test
+  void whileLeadersAreStoppedAndCutOff(@TempDir Path directory) throws IOException {
+    PinRules rules = new PinRules(Theme.RETRIES);
+    Recorder recorder = new Recorder();
+    try (TestCluster cluster = new TestCluster(directory)) {
+      cluster.startAll().delay(Duration.ofMillis(2));
+      PinStore store =
+          new TroubledLeader<>(
+                  cluster,
+                  PinStore.class,
+                  database -> new DocumentPinStore(database, rules, new SettableClock(Theme.START)))
+              .once();
+      for (int round = 0; round < 10; round++) {
+        round(round, cluster, store, recorder);
+      }
+      Invariants.check(store);
+      cluster.assertSame();
+    }
+    recorder.assertLinearizable(rules, Theme.START);
+    assertTrue(
+        recorder.calls().stream()
+            .anyMatch(
+                call ->
+                    call instanceof Call.Change change
+                        && change.outcome() instanceof Outcome.Unknown));
+  }
+
+  private static void round(int round, TestCluster cluster, PinStore store, Recorder recorder) {
+    List<Cid> cids = IntStream.range(0, 3).mapToObj(i -> Samples.v1(3 * round + i)).toList();
+    long some = recorder.done() + 20;
+    Crowd.run(
+        CLIENTS + 1,
+        i -> {
+          if (i == CLIENTS) {
+            cluster.await("some are done", () -> recorder.done() > some);
+            cluster.depose(round % 2 == 0);
+          } else {
+            int number = round * CLIENTS + i;
+            RandomClient client = new RandomClient(number, number, cids, Theme.START);
+            IntStream.range(0, 60)
+                .forEach(_ -> TestCluster.ifLeading(() -> client.ask(store, recorder)));
+          }
+          return i;
+        });
+  }
+}
