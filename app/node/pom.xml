@@ -48,6 +48,10 @@
       <artifactId>pinfold-backup</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.pinfold</groupId>
+      <artifactId>pinfold-replication</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.dataformat</groupId>
       <artifactId>jackson-dataformat-yaml</artifactId>
     </dependency>

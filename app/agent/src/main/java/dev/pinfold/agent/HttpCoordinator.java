@@ -45,10 +45,9 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
     T read(JsonNode line) throws IOException;
   }
 
-  private final String base;
+  private final Servers servers;
   private final @Nullable String token;
   private final Duration timeout;
-  private final HttpLine http;
 
   /// @param base of the admin API, for example `https://pins.example.org/admin`
   /// @param token for `Authorization: Bearer`, if the server asks for one
@@ -62,10 +61,15 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
   /// @param tls whom to trust; null for those that Java trusts
   public HttpCoordinator(
       URI base, @Nullable String token, Duration timeout, @Nullable SSLContext tls) {
-    this.base = base.toString().replaceAll("/+$", "");
+    this(List.of(base), token, timeout, tls);
+  }
+
+  /// Likewise, for several servers of one store: one is asked until it is not ready.
+  public HttpCoordinator(
+      List<URI> bases, @Nullable String token, Duration timeout, @Nullable SSLContext tls) {
     this.token = token;
     this.timeout = timeout;
-    this.http = new HttpLine(timeout, tls);
+    this.servers = new Servers(bases, () -> new HttpLine(timeout, tls));
   }
 
   @Override
@@ -163,7 +167,7 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
     // A space is encoded as in a form, which a path does not know.
     String name = URLEncoder.encode(peer, StandardCharsets.UTF_8).replace("+", "%20");
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create(base + "/v1/peers/" + name + rest));
+        HttpRequest.newBuilder(URI.create(servers.base() + "/v1/peers/" + name + rest));
     if (type != null) {
       request.header("Content-Type", type);
     }
@@ -177,7 +181,7 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
     HttpRequest request = builder.build();
     Deadline deadline = Deadline.in(time);
     try {
-      HttpResponse<TimedBody> answer = http.send(request, deadline);
+      HttpResponse<TimedBody> answer = servers.send(request, deadline);
       try (TimedBody body = answer.body()) {
         return switch (answer.statusCode()) {
           case HttpStatus.OK -> reader.read(body);
@@ -265,6 +269,6 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
 
   @Override
   public void close() {
-    http.close();
+    servers.close();
   }
 }

@@ -43,6 +43,7 @@ tags:
     description: Pins, the requests on them, and what became of them.
   - name: pinset
     description: The pinset as a whole.
+  - name: cluster
   - name: move
     description: All pins move to another store, while they are used.
   - name: checkpoints
@@ -1367,6 +1368,70 @@ paths:
                   unpins_waiting: {type: integer}
         default:
           $ref: "#/components/responses/Problem"
+  /v1/cluster:
+    get:
+      operationId: clusterStatus
+      tags: [cluster]
+      summary: How the members of a replicated store are
+      description: |
+        As the member that is asked sees them, also without a leader. `not_replicated` on other stores.
+      responses:
+        "200":
+          $ref: "#/components/responses/Cluster"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/cluster/members/{name}:
+    parameters:
+      - {name: name, in: path, required: true, schema: {type: string}}
+    put:
+      operationId: addMember
+      tags: [cluster]
+      summary: Let a member join
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [address]
+              properties:
+                address: {type: string, description: "HOST:PORT, at which the others reach it."}
+      responses:
+        "200":
+          $ref: "#/components/responses/Cluster"
+        default:
+          $ref: "#/components/responses/Problem"
+    delete:
+      operationId: removeMember
+      tags: [cluster]
+      summary: Remove a member, unless the rest would have no majority
+      responses:
+        "200":
+          $ref: "#/components/responses/Cluster"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/cluster/transfer:
+    post:
+      operationId: transferLead
+      tags: [cluster]
+      summary: Let another member lead
+      parameters:
+        - {name: to, in: query, required: true, schema: {type: string}}
+      responses:
+        "200":
+          $ref: "#/components/responses/Cluster"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/cluster/compare:
+    post:
+      operationId: compareMembers
+      tags: [cluster]
+      summary: Begin a comparison of the members' databases
+      responses:
+        "200":
+          $ref: "#/components/responses/Cluster"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/move:
     get:
       operationId: moveStatus
@@ -1665,6 +1730,41 @@ components:
         type: array
         items: {enum: [critical, high, normal, low]}
   responses:
+    Cluster:
+      description: The members.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [member, state, members, alerts]
+            properties:
+              member: {type: string, description: The one that answers.}
+              state: {type: string}
+              id: {type: string, description: Of the cluster.}
+              format: {type: integer, description: That the cluster writes.}
+              comparison: {type: string, format: date-time, description: When the last one began.}
+              leader: {type: string}
+              term: {type: integer}
+              members:
+                type: array
+                items:
+                  type: object
+                  required: [name, address, state]
+                  properties:
+                    name: {type: string}
+                    address: {type: string}
+                    state:
+                      type: string
+                      enum: [leader, follower, joining, copying, out, removed, unreachable]
+                    reason: {type: string}
+                    format: {type: integer, description: The latest that it knows.}
+                    term: {type: integer}
+                    commit: {type: integer}
+                    lag: {type: integer, description: In commits.}
+                    log_bytes: {type: integer}
+                    compared: {type: string, format: date-time}
+                    fingerprint: {type: string}
+              alerts: {type: object, additionalProperties: {type: string}}
     NewToken:
       description: The token.
       content:
@@ -2278,6 +2378,7 @@ components:
         - store_moved
         - checkpoint_made
         - unpins_released
+        - cluster_changed
     ClusterPin:
       type: object
       description: |

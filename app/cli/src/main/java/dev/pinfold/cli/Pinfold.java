@@ -15,6 +15,7 @@ import dev.pinfold.cli.client.PinCommand;
 import dev.pinfold.cli.client.TokenCommand;
 import dev.pinfold.cli.client.VersionCommand;
 import dev.pinfold.cli.client.WaitCommand;
+import dev.pinfold.cli.cluster.ClusterCommand;
 import dev.pinfold.cli.command.ArgumentOrder;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Failures;
@@ -169,6 +170,7 @@ public final class Pinfold implements RootCommand, Runnable {
             .with("export", ExportCommand::new)
             .withGroup(BackupCommand.NAME, BackupCommand::commandLine)
             .with("restore", RestoreCommand::new)
+            .withGroup(ClusterCommand.NAME, ClusterCommand::commandLine)
             .withGroup(OwnerCommand.NAME, OwnerCommand::commandLine)
             .withGroup(TokenCommand.NAME, TokenCommand::commandLine)
             .with("events", EventsCommand::new)

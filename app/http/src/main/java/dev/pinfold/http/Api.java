@@ -5,9 +5,11 @@ import dev.pinfold.http.auth.Authentication;
 import dev.pinfold.http.auth.Authenticator;
 import dev.pinfold.http.auth.Principal;
 import dev.pinfold.http.auth.Right;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +38,7 @@ public final class Api {
   private final @Nullable String sharer;
   private final @Nullable OwnerRateLimit rateLimit;
   private final RequestObserver observer;
+  private final @Nullable BiConsumer<Api, Transport> relay;
   private final RequestIds requestIds = new RequestIds();
 
   private Api(Builder from, Router router, ErrorShape errors, Authenticator authenticator) {
@@ -50,6 +53,7 @@ public final class Api {
     this.sharer = from.sharer;
     this.rateLimit = from.rateLimit;
     this.observer = from.observer;
+    this.relay = from.relay;
   }
 
   /// An API without manners yet.
@@ -75,15 +79,42 @@ public final class Api {
   /// Answers one request. It throws nothing but what is beyond repair.
   public void handle(Transport transport) {
     long startNanos = System.nanoTime();
+    RuntimeException unrelayed = null;
+    if (relay != null && !hasRoute(transport)) {
+      try {
+        relay.accept(this, transport);
+        return;
+      } catch (RuntimeException e) {
+        unrelayed = e;
+      }
+    }
     String requestId = requestIds.choose(transport.header(RequestIds.HEADER));
     Progress progress = new Progress(requestId);
     try {
-      transport.setHeader(RequestIds.HEADER, requestId);
+      if (!transport.begun()) {
+        transport.setHeader(RequestIds.HEADER, requestId);
+      }
+      if (unrelayed != null) {
+        throw unrelayed;
+      }
       answer(transport, progress);
     } catch (RuntimeException e) {
       recover(transport, progress, e);
     }
     note(transport, progress, System.nanoTime() - startNanos);
+  }
+
+  private boolean hasRoute(Transport transport) {
+    List<String> segments = Router.segments(transport.rawPath());
+    return segments != null
+        && router.find(transport.method(), segments) instanceof Router.Found.Route;
+  }
+
+  /// The time that a client gives its request; null if it sets no limit.
+  ///
+  /// @throws ProblemException `invalid_timeout`
+  public static @Nullable Duration timeGiven(Transport transport) {
+    return TimeLimit.parse(transport.header(TimeLimit.HEADER));
   }
 
   /// What is known of a request so far.
@@ -329,6 +360,7 @@ public final class Api {
     private RequestMemory memory = RequestMemory.ofHeap();
     private @Nullable String sharer;
     private @Nullable OwnerRateLimit rateLimit;
+    private @Nullable BiConsumer<Api, Transport> relay;
     private RequestObserver observer = request -> {};
 
     private Builder(String name) {
@@ -394,6 +426,13 @@ public final class Api {
     /// Who learns of its requests.
     public Builder observer(RequestObserver value) {
       observer = value;
+      return this;
+    }
+
+    /// Who has the requests answered for which it has no route. Its manners are not applied to
+    /// those, but what the relay throws is answered.
+    public Builder relay(BiConsumer<Api, Transport> value) {
+      relay = value;
       return this;
     }
 

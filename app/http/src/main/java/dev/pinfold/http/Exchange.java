@@ -163,6 +163,11 @@ public final class Exchange {
     return requestId;
   }
 
+  /// The id under which a member of a cluster may ask this again; null if none will.
+  public @Nullable String operationId() {
+    return transport.operationId();
+  }
+
   /// Address and port of the other end.
   public String remoteAddress() {
     return transport.remoteAddress();

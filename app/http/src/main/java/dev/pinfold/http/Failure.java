@@ -49,6 +49,12 @@ public record Failure(
     return of(500, DEFECT, "internal error");
   }
 
+  /// What is answered when a body has not come in time.
+  public static Failure bodyTooSlow() {
+    return of(408, "body_too_slow", "The body of the request takes too long.")
+        .header("Connection", "close");
+  }
+
   /// Whether it stands for a defect. A status of 500 alone does not say so: the cluster answers it
   /// to mistakes of clients, too.
   boolean isDefect() {

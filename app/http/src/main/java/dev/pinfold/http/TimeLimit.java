@@ -40,13 +40,17 @@ final class TimeLimit implements AutoCloseable {
   /// @param seconds the header; null for no limit
   /// @throws ProblemException `invalid_timeout`
   static TimeLimit of(@Nullable String seconds) {
+    return new TimeLimit(parse(seconds));
+  }
+
+  static @Nullable Duration parse(@Nullable String seconds) {
     if (seconds == null) {
-      return new TimeLimit(null);
+      return null;
     }
     if (seconds.matches("\\d{1,5}(\\.\\d{1,9})?")) {
       double number = Double.parseDouble(seconds);
       if (number > 0 && number <= SECONDS_MAX) {
-        return new TimeLimit(Duration.ofNanos((long) (number * 1e9)));
+        return Duration.ofNanos((long) (number * 1e9));
       }
     }
     throw new ProblemException(

@@ -32,6 +32,11 @@ public interface Transport {
   /// All headers in the order in which they were sent.
   List<Header> requestHeaders();
 
+  /// The id under which a member of a cluster may ask this again; null if none will.
+  default @Nullable String operationId() {
+    return null;
+  }
+
   /// Address and port of the other end.
   String remoteAddress();
 

@@ -4,6 +4,7 @@ import dev.pinfold.http.AccessLog;
 import dev.pinfold.http.Api;
 import dev.pinfold.http.RequestObserver;
 import dev.pinfold.http.admin.AdminApi;
+import dev.pinfold.http.admin.Membership;
 import dev.pinfold.http.admin.Metrics;
 import dev.pinfold.http.cluster.Adding;
 import dev.pinfold.http.cluster.ClusterApi;
@@ -12,12 +13,18 @@ import dev.pinfold.http.cluster.ServerIdentity;
 import dev.pinfold.http.cluster.Uploads;
 import dev.pinfold.http.pinning.PinningApi;
 import dev.pinfold.http.proxy.IpfsProxy;
+import dev.pinfold.node.config.Endpoint;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.log.LineFile;
 import dev.pinfold.node.metrics.Exposition;
+import dev.pinfold.node.metrics.NodeMetrics;
 import java.security.SecureRandom;
-import java.util.ArrayList;
+import java.time.Clock;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The APIs of a node over its parts, each with a listener.
@@ -46,22 +53,20 @@ final class ApiListeners implements Listeners {
   }
 
   /// Counts each request, and logs it if that is wanted.
-  private RequestObserver observer(NodeParts parts) {
+  static RequestObserver observer(NodeMetrics metrics, @Nullable LineFile access, Clock clock) {
     RequestObserver counting =
         request ->
-            parts
-                .metrics()
-                .request(
-                    request.api(),
-                    request.method(),
-                    request.route(),
-                    request.status(),
-                    request.nanos(),
-                    request.bytesSent());
+            metrics.request(
+                request.api(),
+                request.method(),
+                request.route(),
+                request.status(),
+                request.nanos(),
+                request.bytesSent());
     if (access == null) {
       return counting;
     }
-    AccessLog log = new AccessLog(parts.clock(), access::write);
+    AccessLog log = new AccessLog(clock, access::write);
     return request -> {
       counting.handled(request);
       log.handled(request);
@@ -70,12 +75,33 @@ final class ApiListeners implements Listeners {
 
   @Override
   public List<Listener> of(NodeParts parts) {
+    Map<String, Api> made = apis(parts, null);
+    return listeners(parts.config(), endpoint -> Objects.requireNonNull(made.get(endpoint.api())));
+  }
+
+  /// A listener for each API that is offered.
+  static List<Listener> listeners(NodeConfig config, Function<Endpoint, Api> apis) {
+    int connections = Descriptors.connections(config.limits().connections(), LISTENERS_MAX);
+    return config.endpoints().stream()
+        .<Listener>map(
+            endpoint -> new SocketListener(endpoint, apis.apply(endpoint), config, connections))
+        .toList();
+  }
+
+  /// The APIs by their names.
+  ///
+  /// @param membership null unless the store is replicated
+  Map<String, Api> apis(NodeParts parts, @Nullable Membership membership) {
     NodeConfig config = parts.config();
     ServerIdentity identity = Identity.of(parts.registry(), new SecureRandom());
-    Apis apis = new Apis(config, parts.owners(), observer(parts), parts.clock());
+    Apis apis =
+        new Apis(
+            config,
+            new Apis.Callers(parts.owners()::find, parts.owners().tokens()::holding),
+            observer(parts.metrics(), access, parts.clock()),
+            parts.clock());
     this.apis = apis;
-    List<Listener> listeners = new ArrayList<>();
-    int connections = Descriptors.connections(config.limits().connections(), LISTENERS_MAX);
+    Map<String, Api> made = new HashMap<>();
     if (config.cluster().endpoint().enabled()) {
       Api api =
           apis.cluster(
@@ -89,7 +115,7 @@ final class ApiListeners implements Listeners {
                       parts.collections(),
                       parts.clock())
                   .routes());
-      listeners.add(new SocketListener(config.cluster().endpoint(), api, config, connections));
+      made.put(api.name(), api);
     }
     if (config.pinning().endpoint().enabled()) {
       Api api =
@@ -102,7 +128,7 @@ final class ApiListeners implements Listeners {
                       config.pinning().highestPriority(),
                       parts.clock())
                   .router());
-      listeners.add(new SocketListener(config.pinning().endpoint(), api, config, connections));
+      made.put(api.name(), api);
     }
     if (config.admin().endpoint().enabled()) {
       Api api =
@@ -115,16 +141,17 @@ final class ApiListeners implements Listeners {
                       parts.work(),
                       parts.collections(),
                       parts.sweeps(),
-                      () -> reasons(parts),
-                      accept -> scrape(parts, accept),
+                      () -> reasons(parts.readiness()),
+                      accept -> scrape(parts.metrics(), accept),
                       parts.mover(),
                       parts.audit(),
                       config.cluster().owner(),
                       parts.clock())
                   .with(parts.checkpointing())
                   .withBackups(parts.backups())
+                  .withMembership(membership)
                   .router());
-      listeners.add(new SocketListener(config.admin().endpoint(), api, config, connections));
+      made.put(api.name(), api);
     }
     Uploads uploads = parts.uploads();
     if (config.ipfsProxy().enabled() && uploads != null) {
@@ -143,19 +170,19 @@ final class ApiListeners implements Listeners {
                       uploads.daemon()::resolve,
                       daemon.authorizes())
                   .router());
-      listeners.add(new SocketListener(config.ipfsProxy(), api, config, connections));
+      made.put(api.name(), api);
     }
-    return listeners;
+    return made;
   }
 
-  private static List<String> reasons(NodeParts parts) {
-    return parts.readiness().reasons().entrySet().stream()
+  static List<String> reasons(Readiness readiness) {
+    return readiness.reasons().entrySet().stream()
         .map(reason -> reason.getKey() + ": " + reason.getValue())
         .toList();
   }
 
-  private static Metrics.Scrape scrape(NodeParts parts, @Nullable String accept) {
-    Exposition exposition = parts.metrics().scrape(accept);
+  static Metrics.Scrape scrape(NodeMetrics metrics, @Nullable String accept) {
+    Exposition exposition = metrics.scrape(accept);
     return new Metrics.Scrape(exposition.bytes(), exposition.contentType());
   }
 }

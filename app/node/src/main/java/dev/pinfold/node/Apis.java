@@ -24,8 +24,8 @@ import dev.pinfold.node.config.ClusterConfig;
 import dev.pinfold.node.config.Endpoint;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.Secret;
+import dev.pinfold.node.relay.Relay;
 import dev.pinfold.pins.service.Owner;
-import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.Token;
 import java.security.MessageDigest;
 import java.time.Clock;
@@ -34,6 +34,7 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The manners of the APIs: who may ask, how often, and how errors look.
@@ -45,7 +46,7 @@ final class Apis {
   private static final String OPERATOR = "operator";
 
   private final NodeConfig config;
-  private final Owners owners;
+  private final Callers callers;
   private final RequestObserver observer;
   private final Clock clock;
   private final RequestMemory memory = RequestMemory.ofHeap();
@@ -56,9 +57,13 @@ final class Apis {
   /// Null if everyone may use the cluster API.
   private volatile @Nullable SignedTokens clusterTokens;
 
-  Apis(NodeConfig config, Owners owners, RequestObserver observer, Clock clock) {
+  /// Finds what the store knows of those who ask; null for what it does not.
+  record Callers(
+      Function<String, @Nullable Owner> byName, Function<String, @Nullable Token> byHash) {}
+
+  Apis(NodeConfig config, Callers callers, RequestObserver observer, Clock clock) {
     this.config = config;
-    this.owners = owners;
+    this.callers = callers;
     this.observer = observer;
     this.clock = clock;
     this.rateLimit = new OwnerRateLimit(this::allowed, RATED_OWNERS_MAX, System::nanoTime);
@@ -113,7 +118,7 @@ final class Apis {
   }
 
   private double allowed(Principal principal) {
-    Owner owner = owners.find(principal.owner());
+    Owner owner = callers.byName().apply(principal.owner());
     return owner == null ? 0 : owner.quota().requestsPerSecond();
   }
 
@@ -151,11 +156,7 @@ final class Apis {
   }
 
   Api pinning(Router routes) {
-    return api(
-            config.pinning().endpoint(),
-            routes,
-            ErrorShape.pinningService(),
-            new TokenAuthenticator(hash -> holder(hash, false), PINNING_REALM))
+    return api(config.pinning().endpoint(), routes, ErrorShape.pinningService(), ownersByToken())
         .cors(Cors.withTokens(Set.copyOf(config.pinning().corsOrigins())))
         .rateLimit(rateLimit)
         .build();
@@ -165,7 +166,7 @@ final class Apis {
   ///
   /// @param ofServer whether it must be one of the server's own API, or must be an owner's
   private @Nullable Principal holder(byte[] sha256, boolean ofServer) {
-    Token token = owners.tokens().holding(HexFormat.of().formatHex(sha256));
+    Token token = callers.byHash().apply(HexFormat.of().formatHex(sha256));
     if (token == null || (token.owner() == null) != ofServer) {
       return null;
     }
@@ -182,6 +183,28 @@ final class Apis {
     return api(config.admin().endpoint(), routes, ErrorShape.problemDetails(), operators)
         .sharer("peer")
         .build();
+  }
+
+  /// What listens on a member of a cluster: it answers its own routes, and relays all others.
+  Api front(Endpoint endpoint, Router own, Relay relay) {
+    Api.Builder api;
+    if (endpoint.equals(config.admin().endpoint())) {
+      api = api(endpoint, own, ErrorShape.problemDetails(), operators);
+    } else if (endpoint.equals(config.pinning().endpoint())) {
+      api = api(endpoint, own, ErrorShape.pinningService(), ownersByToken());
+    } else {
+      api =
+          api(
+              endpoint,
+              own,
+              endpoint.equals(config.ipfsProxy()) ? ErrorShape.kubo() : ErrorShape.cluster(),
+              clusterUsers);
+    }
+    return api.relay(relay::relay).build();
+  }
+
+  private Authenticator ownersByToken() {
+    return new TokenAuthenticator(hash -> holder(hash, false), PINNING_REALM);
   }
 
   private Api.Builder api(

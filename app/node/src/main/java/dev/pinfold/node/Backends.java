@@ -46,6 +46,7 @@ final class Backends implements Mover.Opener, AutoCloseable {
   private final NodeConfig config;
   private final NodeMetrics metrics;
   private final Clock clock;
+  private final @Nullable Database replicated;
   private final Map<StoreKind, Backend> opened = new EnumMap<>(StoreKind.class);
   private final Closing closing = new Closing();
 
@@ -56,6 +57,13 @@ final class Backends implements Mover.Opener, AutoCloseable {
   private volatile Supplier<Health> health = () -> NO_HEALTH;
 
   Backends(NodeConfig config, NodeMetrics metrics, Clock clock) {
+    this(config, metrics, clock, null);
+  }
+
+  /// @param replicated the database of a tenure, which stays open; null for that in the data
+  ///     directory
+  Backends(NodeConfig config, NodeMetrics metrics, Clock clock, @Nullable Database replicated) {
+    this.replicated = replicated;
     this.config = config;
     this.metrics = metrics;
     this.clock = clock;
@@ -68,6 +76,13 @@ final class Backends implements Mover.Opener, AutoCloseable {
 
   @Override
   public Backend open(String name) {
+    if (config.store() == StoreKind.REPLICATED || name.equals(StoreKind.REPLICATED.word())) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.CONFLICT,
+              "store_replicated",
+              "pins move between the stores of a single server; an embedded store becomes a replicated one by a restart, and back: see docs/cluster.md"));
+    }
     return open(
         Arrays.stream(StoreKind.values())
             .filter(kind -> kind.word().equals(name))
@@ -81,7 +96,7 @@ final class Backends implements Mover.Opener, AutoCloseable {
   }
 
   private static List<String> words() {
-    return Arrays.stream(StoreKind.values()).map(StoreKind::word).toList();
+    return List.of(StoreKind.EMBEDDED.word(), StoreKind.CQL.word());
   }
 
   private synchronized Backend open(StoreKind kind) {
@@ -89,7 +104,7 @@ final class Backends implements Mover.Opener, AutoCloseable {
     if (backend == null) {
       backend =
           switch (kind) {
-            case EMBEDDED -> embedded();
+            case EMBEDDED, REPLICATED -> embedded(replicated == null ? openDatabase() : replicated);
             case CQL -> cql();
           };
       opened.put(kind, backend);
@@ -102,7 +117,10 @@ final class Backends implements Mover.Opener, AutoCloseable {
     return database;
   }
 
-  private synchronized Backend embedded() {
+  private Database openDatabase() {
+    if (config.store() == StoreKind.EMBEDDED) {
+      Secession.ofLastMember(config);
+    }
     BackupConfig backup = config.backup();
     Database opened =
         Database.open(
@@ -110,6 +128,10 @@ final class Backends implements Mover.Opener, AutoCloseable {
             config.database(),
             backup == null ? 0 : backup.journalBytes());
     closing.add("database", opened::close);
+    return opened;
+  }
+
+  private Backend embedded(Database opened) {
     database = opened;
     return new Backend(
         StoreKind.EMBEDDED.word(),

@@ -28,14 +28,17 @@ final class Identity {
   private Identity() {}
 
   static ServerIdentity of(Registry registry, SecureRandom random) {
-    byte[] kept =
-        registry.update(
-            KIND,
-            ID,
-            before ->
-                before == null
-                    ? ("{\"id\":\"" + draw(random) + "\"}").getBytes(StandardCharsets.UTF_8)
-                    : before);
+    byte[] kept = registry.get(KIND, ID);
+    if (kept == null) {
+      kept =
+          registry.update(
+              KIND,
+              ID,
+              before ->
+                  before == null
+                      ? ("{\"id\":\"" + draw(random) + "\"}").getBytes(StandardCharsets.UTF_8)
+                      : before);
+    }
     String json = new String(Objects.requireNonNull(kept), StandardCharsets.UTF_8);
     int start = json.indexOf(":\"") + 2;
     String id = json.substring(start, json.indexOf('"', start));

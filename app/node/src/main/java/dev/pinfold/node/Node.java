@@ -31,6 +31,8 @@ import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.pins.service.ServiceSettings;
 import dev.pinfold.pins.service.Sweeps;
 import dev.pinfold.pins.state.StateImport;
+import dev.pinfold.replication.Readership;
+import dev.pinfold.replication.Tenure;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -39,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,9 +89,20 @@ public final class Node implements AutoCloseable {
   /// Starts a server with a clock and chance of its own.
   public static Node start(
       NodeConfig config, Listeners listeners, Clock clock, SecureRandom random) {
+    return start(config, listeners, clock, random, new Seat(new NodeMetrics(), null));
+  }
+
+  /// Where a node runs.
+  ///
+  /// @param metrics of its process
+  /// @param tenure in which it runs on a member of a cluster; null if it opens its store itself
+  record Seat(NodeMetrics metrics, @Nullable Tenure tenure) {}
+
+  static Node start(
+      NodeConfig config, Listeners listeners, Clock clock, SecureRandom random, Seat seat) {
     Closing closing = new Closing();
     try {
-      return start(config, listeners, clock, random, closing);
+      return start(config, listeners, clock, random, seat, closing);
     } catch (RuntimeException e) {
       try {
         closing.run();
@@ -100,9 +114,17 @@ public final class Node implements AutoCloseable {
   }
 
   private static Node start(
-      NodeConfig config, Listeners listeners, Clock clock, SecureRandom random, Closing closing) {
+      NodeConfig config,
+      Listeners listeners,
+      Clock clock,
+      SecureRandom random,
+      Seat seat,
+      Closing closing) {
     long start = System.nanoTime();
-    NodeMetrics metrics = new NodeMetrics();
+    NodeMetrics metrics = seat.metrics();
+    Tenure tenure = seat.tenure();
+    boolean writes = !(tenure instanceof Readership);
+    String member = config.replicated() == null ? null : config.replicated().name();
     Readiness readiness = new Readiness();
     readiness.hold(SELF, "it is starting");
     Volume volume = Volume.of(config);
@@ -112,8 +134,9 @@ public final class Node implements AutoCloseable {
       volumeWork = VolumeWork.prepare(volume, config.data());
       closing.add("volume's key", volumeWork::release);
     }
-    Archive archive = openArchive(config, closing);
-    Backends backends = new Backends(config, metrics, clock);
+    Archive archive = writes ? openArchive(config, closing) : null;
+    Backends backends =
+        new Backends(config, metrics, clock, tenure == null ? null : tenure.database());
     closing.add("stores", backends::close);
     Mover mover = Mover.start(backends.configured(), backends, clock);
     closing.add("move", mover::close);
@@ -124,48 +147,53 @@ public final class Node implements AutoCloseable {
       backup =
           new BackupWork(
               Objects.requireNonNull(config.backup()),
-              config.data(),
-              Backends.host(),
+              tenure == null
+                  ? config.data().resolve("backup-base")
+                  : tenure.scratch().resolve("backup-base-" + UUID.randomUUID()),
+              member == null ? Backends.host() : "member " + member,
               Objects.requireNonNull(backends.database()),
               archive,
               () -> serving.name().equals(StoreKind.EMBEDDED.word()),
               clock);
       backup.start();
       closing.add("backup", backup::close);
-      metrics.backup(backup, archive);
+      closing.add("metrics of the backup", metrics.backup(backup, archive));
     }
     MeteredPinStore store =
         new MeteredPinStore(serving.pins(), metrics.store(), config.log().slowFrom());
     readiness.check("store", () -> storeFailure(backends, serving, store));
     Registry registry = serving.registry();
     Owners owners = new Owners(registry, clock, random);
-    ownersOf(config.cluster()).forEach(owners::ensure);
     ServiceSettings settings = config.service();
     Peers peers = new Peers(registry, settings, clock);
     PinService service = new PinService(store, peers, settings, clock, random);
     Sweeps sweeps = new Sweeps(service, peers, registry);
     RestoreMark mark = new RestoreMark(registry);
-    metrics.restores(mark);
     PeerWork work = new PeerWork(service, peers, sweeps, mark, settings, clock);
-    metrics.watch(store, peers, owners, mover);
-    closing.add("metrics", metrics::unwatch);
     Departures departures = new Departures(service, owners, registry, clock);
     AuditLog audit = new AuditLog(registry, config.admin().eventsKept(), clock, random);
-    SettingsWatch.look(config.given(), registry, audit);
-    Housekeeping housekeeping =
-        new Housekeeping(
-            service,
-            peers,
-            sweeps,
-            settings,
-            clock,
-            new ClockWatch(peers, work, sweeps, settings, clock)::step,
-            audit::forget,
-            mark::step,
-            departures::step);
-    closing.add("housekeeping", housekeeping::close);
-    housekeeping.start();
-    KuboDaemon daemon = KuboDaemon.of(config.ipfs());
+    if (writes) {
+      ownersOf(config.cluster()).forEach(owners::ensure);
+      closing.add("metrics of restores", metrics.restores(mark));
+      closing.add("metrics", metrics.watch(store, peers, owners, mover));
+      SettingsWatch.look(config.given(), member, registry, audit);
+      Housekeeping housekeeping =
+          new Housekeeping(
+              service,
+              peers,
+              sweeps,
+              settings,
+              clock,
+              new ClockWatch(peers, work, sweeps, settings, clock)::step,
+              audit::forget,
+              mark::step,
+              departures::step);
+      closing.add("housekeeping", housekeeping::close);
+      housekeeping.start();
+    } else {
+      closing.add("peers", PeerRefresh.start(peers, settings.heartbeat()));
+    }
+    KuboDaemon daemon = writes ? KuboDaemon.of(config.ipfs()) : null;
     Uploads uploads = null;
     if (daemon != null) {
       closing.add("IPFS daemon", daemon::close);
@@ -207,7 +235,9 @@ public final class Node implements AutoCloseable {
     closing.add("readiness", () -> readiness.hold(SELF, "it is stopping"));
     readiness.clear(SELF);
     Node node = new Node(parts, backends, made, closing);
-    node.logStart(System.nanoTime() - start);
+    if (writes) {
+      node.logStart(System.nanoTime() - start);
+    }
     return node;
   }
 
@@ -244,10 +274,14 @@ public final class Node implements AutoCloseable {
   private void logStart(long nanos) {
     LOG.atInfo()
         .addKeyValue("data", parts.config().data())
-        .addKeyValue("store", parts.mover().serving().name())
+        .addKeyValue(
+            "store",
+            parts.config().replicated() == null
+                ? parts.mover().serving().name()
+                : StoreKind.REPLICATED.word())
         .addKeyValue("pins", parts.service().store().pinCount())
         .addKeyValue("millis", nanos / 1_000_000)
-        .log("the node is ready");
+        .log(parts.config().replicated() == null ? "the node is ready" : "this member leads");
     if (parts.work().restoreMark().holdsUnpins()) {
       LOG.warn(
           "the store was restored: no peer unpins anything before `pinfold backup release-unpins`");
@@ -299,7 +333,9 @@ public final class Node implements AutoCloseable {
     if (!closed) {
       closed = true;
       closing.run();
-      LOG.info("the node has stopped");
+      if (parts.config().replicated() == null) {
+        LOG.info("the node has stopped");
+      }
     }
   }
 }

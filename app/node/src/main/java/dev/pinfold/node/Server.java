@@ -46,16 +46,13 @@ public final class Server implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Server.class);
 
   private final NodeConfig config;
-  private final Node node;
-  private final ApiListeners listeners;
+  private final Deployment node;
   private final LostThreads threads;
   private final Closing closing;
 
-  private Server(
-      NodeConfig config, Node node, ApiListeners listeners, LostThreads threads, Closing closing) {
+  private Server(NodeConfig config, Deployment node, LostThreads threads, Closing closing) {
     this.config = config;
     this.node = node;
-    this.listeners = listeners;
     this.threads = threads;
     this.closing = closing;
   }
@@ -92,18 +89,18 @@ public final class Server implements AutoCloseable {
     if (access != null) {
       closing.add("access log", access::close);
     }
-    ApiListeners listeners = new ApiListeners(access, closing);
-    Node node = Node.start(config, listeners);
-    closing.add("node", node::close);
-    node.parts()
-        .readiness()
+    Deployment node =
+        config.replicated() == null
+            ? SingleNode.start(config, access, closing)
+            : ReplicatedNode.start(config, access, closing);
+    node.readiness()
         .check(
             "background work",
             () -> {
               Problem lost = threads.failure();
               return lost == null ? null : lost.message();
             });
-    Server server = new Server(config, node, listeners, threads, closing);
+    Server server = new Server(config, node, threads, closing);
     for (int i = 1; i <= instantPeers; i++) {
       Secret token = config.admin().token();
       HttpCoordinator coordinator =
@@ -142,9 +139,7 @@ public final class Server implements AutoCloseable {
   /// Goes by another configuration as far as that needs no new start: who may use the APIs, which
   /// certificates they show, what is logged. The log tells what must wait.
   void take(NodeConfig changed) {
-    Node.ownersOf(changed.cluster()).forEach(owners()::ensure);
-    listeners.admit(changed);
-    node.renewCertificates();
+    node.take(changed);
     Logs.apply(changed.log());
     Logs.driver(changed.cql().driverLog());
     Set<String> waiting = new TreeSet<>(SettingsWatch.differing(config.given(), changed.given()));
@@ -191,7 +186,12 @@ public final class Server implements AutoCloseable {
         : URI.create(scheme + "://" + address.getHostString() + ":" + address.getPort());
   }
 
-  // ---- what it is made of
+  /// Its name in its cluster; null unless the store is replicated.
+  public @Nullable String member() {
+    return config.replicated() == null ? null : config.replicated().name();
+  }
+
+  // ---- what it is made of; on a member of a cluster, while that leads
 
   public PinService service() {
     return node.parts().service();

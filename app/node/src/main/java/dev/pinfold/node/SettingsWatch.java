@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Notices at the start what is configured otherwise than at the last one.
 final class SettingsWatch {
@@ -28,11 +29,14 @@ final class SettingsWatch {
   /// Leaves an event if something is.
   ///
   /// @param settings what is not as by default, by its path, without secrets
-  static void look(Map<String, String> settings, Registry registry, AuditLog audit) {
+  /// @param member the name of this one in its cluster; null if there is none
+  static void look(
+      Map<String, String> settings, @Nullable String member, Registry registry, AuditLog audit) {
+    String id = member == null ? ID : ID + "-" + member;
     try {
-      byte[] last = registry.get(KIND, ID);
+      byte[] last = registry.get(KIND, id);
       byte[] now = JSON.writeValueAsBytes(new TreeMap<>(settings));
-      registry.put(KIND, ID, now);
+      registry.put(KIND, id, now);
       if (last != null) {
         List<String> changes = changes(JSON.readValue(last, new TypeReference<>() {}), settings);
         if (!changes.isEmpty()) {

@@ -1,5 +1,6 @@
 package dev.pinfold.pins;
 
+import java.time.Duration;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -9,6 +10,13 @@ import org.jspecify.annotations.Nullable;
 /// @param id the client's, 1 to 255 characters
 /// @param hash of what was asked; the same id with another hash is refused
 public record Operation(int owner, String id, byte[] hash) {
+
+  /// What the id begins with that a member of a cluster gives a request for its own retries. No
+  /// client's has a space.
+  public static final String RELAYED = " ";
+
+  /// For so long those are remembered.
+  public static final Duration RELAYED_KEPT = Duration.ofMinutes(5);
 
   @Override
   public boolean equals(@Nullable Object other) {

@@ -1,7 +1,7 @@
 package dev.pinfold.acceptance;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.pinfold.backup.targets.Disk;
+import dev.pinfold.base.Disk;
 import java.util.Map;
 
 /// What a server says of its backup.

@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -31,6 +32,7 @@ final class ServerProcess implements AutoCloseable {
   private final Path data;
   private final List<String> options;
   private final Path log;
+  private final List<String> prefix;
   private Process process;
   private Addresses addresses;
 
@@ -46,12 +48,14 @@ final class ServerProcess implements AutoCloseable {
     }
   }
 
-  private ServerProcess(Path data, List<String> options, Path log)
+  private ServerProcess(
+      Path data, List<String> options, Path log, List<String> prefix, List<String> listens)
       throws IOException, InterruptedException {
     this.data = data;
     this.options = options;
     this.log = log;
-    launch(List.of("127.0.0.1:0", "127.0.0.1:0", "127.0.0.1:0"));
+    this.prefix = prefix;
+    launch(listens);
   }
 
   /// Starts a server on a directory; returns when it is ready.
@@ -59,9 +63,18 @@ final class ServerProcess implements AutoCloseable {
   /// @param name of its log
   static ServerProcess start(String name, Path data, String... options)
       throws IOException, InterruptedException {
+    return start(name, data, List.of(), Collections.nCopies(3, "127.0.0.1:0"), List.of(options));
+  }
+
+  /// Likewise at other addresses.
+  ///
+  /// @param prefix a command that becomes the server
+  static ServerProcess start(
+      String name, Path data, List<String> prefix, List<String> listens, List<String> options)
+      throws IOException, InterruptedException {
     Path log = Folders.target("servers").resolve(name + ".log");
     Files.deleteIfExists(log);
-    return new ServerProcess(data, List.of(options), log);
+    return new ServerProcess(data, options, log, prefix, listens);
   }
 
   private void launch(List<String> listens) throws IOException, InterruptedException {
@@ -72,10 +85,9 @@ final class ServerProcess implements AutoCloseable {
       arguments.add(listens.get(i));
     }
     arguments.addAll(options);
-    process =
-        PinfoldCommand.of(arguments)
-            .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
-            .start();
+    ProcessBuilder command = PinfoldCommand.of(arguments);
+    command.command().addAll(0, prefix);
+    process = command.redirectError(ProcessBuilder.Redirect.appendTo(log.toFile())).start();
     String ready = firstLine(process);
     if (ready == null) {
       process.destroyForcibly().waitFor();

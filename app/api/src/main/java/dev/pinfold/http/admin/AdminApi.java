@@ -37,6 +37,7 @@ public final class AdminApi {
   private final Router.Builder routes;
   private volatile @Nullable Checkpoints checkpoints;
   private volatile @Nullable Backups backups;
+  private volatile @Nullable Membership membership;
 
   /// An API over a service.
   ///
@@ -61,7 +62,7 @@ public final class AdminApi {
     PinStore store = service.store();
     Audit audit = new Audit(log);
     this.routes = Router.builder(RouteRights.ADMIN);
-    health(new HealthResource(readiness, metrics));
+    health(routes, new HealthResource(readiness, metrics));
     owners(
         new OwnersResource(owners, departures, store, audit),
         new TokensResource(owners, clock, audit));
@@ -78,10 +79,11 @@ public final class AdminApi {
     move(new MoveResource(mover, audit));
     checkpoints(new CheckpointsResource(() -> checkpoints, audit));
     backup(new BackupResource(() -> backups, work.restoreMark(), store, audit));
+    cluster(new ClusterResource(() -> membership, audit));
     routes.get("/v1/events", new EventsResource(log)::list);
   }
 
-  private void health(HealthResource health) {
+  private static void health(Router.Builder routes, HealthResource health) {
     routes
         .openGet("/", GREETING)
         .openGet("/health/live", health::live)
@@ -166,6 +168,28 @@ public final class AdminApi {
         .get("/v1/backup", backup::status)
         .post("/v1/backup/verify", backup::verify)
         .post("/v1/backup/release-unpins", backup::releaseUnpins);
+  }
+
+  private void cluster(ClusterResource cluster) {
+    routes
+        .get("/v1/cluster", cluster::status)
+        .put("/v1/cluster/members/{name}", cluster::add)
+        .delete("/v1/cluster/members/{name}", cluster::remove)
+        .post("/v1/cluster/transfer", cluster::transfer)
+        .post("/v1/cluster/compare", cluster::compare);
+  }
+
+  /// The routes that each member of a cluster answers for itself, also without a leader.
+  public static Router ofMember(Readiness readiness, Metrics metrics, Membership membership) {
+    Router.Builder own = Router.builder(RouteRights.ADMIN);
+    health(own, new HealthResource(readiness, metrics));
+    return own.get("/v1/cluster", exchange -> ClusterResource.status(exchange, membership)).build();
+  }
+
+  /// Lets the API change the members of a cluster. Without one, it answers that there is none.
+  public AdminApi withMembership(@Nullable Membership given) {
+    membership = given;
+    return this;
   }
 
   /// Lets the API tell of the backup. Without one, it answers that there is none.

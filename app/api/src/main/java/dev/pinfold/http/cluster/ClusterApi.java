@@ -11,6 +11,7 @@ import dev.pinfold.http.Router;
 import dev.pinfold.http.WhenEmpty;
 import dev.pinfold.http.exchange.PinStreams;
 import dev.pinfold.http.exchange.PinStreams.Line;
+import dev.pinfold.http.idempotency.IdempotencyKey;
 import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.http.rights.RouteRights;
 import dev.pinfold.model.Cid;
@@ -18,6 +19,7 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinType;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.service.GarbageCollections;
 import dev.pinfold.pins.service.Owner;
@@ -25,6 +27,7 @@ import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.Sweeps;
+import dev.pinfold.pins.service.Withdrawal;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -349,7 +352,9 @@ public final class ClusterApi {
 
   private void pin(Exchange exchange, Cid cid) {
     PinSpec spec = PinOptions.read(exchange.query(), clock);
-    Pin pin = service.want(owner(exchange), PinOptions.wish(cid, spec)).pin();
+    Owner owner = owner(exchange);
+    Operation operation = IdempotencyKey.relayed(exchange, owner.number(), 0);
+    Pin pin = service.want(owner, PinOptions.wish(cid, spec).as(operation)).pin();
     if (pin == null) {
       throw new IllegalStateException("a pin that was made is not there");
     }
@@ -357,7 +362,14 @@ public final class ClusterApi {
   }
 
   private void unpin(Exchange exchange, Cid cid) {
-    Pin pin = service.release(owner(exchange), cid).pin();
+    Owner owner = owner(exchange);
+    Operation operation = IdempotencyKey.relayed(exchange, owner.number(), 0);
+    Pin pin =
+        service
+            .release(owner, List.of(Withdrawal.of(cid).as(operation)))
+            .getFirst()
+            .orThrow()
+            .pin();
     if (pin == null) {
       throw new IllegalStateException("a pin that was released had not been there");
     }

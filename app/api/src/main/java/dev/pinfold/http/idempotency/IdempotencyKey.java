@@ -25,13 +25,14 @@ public final class IdempotencyKey {
     this.text = text;
   }
 
-  /// The key of a request, or null if it has none.
+  /// The key of a request, else that which a member of a cluster gave it; null if it has none.
   ///
   /// @throws FailureException 400 if it is invalid
   public static @Nullable IdempotencyKey of(Exchange exchange) {
     List<String> values = exchange.headers(HEADER);
     if (values.isEmpty()) {
-      return null;
+      String relayed = exchange.operationId();
+      return relayed == null ? null : new IdempotencyKey(Operation.RELAYED + relayed);
     }
     String text = values.getFirst();
     boolean visible = text.chars().allMatch(c -> c > ' ' && c < 0x7F);
@@ -44,13 +45,27 @@ public final class IdempotencyKey {
     return new IdempotencyKey(text);
   }
 
+  /// The operation that a member of a cluster has made of a request, on routes that take no key of
+  /// a client; null if none has.
+  ///
+  /// @param part tells the changes of one request apart
+  public static @Nullable Operation relayed(Exchange exchange, int owner, int part) {
+    String id = exchange.operationId();
+    return id == null
+        ? null
+        : new Operation(owner, Operation.RELAYED + id + "/" + part, new byte[0]);
+  }
+
   /// The operation of a request with this key.
   ///
   /// @param owner number of the owner
   /// @param path compared with the path of a repetition
   /// @param content compared with the content of a repetition
   public Operation operation(int owner, String method, String path, byte[] content) {
-    return new Operation(owner, text, hash(method, path, content));
+    return new Operation(
+        owner,
+        text,
+        text.startsWith(Operation.RELAYED) ? new byte[0] : hash(method, path, content));
   }
 
   /// The operation of one line of a request with this key.

@@ -5,6 +5,7 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.RequestId;
+import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.service.Owner;
@@ -13,6 +14,7 @@ import dev.pinfold.pins.service.Withdrawal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Finds requests of the client's owner. Requests of others are not found, as if they did not
 /// exist.
@@ -51,15 +53,33 @@ final class OwnRequests {
     return present == null ? made : present;
   }
 
+  boolean isDone(@Nullable Operation operation) {
+    return operation != null && service.store().outcomeOf(operation) != null;
+  }
+
+  /// Removes the request of that id, unless this very operation has.
+  ///
+  /// @throws ProblemException `request_not_found`, `owner_suspended`
+  void release(Owner owner, String text, @Nullable Operation operation) {
+    if (!isDone(operation)) {
+      release(owner, List.of(find(owner, text)), operation).getFirst().orThrow();
+    }
+  }
+
   /// Removes requests.
   ///
   /// @return an outcome for each, in their order; one that was removed meanwhile is refused as
   ///     `request_not_found`
   /// @throws ProblemException `owner_suspended`
   List<Outcome> release(Owner owner, List<PinRequest> requests) {
+    return release(owner, requests, null);
+  }
+
+  private List<Outcome> release(Owner owner, List<PinRequest> requests, @Nullable Operation ofOne) {
     List<Outcome> outcomes =
         service.release(
-            owner, requests.stream().map(each -> Withdrawal.of(each.cid(), each.id())).toList());
+            owner,
+            requests.stream().map(each -> Withdrawal.of(each.cid(), each.id()).as(ofOne)).toList());
     List<Outcome> told = new ArrayList<>(outcomes.size());
     for (int i = 0; i < outcomes.size(); i++) {
       Outcome outcome = outcomes.get(i);

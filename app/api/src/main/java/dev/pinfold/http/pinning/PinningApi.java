@@ -12,7 +12,6 @@ import dev.pinfold.http.idempotency.IdempotencyKey;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonLimits;
 import dev.pinfold.http.rights.RouteRights;
-import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.Priority;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Operation;
@@ -152,7 +151,7 @@ public final class PinningApi {
     RequestId old = OwnRequests.id(exchange.path("requestid"));
     PinObject pin = body(exchange);
     Operation operation = operation(exchange, owner, "/pins/" + old, pin);
-    if (operation == null) {
+    if (exchange.header(IdempotencyKey.HEADER) == null && !requests.isDone(operation)) {
       requests.find(owner, old.toString());
     }
     accepted(exchange, service.replace(owner, old, pin.cid(), pin.spec(), operation));
@@ -160,8 +159,8 @@ public final class PinningApi {
 
   private void delete(Exchange exchange) {
     Owner owner = writer(exchange);
-    PinRequest request = requests.find(owner, exchange.path("requestid"));
-    requests.release(owner, List.of(request)).getFirst().orThrow();
+    requests.release(
+        owner, exchange.path("requestid"), IdempotencyKey.relayed(exchange, owner.number(), 0));
     exchange.empty(202);
   }
 

@@ -9,12 +9,14 @@ import dev.pinfold.http.Failure;
 import dev.pinfold.http.Query;
 import dev.pinfold.http.WhenEmpty;
 import dev.pinfold.http.exchange.PinStreams;
+import dev.pinfold.http.idempotency.IdempotencyKey;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinSpec;
+import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.service.Owner;
@@ -24,7 +26,9 @@ import dev.pinfold.pins.service.Withdrawal;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// `ipfs pin add`, `rm`, `update` and `ls`, of the cluster's pins.
@@ -64,19 +68,31 @@ final class PinCommands {
             .build();
     Owner owner = owners.apply(exchange);
     List<Cid> cids = cids(paths);
+    Supplier<@Nullable Operation> operations = operations(exchange, owner);
     for (List<Cid> some : batches(cids)) {
       service
-          .want(owner, some.stream().map(cid -> Wish.of(cid, spec, true)).toList())
+          .want(
+              owner,
+              some.stream().map(cid -> Wish.of(cid, spec, true).as(operations.get())).toList())
           .forEach(Outcome::orThrow);
     }
     answer(exchange, cids);
   }
 
+  /// The operation of each CID of a request, in turn.
+  private static Supplier<@Nullable Operation> operations(Exchange exchange, Owner owner) {
+    AtomicInteger part = new AtomicInteger();
+    return () -> IdempotencyKey.relayed(exchange, owner.number(), part.getAndIncrement());
+  }
+
   void remove(Exchange exchange, List<String> paths) {
     Owner owner = owners.apply(exchange);
     List<Cid> cids = cids(paths);
+    Supplier<@Nullable Operation> operations = operations(exchange, owner);
     for (List<Cid> some : batches(cids)) {
-      for (Outcome outcome : service.release(owner, some.stream().map(Withdrawal::of).toList())) {
+      List<Withdrawal> withdrawals =
+          some.stream().map(cid -> Withdrawal.of(cid).as(operations.get())).toList();
+      for (Outcome outcome : service.release(owner, withdrawals)) {
         translated(outcome, "not pinned or pinned indirectly");
       }
     }

@@ -87,6 +87,7 @@ public final class RouteRights {
           read        GET     /v1/move
           read        GET     /v1/checkpoints
           read        GET     /v1/backup
+          read        GET     /v1/cluster
           pin         PUT     /v1/owners/{owner}/pins/{cid}
           pin         DELETE  /v1/owners/{owner}/pins/{cid}
           pin         POST    /v1/owners/{owner}/bulk/pin
@@ -109,6 +110,10 @@ public final class RouteRights {
           administer  POST    /v1/checkpoints
           administer  POST    /v1/backup/verify
           administer  POST    /v1/backup/release-unpins
+          administer  PUT     /v1/cluster/members/{name}
+          administer  DELETE  /v1/cluster/members/{name}
+          administer  POST    /v1/cluster/transfer
+          administer  POST    /v1/cluster/compare
           administer  POST    /v1/move
           administer  PATCH   /v1/move
           administer  POST    /v1/move/pause

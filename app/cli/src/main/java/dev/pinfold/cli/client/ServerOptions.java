@@ -10,12 +10,14 @@ import dev.pinfold.cli.command.NextStep;
 import dev.pinfold.cli.command.RootCommand;
 import dev.pinfold.cli.command.TokenFile;
 import dev.pinfold.node.config.ClientProfile;
+import dev.pinfold.node.config.DurationText;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -42,11 +44,11 @@ public final class ServerOptions {
   String host = "";
 
   @Option(
-      names = "--admin",
+      names = {"--admin", "--server"},
       paramLabel = "ADDRESS",
       order = PLACE,
       defaultValue = "${env:PINFOLD_ADMIN:-http://127.0.0.1:9096}",
-      description = "Pinfold's own API (default http://127.0.0.1:9096).")
+      description = "Pinfold's own API, or several with commas (default http://127.0.0.1:9096).")
   String admin = "";
 
   @Option(
@@ -85,6 +87,13 @@ public final class ServerOptions {
       order = PLACE,
       description = "The certificates of authorities to trust, as PEM (default: Java's).")
   @Nullable Path ca;
+
+  @Option(
+      names = "--max-staleness",
+      paramLabel = "TIME",
+      order = PLACE,
+      description = "Let a follower answer that may lack so long a time, such as 5s.")
+  @Nullable String staleness;
 
   // ---- what ipfs-cluster-ctl has besides
 
@@ -222,24 +231,33 @@ public final class ServerOptions {
           command.commandLine(), "there is no endpoint over libp2p that --secret is for");
     }
     SSLContext tls = tls(choice);
-    Access access = null;
-    // Where several are named, as for ipfs-cluster-ctl, the first that answers is asked.
+    if (staleness != null && DurationText.parse(staleness) == null) {
+      throw new CommandLine.ParameterException(
+          command.commandLine(), "--max-staleness is a time such as 5s or 2m");
+    }
+    List<Access> all = new ArrayList<>();
     for (String one : choice.address().split(",", -1)) {
       Address address = Address.typed(one, api.port());
       String named = address.credentials();
-      access =
+      all.add(
           new Access(
               api,
               (https ? address.withTls() : address).uri(),
               authorization == null && named != null ? basic(named) : authorization,
               tls,
               Duration.ofSeconds(silenceSeconds),
-              choice.name());
-      if (!choice.address().contains(",") || access.isReachable()) {
-        break;
-      }
+              choice.name(),
+              staleness));
     }
-    return new ApiClient(Objects.requireNonNull(access, "an address has a part"));
+    // Of several the first that serves is asked, else one that can say why none does.
+    return new ApiClient(
+        all.size() == 1
+            ? all.getFirst()
+            : all.stream()
+                .filter(Access::isReady)
+                .findFirst()
+                .or(() -> all.stream().filter(Access::isReachable).findFirst())
+                .orElse(all.getLast()));
   }
 
   private @Nullable SSLContext tls(Choice choice) {

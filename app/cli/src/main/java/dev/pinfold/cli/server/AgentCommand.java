@@ -19,8 +19,11 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -60,7 +63,7 @@ public final class AgentCommand implements Callable<Integer> {
       names = "--server",
       paramLabel = "ADDRESS",
       defaultValue = "${env:PINFOLD_ADMIN:-http://127.0.0.1:9096}",
-      description = "Pinfold's own API (default http://127.0.0.1:9096).")
+      description = "Pinfold's own API, or several with commas (default http://127.0.0.1:9096).")
   String server = "http://127.0.0.1:9096";
 
   @Option(
@@ -138,19 +141,26 @@ public final class AgentCommand implements Callable<Integer> {
     KuboTimeouts timeouts = KuboTimeouts.DEFAULT.withPinStall(Duration.ofSeconds(stallSeconds));
     Address daemon =
         ipfs.startsWith("/unix/") ? Address.of(ipfs) : Address.typed(ipfs, DAEMON_PORT);
-    Address coordinating = Address.typed(server, SERVER_PORT);
+    List<Address> coordinating =
+        Stream.of(server.split(",", -1))
+            .map(one -> Address.typed(one.strip(), SERVER_PORT))
+            .toList();
     SSLContext tls = authorities == null ? null : PemContext.of(null, null, authorities);
     String secret = TokenFile.line(ipfsAuthorizationFile);
     if (secret == null && daemon.credentials() != null) {
       secret = "basic:" + daemon.credentials();
     }
-    if (coordinating.credentials() != null) {
+    if (coordinating.stream().anyMatch(one -> one.credentials() != null)) {
       common.output().note("the server takes no passwords as in --server: name --token-file");
     }
     String authorization = secret == null ? null : ApiSecret.header(secret);
     try (KuboClient kubo = new KuboClient(daemon.uri(), authorization, timeouts);
         HttpCoordinator coordinator =
-            new HttpCoordinator(coordinating.uri(), TokenFile.read(tokenFile), CALL, tls)) {
+            new HttpCoordinator(
+                coordinating.stream().map(Address::uri).toList(),
+                TokenFile.read(tokenFile),
+                CALL,
+                tls)) {
       // Also while the daemon is not: who starts both at once must not wait for either.
       life.ready();
       String id = peer == null ? daemonId(kubo, daemon) : peer;
@@ -188,7 +198,15 @@ public final class AgentCommand implements Callable<Integer> {
         agent.start();
         common
             .output()
-            .note("agent of peer " + id + ": daemon " + daemon + ", server " + coordinating);
+            .note(
+                "agent of peer "
+                    + id
+                    + ": daemon "
+                    + daemon
+                    + ", server "
+                    + coordinating.stream()
+                        .map(Address::toString)
+                        .collect(Collectors.joining(",")));
         while (!common.interruption().await(LOOK)) {
           // Until somebody wants it to end.
         }

@@ -45,8 +45,26 @@ public final class NodeOptions {
   @Option(
       names = "--store",
       paramLabel = "KIND",
-      description = "Where pins are kept: embedded or cql (default: embedded).")
+      description = "Where pins are kept: embedded, replicated or cql (default: embedded).")
   @Nullable String store;
+
+  @Option(
+      names = "--cluster",
+      paramLabel = "NAME=HOST:PORT,...",
+      description = "The members of a replicated store.")
+  @Nullable String members;
+
+  @Option(
+      names = "--member",
+      paramLabel = "NAME",
+      description = "Which of them this is (default: the one at an address of this machine).")
+  @Nullable String member;
+
+  @Option(
+      names = "--member-tls",
+      paramLabel = "DIR",
+      description = "Its certificate, as \"pinfold cluster certify\" makes it.")
+  @Nullable String memberTls;
 
   @Option(
       names = "--cql-hosts",
@@ -79,6 +97,9 @@ public final class NodeOptions {
     put("pinning.listen", pinningListen, overrides);
     put("admin.listen", adminListen, overrides);
     put("store", store, overrides);
+    put("replicated.members", members, overrides);
+    put("replicated.name", member, overrides);
+    put("replicated.tls", memberTls, overrides);
     put("cql.hosts", cqlHosts, overrides);
     return overrides;
   }

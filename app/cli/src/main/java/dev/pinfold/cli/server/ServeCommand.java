@@ -116,7 +116,12 @@ public final class ServeCommand implements Callable<Integer> {
       }
       output.json(ready);
     } else {
-      output.line("Pinfold is ready.");
+      output.line(
+          server.member() == null
+              ? "Pinfold is ready."
+              : "Member "
+                  + server.member()
+                  + " listens; \"pinfold cluster status\" tells how all are.");
       output.line("  IPFS Cluster API      " + server.clusterUri());
       output.line("  Pinning Service API   " + server.pinningUri());
       output.line("  Pinfold's own API     " + server.adminUri());

@@ -188,9 +188,7 @@ final class JettyTransport implements Transport {
 
   private FailureException tooSlow() {
     unreadable = true;
-    return Failure.of(408, "body_too_slow", "The body of the request takes too long.")
-        .header("Connection", "close")
-        .raise();
+    return Failure.bodyTooSlow().raise();
   }
 
   private ProblemException goneBecause(Throwable cause) {

@@ -58,11 +58,12 @@ public final class BackupWork implements Backups, AutoCloseable {
   private long nextUpkeep = System.nanoTime();
   private Set<String> told = Set.of();
 
+  /// @param scratch a directory for this alone, on the file system of the database
   /// @param archive stays the caller's to close
   /// @param serves whether pins are kept in that database, and were not moved to another store
   public BackupWork(
       BackupConfig config,
-      Path data,
+      Path scratch,
       String host,
       Database database,
       Archive archive,
@@ -77,8 +78,7 @@ public final class BackupWork implements Backups, AutoCloseable {
         new Archiver(
             database,
             archive,
-            new Archiver.Options(
-                host, data.resolve("backup-base"), config.baseEvery(), config.lease()),
+            new Archiver.Options(host, scratch, config.baseEvery(), config.lease()),
             clock);
     this.verifying = new Verifying(database, archive, archiver, config, clock);
     this.journal =

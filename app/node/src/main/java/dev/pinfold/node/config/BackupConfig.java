@@ -63,10 +63,10 @@ public record BackupConfig(
       }
       return null;
     }
-    if (store != StoreKind.EMBEDDED) {
+    if (store == StoreKind.CQL) {
       reader.wrong(
           BackupSettings.TO,
-          "only the embedded store has a continuous backup",
+          "only the embedded store has a continuous backup, replicated or not",
           "null; \"pinfold export --all\" saves every store");
     } else if (config.bucket == null && Path.of(to).startsWith(data.toAbsolutePath().normalize())) {
       reader.wrong(

@@ -24,7 +24,7 @@ public record ListenAddress(String host, int port) {
 
   /// The address, or null if the text is none: `HOST:PORT`, `[IPV6]:PORT`, or a multiaddr as IPFS
   /// Cluster has it, `/ip4/127.0.0.1/tcp/9094`.
-  static @Nullable ListenAddress parse(String text) {
+  public static @Nullable ListenAddress parse(String text) {
     Matcher pair = PAIR.matcher(text);
     Matcher multiaddr = MULTIADDR.matcher(text);
     String host;
@@ -73,7 +73,7 @@ public record ListenAddress(String host, int port) {
         && (host.equals(other.host) || isWildcard() || other.isWildcard());
   }
 
-  private boolean isWildcard() {
+  boolean isWildcard() {
     InetAddress address = literal(host);
     return address != null && address.isAnyLocalAddress();
   }

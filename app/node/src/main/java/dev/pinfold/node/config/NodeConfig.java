@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// @param retry when a peer that failed is asked again
 /// @param changesKept how many changes the feed keeps
 /// @param backup null for none
+/// @param replicated null unless the store is
 /// @param cql ScyllaDB or Cassandra, if pins are kept there
 /// @param privateFiles the files that secrets were read from
 /// @param given what is not as by default, by its path, without secrets
@@ -55,6 +56,7 @@ public record NodeConfig(
     long changesKept,
     LogConfig log,
     @Nullable BackupConfig backup,
+    @Nullable ReplicatedConfig replicated,
     CqlStoreConfig cql,
     List<Path> privateFiles,
     Map<String, String> given) {
@@ -171,10 +173,12 @@ public record NodeConfig(
             reader.get(Settings.CHANGES_KEPT),
             LogConfig.read(reader),
             BackupConfig.read(reader, data, store),
+            ReplicatedConfig.read(reader, store),
             CqlStoreConfig.read(reader),
             reader.privateFiles(),
             reader.given());
     ListenerRules.check(config, reader);
+    ReplicatedConfig.check(config, reader);
     if (!reader.mistakes().isEmpty()) {
       throw invalid(reader.mistakes());
     }
@@ -238,6 +242,11 @@ public record NodeConfig(
   /// Where the database is. The directory of data has room for other things beside it.
   public Path databaseDirectory() {
     return databaseIn(data);
+  }
+
+  /// Where a member of a cluster has its log.
+  public Path memberDirectory() {
+    return data.resolve("member");
   }
 
   /// Where the database is in a data directory.

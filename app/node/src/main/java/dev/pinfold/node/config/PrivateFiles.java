@@ -21,6 +21,9 @@ public final class PrivateFiles {
         config.endpoints().stream()
             .flatMap(endpoint -> Stream.ofNullable(endpoint.tls()))
             .map(TlsConfig::keyFile);
+    if (config.replicated() != null && config.replicated().tls() != null) {
+      keys = Stream.concat(keys, Stream.of(config.replicated().tls().key()));
+    }
     List<Open> open = new ArrayList<>();
     Stream.concat(config.privateFiles().stream(), keys)
         .distinct()

@@ -70,8 +70,8 @@ final class Settings {
           "store",
           ValueTypes.choice(StoreKind.class),
           "embedded",
-          "Where pins are kept: in the data directory, or on ScyllaDB or Cassandra,"
-              + " which several nodes may share.");
+          "Where pins are kept: in the data directory; on ScyllaDB or Cassandra, which several"
+              + " nodes may share; or in the data directories of all members of a cluster.");
 
   static final Setting<@Nullable Path> VOLUMES_FILE =
       define(
@@ -361,6 +361,7 @@ final class Settings {
 
   static {
     DEFINED.addAll(BackupSettings.ALL);
+    DEFINED.addAll(ReplicatedSettings.ALL);
     DEFINED.addAll(CqlSettings.ALL);
   }
 
@@ -406,6 +407,7 @@ final class Settings {
     sections.put(
         "backup", "A continuous backup of the embedded store, from which every moment comes back.");
     sections.put("backup.s3", "");
+    sections.put("replicated", "The members of a cluster, if the store is replicated.");
     sections.put("cql", "ScyllaDB or Cassandra, if pins are kept there.");
     sections.put("cql.retry", "When a statement that failed is sent again.");
     sections.put(

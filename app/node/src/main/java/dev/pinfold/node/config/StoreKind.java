@@ -7,7 +7,9 @@ public enum StoreKind {
   /// In the data directory of this process.
   EMBEDDED,
   /// On ScyllaDB or Cassandra.
-  CQL;
+  CQL,
+  /// In the data directories of several processes, each of which has all.
+  REPLICATED;
 
   /// Its name in configurations and on the wire.
   public String word() {

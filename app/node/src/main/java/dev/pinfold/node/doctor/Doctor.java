@@ -90,7 +90,7 @@ public final class Doctor {
     findings.addAll(listeners.findings());
     findings.addAll(
         switch (config.store()) {
-          case EMBEDDED ->
+          case EMBEDDED, REPLICATED ->
               DataCheck.examine(
                   config.data(), config.databaseDirectory(), !listeners.served().isEmpty());
           case CQL -> CqlCheck.examine(config.cql(), clock);
@@ -101,7 +101,11 @@ public final class Doctor {
               "file rights", "every user of this machine can read " + open.file(), open.advice()));
     }
     if (listeners.served().contains(config.admin().endpoint())) {
-      findings.addAll(new RunningServer(probe, config.admin()).examine());
+      findings.addAll(
+          new RunningServer(probe, config.admin()).examine(config.replicated() != null));
+    }
+    if (config.replicated() != null) {
+      findings.addAll(MemberCheck.examine(config.replicated(), clock.instant()));
     }
     if (config.backup() != null) {
       findings.add(BackupCheck.examine(config.backup()));

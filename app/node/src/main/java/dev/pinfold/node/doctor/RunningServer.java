@@ -19,9 +19,17 @@ record RunningServer(HttpProbe probe, AdminConfig admin) {
   /// Enough for as many peers as a server takes.
   private static final JsonLimits LIMITS = new JsonLimits(64 << 20, 32, 1 << 18);
 
-  /// How its peers and its backup are.
-  List<Finding> examine() {
+  /// How its cluster, its peers and its backup are.
+  List<Finding> examine(boolean replicated) {
     List<Finding> findings = new ArrayList<>();
+    if (replicated) {
+      ask(
+          "/v1/cluster",
+          MemberCheck.SUBJECT,
+          "pinfold cluster status",
+          MemberCheck::judge,
+          findings);
+    }
     if (ask("/v1/peers", PeerCheck.SUBJECT, "pinfold peer ls", PeerCheck::judge, findings)) {
       ask("/v1/backup", BackupCheck.SUBJECT, "pinfold backup status", BackupCheck::judge, findings);
     }

@@ -62,6 +62,10 @@ public final class Logs {
     Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     root.setLevel(level);
     root.addAppender(appender);
+    // Ratis tells of each call that fails, with a stack. The member says once what that means.
+    context
+        .getLogger("org.apache.ratis")
+        .setLevel(level.isGreaterOrEqual(Level.INFO) ? Level.OFF : Level.INFO);
     if (level.equals(Level.INFO)) {
       for (String talkative : TALKATIVE) {
         context.getLogger(talkative).setLevel(Level.WARN);

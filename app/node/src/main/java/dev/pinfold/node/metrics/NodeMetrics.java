@@ -8,21 +8,24 @@ import dev.pinfold.pins.move.Mover;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.RestoreMark;
+import dev.pinfold.replication.ClusterStatus;
 import dev.pinfold.volumes.replica.ReplicaStatus;
 import dev.pinfold.volumes.watch.Watcher;
 import io.prometheus.metrics.core.metrics.Counter;
-import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
 import io.prometheus.metrics.expositionformats.ExpositionFormats;
 import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
+import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.Unit;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.InstantSource;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +48,7 @@ public final class NodeMetrics {
   private final StoreMetrics store = new StoreMetrics(registry);
   private final Histogram requests;
   private final Counter bytesSent;
-  private @Nullable PinFigures watched;
+  private final Map<String, MultiCollector> offered = new HashMap<>();
 
   public NodeMetrics() {
     requests =
@@ -98,17 +101,45 @@ public final class NodeMetrics {
   }
 
   /// From now on a scrape has the figures of the backup.
-  public void backup(BackupWork work, Archive archive) {
-    registry.register(new BackupMetrics(work, archive));
+  ///
+  /// @return what ends that
+  public Runnable backup(BackupWork work, Archive archive) {
+    return offer("backup", new BackupMetrics(work, archive));
   }
 
   /// From now on a scrape tells whether unpins are held back.
-  public void restores(RestoreMark mark) {
-    GaugeWithCallback.builder()
-        .name("pinfold_unpins_held")
-        .help("1 while no peer unpins anything, after a restore.")
-        .callback(figure -> figure.call(mark.holdsUnpins() ? 1 : 0))
-        .register(registry);
+  ///
+  /// @return what ends that
+  public Runnable restores(RestoreMark mark) {
+    return offer(
+        "restores",
+        () -> {
+          Figures figures = new Figures();
+          figures.gauge(
+              "pinfold_unpins_held",
+              "1 while no peer unpins anything, after a restore.",
+              mark.holdsUnpins() ? 1 : 0);
+          return figures.build();
+        });
+  }
+
+  /// From now on a scrape has the figures of the cluster.
+  public void members(Supplier<ClusterStatus> status) {
+    registry.register(new MemberMetrics(status));
+  }
+
+  /// Puts figures in the place of those of an earlier tenure, which may end later.
+  private synchronized Runnable offer(String subject, MultiCollector figures) {
+    withdraw(subject, offered.get(subject));
+    offered.put(subject, figures);
+    registry.register(figures);
+    return () -> withdraw(subject, figures);
+  }
+
+  private synchronized void withdraw(String subject, @Nullable MultiCollector figures) {
+    if (figures != null && offered.remove(subject, figures)) {
+      registry.unregister(figures);
+    }
   }
 
   /// A request is over.
@@ -121,18 +152,10 @@ public final class NodeMetrics {
   }
 
   /// From now on a scrape asks these, too.
-  public synchronized void watch(PinStore pins, Peers peers, Owners owners, Mover mover) {
-    unwatch();
-    watched = new PinFigures(pins, peers, owners, mover, store);
-    registry.register(watched);
-  }
-
-  /// From now on a scrape does not ask them any more: they are about to be closed.
-  public synchronized void unwatch() {
-    if (watched != null) {
-      registry.unregister(watched);
-      watched = null;
-    }
+  ///
+  /// @return what ends that, before they are closed
+  public Runnable watch(PinStore pins, Peers peers, Owners owners, Mover mover) {
+    return offer("pins", new PinFigures(pins, peers, owners, mover, store));
   }
 
   /// All figures as they are now.

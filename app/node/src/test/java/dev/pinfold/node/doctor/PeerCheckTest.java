@@ -87,13 +87,13 @@ class PeerCheckTest {
           lines(
               new RunningServer(
                       probe, new AdminConfig(endpoint, new Secret("a-token"), Duration.ofDays(1)))
-                  .examine()));
+                  .examine(false)));
       assertEquals(
           List.of("WARNING peers: the running Pinfold does not take the token of admin.token-file"),
           lines(
               new RunningServer(
                       probe, new AdminConfig(endpoint, new Secret("another"), Duration.ofDays(1)))
-                  .examine()));
+                  .examine(false)));
     }
   }
 }

@@ -89,7 +89,7 @@ class NodeMetricsTest {
       assertTrue(after.contains("\npinfold_store_bytes_on_disk{part=\"documents\"} "));
       assertTrue(after.contains("\njvm_memory_used_bytes{"));
 
-      parts.metrics().unwatch();
+      node.close();
       assertFalse(text(parts.metrics().scrape(null)).contains("ipfscluster_pins"));
     }
   }

@@ -35,7 +35,8 @@ public record AuditEvent(
     PEER_REMOVED,
     STORE_MOVED,
     CHECKPOINT_MADE,
-    UNPINS_RELEASED;
+    UNPINS_RELEASED,
+    CLUSTER_CHANGED;
 
     /// The name in stored data and on the wire; never changed.
     public String word() {

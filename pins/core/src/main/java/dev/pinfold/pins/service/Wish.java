@@ -22,4 +22,9 @@ public record Wish(
   public static Wish of(Cid cid, PinSpec spec, boolean keyed) {
     return new Wish(cid, spec, keyed, null, null);
   }
+
+  /// The same as an operation.
+  public Wish as(@Nullable Operation other) {
+    return new Wish(cid, spec, keyed, other, expectedVersion);
+  }
 }

@@ -25,4 +25,9 @@ public record Withdrawal(
   public static Withdrawal of(Cid cid, RequestId id) {
     return new Withdrawal(cid, id, null, null);
   }
+
+  /// The same as an operation.
+  public Withdrawal as(@Nullable Operation other) {
+    return new Withdrawal(cid, id, other, expectedVersion);
+  }
 }

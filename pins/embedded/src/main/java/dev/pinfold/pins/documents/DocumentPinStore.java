@@ -43,6 +43,7 @@ import org.jspecify.annotations.Nullable;
 /// | `requests` | [RequestKey] | see [RequestDocument] |
 /// | `events` | CID | the last events of the CID |
 /// | `operations` | owner and operation id | the first outcome, until it is forgotten |
+/// | `relayed` | likewise | that of a request which a member of a cluster may try again |
 ///
 /// A command is one transaction on the documents of its pin. Counts are counters of the engine, in
 /// the same commit.
@@ -54,6 +55,7 @@ public final class DocumentPinStore implements MovablePinStore {
   static final String REQUESTS = "requests";
   static final String EVENTS = "events";
   static final String OPERATIONS = "operations";
+  static final String RELAYED = "relayed";
 
   /// Commands per transaction.
   private static final int TRANSACTION_MAX = 256;
@@ -76,6 +78,11 @@ public final class DocumentPinStore implements MovablePinStore {
     this.lists = new Lists(database);
     this.requests = new RequestLists(database);
     Indexing.create(database);
+  }
+
+  /// Prepares a database for the operations of members of a cluster, which end by themselves.
+  public static void expectRelayed(Database database) {
+    Indexing.createRelayed(database);
   }
 
   // ---- writing
@@ -146,11 +153,10 @@ public final class DocumentPinStore implements MovablePinStore {
     Rounds.checkSize(operations.size(), "operations");
     List<@Nullable Outcome> outcomes = new ArrayList<>(operations.size());
     try (ReadView view = database.readView()) {
-      List<byte @Nullable []> documents =
-          view.get(OPERATIONS, operations.stream().map(OperationDocument::key).toList());
-      for (int i = 0; i < operations.size(); i++) {
-        byte[] first = documents.get(i);
-        outcomes.add(first == null ? null : Writing.repeat(first, operations.get(i)));
+      for (Operation operation : operations) {
+        byte[] first =
+            view.get(OperationDocument.collection(operation), OperationDocument.key(operation));
+        outcomes.add(first == null ? null : Writing.repeat(first, operation));
       }
     }
     return outcomes;

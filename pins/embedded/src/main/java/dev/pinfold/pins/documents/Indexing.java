@@ -3,7 +3,9 @@ package dev.pinfold.pins.documents;
 import dev.pinfold.documents.Collection;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.IndexOptions;
+import dev.pinfold.documents.query.IndexRule;
 import dev.pinfold.documents.value.Path;
+import dev.pinfold.pins.Operation;
 import java.util.Arrays;
 
 /// Indexes of the store. Each serves one kind of list, and begins with the owner or the peer, so
@@ -53,6 +55,16 @@ final class Indexing {
         BY_TIME,
         IndexOptions.SPARSE,
         EventsDocument.GONE);
+  }
+
+  static void createRelayed(Database database) {
+    Collection relayed = database.collection(DocumentPinStore.RELAYED);
+    if (relayed.indexes().isEmpty()) {
+      relayed.createIndex(
+          BY_TIME,
+          IndexRule.endingAfter(Operation.RELAYED_KEPT),
+          Path.parse(OperationDocument.SINCE));
+    }
   }
 
   static void ensure(Collection collection, String name, IndexOptions options, String... paths) {

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// ```
 final class OperationDocument {
 
+  /// The time from which a document of the collection `relayed` counts its life.
+  static final String SINCE = "since";
+
   private OperationDocument() {}
 
   /// Contents of a document.
@@ -36,6 +39,13 @@ final class OperationDocument {
     return operation.owner() + "/" + operation.id();
   }
 
+  /// The collection that has it.
+  static String collection(Operation operation) {
+    return operation.id().startsWith(Operation.RELAYED)
+        ? DocumentPinStore.RELAYED
+        : DocumentPinStore.OPERATIONS;
+  }
+
   /// The operation of a key and a hash.
   static Operation operation(String key, byte[] hash) {
     int slash = key.indexOf('/');
@@ -44,6 +54,22 @@ final class OperationDocument {
 
   static void write(byte[] hash, Instant at, Cid cid, Outcome.Done done, ValueWriter out) {
     out.beginObject();
+    members(hash, at, cid, done, out);
+    out.end();
+  }
+
+  /// Writes one that has just been done.
+  static void write(Operation operation, Instant at, Cid cid, Outcome.Done done, ValueWriter out) {
+    out.beginObject();
+    if (operation.id().startsWith(Operation.RELAYED)) {
+      out.name(SINCE).string(at.toString());
+    }
+    members(operation.hash(), at, cid, done, out);
+    out.end();
+  }
+
+  private static void members(
+      byte[] hash, Instant at, Cid cid, Outcome.Done done, ValueWriter out) {
     out.name("hash").string(HexFormat.of().formatHex(hash));
     out.name("at").integer(at.toEpochMilli());
     out.name("cid").string(cid.toString());
@@ -56,7 +82,6 @@ final class OperationDocument {
     if (pin != null) {
       PinDocument.write(pin, out.name("pin"));
     }
-    out.end();
   }
 
   static Stored decode(byte[] document) {

@@ -64,7 +64,7 @@ final class Writing {
     }
     Operation operation = submission.operation();
     if (operation != null) {
-      access.writes(DocumentPinStore.OPERATIONS, OperationDocument.key(operation));
+      access.writes(OperationDocument.collection(operation), OperationDocument.key(operation));
     }
   }
 
@@ -87,7 +87,9 @@ final class Writing {
   Outcome apply(DatabaseTransaction transaction, Submission submission) {
     Operation operation = submission.operation();
     if (operation != null) {
-      byte[] first = transaction.get(DocumentPinStore.OPERATIONS, OperationDocument.key(operation));
+      byte[] first =
+          transaction.get(
+              OperationDocument.collection(operation), OperationDocument.key(operation));
       if (first != null) {
         return repeat(first, operation);
       }
@@ -106,9 +108,9 @@ final class Writing {
     }
     if (operation != null && change.outcome() instanceof Outcome.Done done) {
       transaction.put(
-          DocumentPinStore.OPERATIONS,
+          OperationDocument.collection(operation),
           OperationDocument.key(operation),
-          out -> OperationDocument.write(operation.hash(), now, cid, done, out));
+          out -> OperationDocument.write(operation, now, cid, done, out));
     }
     return change.outcome();
   }

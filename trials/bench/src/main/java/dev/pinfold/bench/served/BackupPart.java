@@ -1,6 +1,6 @@
 package dev.pinfold.bench.served;
 
-import dev.pinfold.backup.targets.Disk;
+import dev.pinfold.base.Disk;
 import dev.pinfold.bench.Report;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -42,7 +42,8 @@ record Plan(
       """
       Usage: ./dev bench-pins [OPTIONS] [PART...]
 
-      Parts: import post post-loaded lists export start disk memory backup; all of them without any.
+      Parts: import post post-loaded lists export start disk memory backup cluster (needs etcd);
+      all of them without any.
         --pins N       pins in the large set (10,000,000; with --quick 50,000)
         --small N      pins in the small set that it is compared with (100,000; 10,000)
         --data DIR     keep the sets of pins here, and use those that are there
@@ -64,6 +65,7 @@ record Plan(
     START,
     DISK,
     BACKUP,
+    CLUSTER,
     POST,
     POST_LOADED;
 

@@ -68,6 +68,7 @@ public final class ServedBenchmark {
       case START -> new StartPart(plan, sets, report).run();
       case DISK -> new DiskPart(plan, sets, report).run();
       case BACKUP -> new BackupPart(plan, sets, report).run();
+      case CLUSTER -> new ClusterPart(plan, sets, report).run();
       case POST -> post(part, plan, sets.empty("post"), report);
       case POST_LOADED ->
           post(part, plan, sets.copy(sets.settled(plan.pins(), false), "post"), report);

@@ -96,7 +96,7 @@ final class ServerProcess implements AutoCloseable {
 
   /// Ports that are below those that systems give to clients: who tries to connect to one of these
   /// before anybody listens could be given the very same, and would be connected with itself.
-  private static int[] freePorts(int count) {
+  static int[] freePorts(int count) {
     int[] ports = new int[count];
     int found = 0;
     while (found < count) {

@@ -1,0 +1,36 @@
+package dev.pinfold.cli.cluster;
+
+import dev.pinfold.cli.command.CommandGroup;
+import dev.pinfold.cli.command.Subcommands;
+import java.util.List;
+import picocli.CommandLine;
+
+/// `pinfold cluster`.
+public final class ClusterCommand {
+
+  public static final String NAME = "cluster";
+
+  private ClusterCommand() {}
+
+  /// The group, for the arguments behind its name.
+  public static CommandLine commandLine(List<String> arguments) {
+    return CommandGroup.commandLine(
+        NAME,
+        new Subcommands()
+            .with("status", StatusCommand::new)
+            .with("add", MemberCommands.Add::new)
+            .with("remove", MemberCommands.Remove::new)
+            .with("transfer", MemberCommands.Transfer::new)
+            .with("compare", CompareCommand::new)
+            .with("certify", CertifyCommand::new)
+            .with("recover", RecoverCommand::new),
+        arguments,
+        "Tells how the members of a replicated store are, and changes them.",
+        "",
+        "Examples:",
+        "  MEMBERS=one=10.0.0.1:9098,two=10.0.0.2:9098,three=10.0.0.3:9098",
+        "  pinfold cluster certify --to tls $MEMBERS",
+        "  pinfold serve --store replicated --cluster $MEMBERS --member-tls tls/one",
+        "  pinfold cluster status");
+  }
+}

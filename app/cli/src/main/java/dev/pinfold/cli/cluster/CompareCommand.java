@@ -1,0 +1,58 @@
+package dev.pinfold.cli.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.command.ExitCode;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/// `pinfold cluster compare`.
+@Command(
+    name = "compare",
+    description = "Has all members read their databases at one moment, and compare them.",
+    footer = {
+      "",
+      "Example:",
+      "  pinfold cluster compare",
+      "They do that each day by themselves. It ends with 1 unless all have the same."
+    })
+final class CompareCommand implements Callable<Integer> {
+
+  private static final Duration LOOK = Duration.ofMillis(250);
+
+  @Mixin CommonOptions common = new CommonOptions();
+  @Mixin ServerOptions server = new ServerOptions();
+
+  @Override
+  public Integer call() throws InterruptedException {
+    ApiClient admin = server.admin();
+    JsonNode status = Objects.requireNonNull(admin.ask("POST", "/v1/cluster/compare", null));
+    Instant begun = Instant.parse(status.path("comparison").asText());
+    while (status.path("alerts").isEmpty() && !isOver(status, begun)) {
+      Thread.sleep(LOOK);
+      status = StatusCommand.ask(admin);
+    }
+    if (!status.path("alerts").isEmpty()) {
+      return StatusCommand.print(status, common.output());
+    }
+    String fingerprint = status.at("/members/0/fingerprint").asText();
+    common.output().thing(status, fingerprint, "all members have the same: " + fingerprint);
+    return ExitCode.DONE.number();
+  }
+
+  /// Whether all have the result of this comparison, or of a later one.
+  private static boolean isOver(JsonNode status, Instant begun) {
+    JsonNode last = status.path("comparison");
+    return !Instant.parse(last.asText()).isBefore(begun)
+        && status
+            .path("members")
+            .valueStream()
+            .allMatch(member -> member.path("compared").equals(last));
+  }
+}

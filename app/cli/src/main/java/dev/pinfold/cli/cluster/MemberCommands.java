@@ -1,0 +1,110 @@
+package dev.pinfold.cli.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.node.config.MemberAddress;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/// The commands that change who is a member, and who leads.
+final class MemberCommands {
+
+  private MemberCommands() {}
+
+  /// What they share.
+  abstract static class Change implements Callable<Integer> {
+    @Mixin CommonOptions common = new CommonOptions();
+    @Mixin ServerOptions server = new ServerOptions();
+
+    JsonNode ask(String method, String path, String name, @Nullable String body) {
+      return Objects.requireNonNull(
+          server.admin().ask(method, "/v1/cluster/" + path + ApiClient.encode(name), body));
+    }
+
+    int done(JsonNode status, String name, String text) {
+      common.output().thing(status, name, text);
+      return ExitCode.DONE.number();
+    }
+  }
+
+  @Command(
+      name = "add",
+      description = "Lets a member join; it votes when it has caught up.",
+      footer = {"", "Example:", "  pinfold cluster add four=10.0.0.4:9098"})
+  static final class Add extends Change {
+    @Parameters(
+        paramLabel = "NAME=HOST:PORT",
+        description = "The member, and where the others reach it.")
+    String member = "";
+
+    @Override
+    public Integer call() {
+      MemberAddress added = MemberAddress.of(member);
+      JsonNode status =
+          ask("PUT", "members/", added.name(), "{\"address\":\"" + added.address() + "\"}");
+      String all =
+          status
+              .path("members")
+              .valueStream()
+              .map(one -> one.path("name").asText() + "=" + one.path("address").asText())
+              .collect(Collectors.joining(","));
+      return done(
+          status,
+          added.name(),
+          added.name()
+              + " may join, from an empty data directory: --store replicated --cluster "
+              + all);
+    }
+  }
+
+  @Command(
+      name = "remove",
+      description = "Removes a member, running or not.",
+      footer = {
+        "",
+        "Example:",
+        "  pinfold cluster remove three",
+        "It is refused if the rest would have no majority."
+      })
+  static final class Remove extends Change {
+    @Parameters(paramLabel = "NAME", description = "The member.")
+    String name = "";
+
+    @Override
+    public Integer call() {
+      JsonNode status = ask("DELETE", "members/", name, null);
+      int left = status.path("members").size();
+      return done(
+          status,
+          name,
+          name
+              + " is removed and can be stopped; of the "
+              + left
+              + " left, "
+              + (left - 1) / 2
+              + " may fail");
+    }
+  }
+
+  @Command(
+      name = "transfer",
+      description = "Lets another member lead.",
+      footer = {"", "Example:", "  pinfold cluster transfer two"})
+  static final class Transfer extends Change {
+    @Parameters(paramLabel = "NAME", description = "The member.")
+    String name = "";
+
+    @Override
+    public Integer call() {
+      return done(ask("POST", "transfer?to=", name, null), name, name + " leads");
+    }
+  }
+}

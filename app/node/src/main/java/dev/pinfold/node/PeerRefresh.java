@@ -1,0 +1,28 @@
+package dev.pinfold.node;
+
+import dev.pinfold.pins.service.Peers;
+import java.time.Duration;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/// Lets a node that only reads learn of the heartbeats that the leader has written.
+final class PeerRefresh {
+
+  private static final Duration EVERY_MAX = Duration.ofSeconds(2);
+
+  private PeerRefresh() {}
+
+  /// Begins with it. A read that fails ends it, and takes the member out.
+  ///
+  /// @return what ends it
+  static Runnable start(Peers peers, Duration heartbeat) {
+    ScheduledExecutorService thread =
+        Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().daemon().name("peer-refresh").factory());
+    long every = Math.min(EVERY_MAX.toNanos(), heartbeat.toNanos() / 2);
+    Future<?> _ = thread.scheduleWithFixedDelay(peers::refresh, 0, every, TimeUnit.NANOSECONDS);
+    return thread::close;
+  }
+}

@@ -1,0 +1,216 @@
+package dev.pinfold.node;
+
+import dev.pinfold.base.Problem;
+import dev.pinfold.documents.Database;
+import dev.pinfold.documents.Replica;
+import dev.pinfold.http.Api;
+import dev.pinfold.http.Router;
+import dev.pinfold.http.admin.AdminApi;
+import dev.pinfold.http.admin.Membership;
+import dev.pinfold.node.config.Endpoint;
+import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.config.ReplicatedConfig;
+import dev.pinfold.node.log.LineFile;
+import dev.pinfold.node.metrics.NodeMetrics;
+import dev.pinfold.node.relay.Relay;
+import dev.pinfold.pins.documents.DocumentPinStore;
+import dev.pinfold.pins.move.Mover;
+import dev.pinfold.pins.service.Token;
+import dev.pinfold.pins.state.StateImport;
+import dev.pinfold.replication.Leadership;
+import dev.pinfold.replication.Member;
+import dev.pinfold.replication.Readership;
+import dev.pinfold.replication.Tenant;
+import dev.pinfold.replication.Tenure;
+import dev.pinfold.replication.link.Link;
+import java.net.InetSocketAddress;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// A member of a cluster. Its listeners stay for as long as it runs. Behind them is a node that
+/// reads while it is in the group, and one that writes for each time it leads: so sweeps, expiry
+/// and the backup are the leader's, and end with its tenure.
+///
+/// Safe for use by many threads.
+final class ReplicatedNode implements Deployment, Tenant {
+
+  private record Running(Tenure tenure, SingleNode node) {}
+
+  private final NodeConfig config;
+  private final @Nullable LineFile access;
+  private final Clock clock = Clock.systemUTC();
+  private final NodeMetrics metrics = new NodeMetrics();
+  private final Readiness readiness = new Readiness();
+  private final Member member;
+  private final Membership membership;
+  private final Relay relay;
+  private final Apis fronts;
+  private final List<Listener> listeners;
+  private volatile NodeConfig admitted;
+  private volatile @Nullable Running leading;
+  private volatile @Nullable Running reading;
+
+  private ReplicatedNode(
+      NodeConfig config, ReplicatedConfig replicated, @Nullable LineFile access) {
+    this.config = config;
+    this.admitted = config;
+    this.access = access;
+    this.member = new Member(replicated.options(config), this);
+    this.membership = new MemberPort(member, replicated);
+    this.relay = new Relay(replicated.name(), member);
+    this.fronts =
+        new Apis(
+            config,
+            new Apis.Callers(_ -> null, this::token),
+            ApiListeners.observer(metrics, access, clock),
+            clock);
+    this.listeners = ApiListeners.listeners(config, this::front);
+  }
+
+  static ReplicatedNode start(NodeConfig config, @Nullable LineFile access, Closing closing) {
+    verifyFitToFound(config);
+    ReplicatedNode node =
+        new ReplicatedNode(config, Objects.requireNonNull(config.replicated()), access);
+    closing.add("member", node.member::close);
+    node.metrics.members(node.member::status);
+    node.readiness.check("member", () -> node.member.status().unready());
+    for (Listener listener : node.listeners) {
+      closing.add("listener " + listener.name(), listener::close);
+      listener.start();
+    }
+    node.member.start();
+    closing.add("lead", node::retire);
+    return node;
+  }
+
+  /// Refuses a database that a single server would not serve as it is, before it becomes a replica.
+  private static void verifyFitToFound(NodeConfig config) {
+    if (Database.isIn(config.databaseDirectory()) && !Replica.isIn(config.databaseDirectory())) {
+      try (Backends backends = new Backends(config, new NodeMetrics(), Clock.systemUTC());
+          Mover mover = Mover.start(backends.configured(), backends, Clock.systemUTC())) {
+        StateImport.requireWhole(mover.serving().now());
+      }
+    }
+  }
+
+  /// Sends waiting agents away, so that the listeners need not wait for them.
+  private void retire() {
+    readiness.hold("node", "it is stopping");
+    relay.stop();
+    member.retire();
+    Running last = leading;
+    if (last != null) {
+      last.node().parts().work().end();
+    }
+  }
+
+  private Api front(Endpoint endpoint) {
+    Router own;
+    if (endpoint.equals(config.admin().endpoint())) {
+      own =
+          AdminApi.ofMember(
+              () -> ApiListeners.reasons(readiness),
+              accept -> ApiListeners.scrape(metrics, accept),
+              membership);
+    } else if (endpoint.equals(config.ipfsProxy())) {
+      own = Router.builder().build();
+    } else {
+      own = Router.builder().openGet("/health/live", exchange -> exchange.empty(204)).build();
+    }
+    return fronts.front(endpoint, own, relay);
+  }
+
+  private @Nullable Token token(String hash) {
+    Running now = reading;
+    if (now == null || !now.tenure().enter()) {
+      return null;
+    }
+    try {
+      return now.node().parts().owners().tokens().holding(hash);
+    } finally {
+      now.tenure().leave();
+    }
+  }
+
+  @Override
+  public synchronized Runnable begin(Tenure tenure) {
+    Closing closing = new Closing();
+    try {
+      ApiListeners made = new ApiListeners(access, closing);
+      Node node =
+          Node.start(
+              config, Listeners.none(), clock, new SecureRandom(), new Node.Seat(metrics, tenure));
+      closing.add("node", node::close);
+      Map<String, Api> apis = made.apis(node.parts(), membership);
+      Running running = new Running(tenure, new SingleNode(node, made));
+      switch (tenure) {
+        case Leadership leadership -> {
+          DocumentPinStore.expectRelayed(tenure.database());
+          running.node().take(admitted);
+          leading = running;
+          relay.lead(new Relay.Desk<>(leadership, apis));
+        }
+        case Readership readership -> {
+          made.admit(admitted);
+          reading = running;
+          relay.read(new Relay.Desk<>(readership, apis));
+        }
+      }
+      return closing::run;
+    } catch (RuntimeException e) {
+      closing.run();
+      throw e;
+    }
+  }
+
+  @Override
+  public void answer(Link link) {
+    relay.answer(link);
+  }
+
+  @Override
+  public synchronized void take(NodeConfig changed) {
+    fronts.admit(changed);
+    admitted = changed;
+    listeners.forEach(Listener::renew);
+    Running reader = reading;
+    if (reader != null) {
+      reader.node().listeners().admit(changed);
+    }
+    Running leader = leading;
+    if (leader != null && leader.tenure().enter()) {
+      try {
+        leader.node().take(changed);
+      } finally {
+        leader.tenure().leave();
+      }
+    }
+  }
+
+  @Override
+  public NodeParts parts() {
+    Leadership _ = member.leadership();
+    return Objects.requireNonNull(leading).node().parts();
+  }
+
+  @Override
+  public Readiness readiness() {
+    return readiness;
+  }
+
+  @Override
+  public Map<String, InetSocketAddress> addresses() {
+    return listeners.stream().collect(Collectors.toMap(Listener::name, Listener::address));
+  }
+
+  /// Returns null: a member mends itself.
+  @Override
+  public @Nullable Problem failure() {
+    return null;
+  }
+}

@@ -1,0 +1,75 @@
+package dev.pinfold.node.config;
+
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.replication.MemberOptions;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.Socket;
+import org.jspecify.annotations.Nullable;
+
+/// A member of a cluster, and where the others reach it.
+public record MemberAddress(String name, ListenAddress address) {
+
+  static final String ALLOWED = "NAME=HOST:PORT, such as one=10.0.0.1:9098";
+
+  private static final int PORT = 9098;
+  private static final int CONNECT_MILLIS = 1_000;
+
+  /// Reads `NAME=HOST:PORT`, or `NAME=HOST` for the usual port; null if the text is neither.
+  static @Nullable MemberAddress parse(String text) {
+    String[] parts = text.strip().split("=", 2);
+    if (parts.length < 2 || !MemberOptions.NAME.matcher(parts[0]).matches()) {
+      return null;
+    }
+    ListenAddress address = ListenAddress.parse(parts[1]);
+    if (address == null) {
+      address = ListenAddress.parse(parts[1] + ":" + PORT);
+    }
+    return address == null || address.port() == 0 || address.isWildcard()
+        ? null
+        : new MemberAddress(parts[0], address);
+  }
+
+  /// Reads it likewise.
+  ///
+  /// @throws ProblemException `invalid_member`
+  public static MemberAddress of(String text) {
+    MemberAddress member = parse(text);
+    if (member == null) {
+      throw new ProblemException(
+          Problem.of(
+                  Problem.Kind.INVALID,
+                  "invalid_member",
+                  "a member is " + ALLOWED + "; its name has letters, digits, '_' and '-'")
+              .with("found", text));
+    }
+    return member;
+  }
+
+  /// Whether its address is one of this machine.
+  boolean isHere() {
+    try {
+      InetAddress found = InetAddress.getByName(address.host());
+      return found.isLoopbackAddress() || NetworkInterface.getByInetAddress(found) != null;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  /// Whether anything listens there.
+  public boolean answers() {
+    try (Socket socket = new Socket()) {
+      socket.connect(address.socketAddress(), CONNECT_MILLIS);
+      return true;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  @Override
+  public String toString() {
+    return name + "=" + address;
+  }
+}

@@ -1,0 +1,99 @@
+package dev.pinfold.node.doctor;
+
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.tls.PemContext;
+import dev.pinfold.http.json.JsonValue;
+import dev.pinfold.node.config.ReplicatedConfig;
+import dev.pinfold.replication.link.MutualTls;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import javax.net.ssl.X509TrustManager;
+
+/// Looks at the certificate of a member, and at what a running one says of its cluster.
+final class MemberCheck {
+
+  static final String SUBJECT = "cluster";
+
+  private static final String MANUAL = "see docs/cluster.md";
+  private static final String CERTIFY =
+      "make another with `pinfold cluster certify`, and restart this member";
+  private static final Duration SOON = Duration.ofDays(30);
+
+  private MemberCheck() {}
+
+  static List<Finding> examine(ReplicatedConfig config, Instant now) {
+    if (config.tls() != null) {
+      return List.of(certificate(config.tls(), now));
+    }
+    return List.of(
+        config.plaintext()
+            ? Finding.warning(
+                SUBJECT,
+                "whoever reaches " + config.listen() + " can read and change everything",
+                "set replicated.tls")
+            : Finding.ok(
+                SUBJECT, "this is " + config.self() + ", with all members on this machine"));
+  }
+
+  private static Finding certificate(MutualTls tls, Instant now) {
+    try {
+      tls.read();
+      X509Certificate[] chain =
+          PemContext.certificates(tls.certificate()).stream()
+              .map(X509Certificate.class::cast)
+              .toArray(X509Certificate[]::new);
+      ((X509TrustManager) PemContext.trusted(tls.authority())[0])
+          .checkClientTrusted(chain, "UNKNOWN");
+      Instant end = chain[0].getNotAfter().toInstant();
+      String found = "the certificate of this member holds until " + end;
+      return end.isBefore(now.plus(SOON))
+          ? Finding.warning(SUBJECT, found, CERTIFY)
+          : Finding.ok(SUBJECT, found);
+    } catch (ProblemException e) {
+      return Finding.failed(
+          SUBJECT,
+          e.problem().details().get("file") + ": " + e.problem().details().get("reason"),
+          CERTIFY);
+    } catch (GeneralSecurityException e) {
+      return Finding.failed(
+          SUBJECT,
+          "the others will not take " + tls.certificate() + ": " + e.getMessage(),
+          CERTIFY);
+    }
+  }
+
+  /// @param answer to `GET /v1/cluster`
+  static List<Finding> judge(JsonValue answer) {
+    List<Finding> findings = new ArrayList<>();
+    answer
+        .asObject()
+        .required("alerts")
+        .asTextMap()
+        .forEach(
+            (name, alert) ->
+                findings.add(
+                    name.equals("leader")
+                        ? Finding.failed(SUBJECT, alert, MANUAL)
+                        : Finding.warning(SUBJECT, alert, MANUAL)));
+    int members = answer.asObject().required("members").asElements().size();
+    if (members < 3) {
+      findings.add(
+          Finding.warning(
+              SUBJECT, "of fewer than three members none may fail", "pinfold cluster add"));
+    } else if (findings.isEmpty()) {
+      findings.add(
+          Finding.ok(
+              SUBJECT,
+              "all "
+                  + members
+                  + " members are there, and "
+                  + answer.asObject().required("leader").asText()
+                  + " leads"));
+    }
+    return findings;
+  }
+}

@@ -1,0 +1,153 @@
+package dev.pinfold.acceptance;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
+
+/// Three members as processes, each in a network namespace of its own. They reach each other over a
+/// bridge, whose ports can be cut and slowed; tests reach each over a link that stays.
+final class Machines implements AutoCloseable {
+
+  static final int COUNT = 3;
+
+  /// Tells these from those of tests that run beside them.
+  private final int net = ThreadLocalRandom.current().nextInt(256);
+
+  private final String name = "pf" + ProcessHandle.current().pid();
+  private final Path directory;
+  private final ServerProcess[] servers = new ServerProcess[COUNT];
+
+  Machines(Path directory) throws Exception {
+    this.directory = directory;
+    assumeTrue(
+        shell("ip netns add $n").status() == 0,
+        "only root with iproute2 can make network namespaces");
+    // The addresses are of the range that is set aside for tests of networks.
+    shell(
+            """
+            ip -n $n link add switch up type bridge
+            for i in 0 1 2; do
+              ip netns add $n-$i
+              ip -n $n link add port$i up master switch type veth peer name members netns $n-$i
+              ip link add $n-$i up type veth peer name clients netns $n-$i
+              ip address add 198.18.$net.$((4 * i + 1))/30 dev $n-$i
+              ip -n $n-$i address add 198.18.$net.$((4 * i + 2))/30 dev clients
+              ip -n $n-$i address add 198.19.0.1$i/24 dev members
+              for link in lo members clients; do ip -n $n-$i link set $link up; done
+            done
+            """)
+        .orFail();
+  }
+
+  private Programs.Ended shell(String script) throws Exception {
+    return Programs.run(
+        new ProcessBuilder("sh", "-ec", "n=" + name + " net=" + net + "\n" + script));
+  }
+
+  Path data(int member) {
+    return directory.resolve("m" + member);
+  }
+
+  /// Starts all, with TLS, and waits until all are there.
+  ///
+  /// @param keys of their configuration, as `KEY=VALUE`
+  void start(String log, String... keys) throws Exception {
+    String members = "m0=198.19.0.10:9098,m1=198.19.0.11:9098,m2=198.19.0.12:9098";
+    Path tls = directory.resolve("tls");
+    PinfoldCommand.run("cluster", "certify", "--to", tls.toString(), members).orFail();
+    for (int i = 0; i < COUNT; i++) {
+      List<String> options =
+          new ArrayList<>(
+              List.of(
+                  "--store",
+                  "replicated",
+                  "--cluster",
+                  members,
+                  "--member-tls",
+                  tls + "/m" + i,
+                  "--set",
+                  "open-to-network=true"));
+      Stream.of(keys).forEach(key -> options.addAll(List.of("--set", key)));
+      String host = "198.18." + net + "." + (4 * i + 2);
+      servers[i] =
+          ServerProcess.start(
+              log + "-m" + i,
+              data(i),
+              List.of("ip", "netns", "exec", name + "-" + i),
+              List.of(host + ":9094", host + ":9097", host + ":9096"),
+              options);
+    }
+    awaitWhole();
+  }
+
+  ServerProcess server(int member) {
+    return servers[member % COUNT];
+  }
+
+  JsonNode status(int member) throws Exception {
+    return server(member).admin().get("/v1/cluster").expect(200).json();
+  }
+
+  /// Waits until all are there, and name one leader.
+  ///
+  /// @return that
+  int awaitWhole() throws Exception {
+    List<JsonNode> said =
+        Await.until(
+            "all are there",
+            () -> {
+              Thread.sleep(100);
+              return List.of(status(0), status(1), status(2));
+            },
+            all ->
+                all.stream()
+                    .allMatch(
+                        one ->
+                            one.path("alerts").isEmpty()
+                                && one.path("leader").equals(all.getFirst().path("leader"))));
+    return Integer.parseInt(said.getFirst().path("leader").asText().substring(1));
+  }
+
+  /// Fails unless all have the same database.
+  void compare() throws Exception {
+    PinfoldCommand.run(
+            "cluster", "compare", "--server", server(awaitWhole()).admin().base().toString())
+        .orFail();
+  }
+
+  /// Drops all that a member and the others send each other.
+  void cut(int member) throws Exception {
+    shell("ip -n $n link set port" + member + " nomaster").orFail();
+  }
+
+  void mend(int member) throws Exception {
+    shell("ip -n $n link set port" + member + " master switch").orFail();
+  }
+
+  /// Lets what is sent to a member wait in a queue for up to a tenth of a second, or no longer.
+  void slow(int member, boolean slow) throws Exception {
+    shell(
+            "tc -n $n qdisc replace dev port"
+                + member
+                + " root "
+                + (slow ? "tbf rate 2mbit burst 1600 latency 100ms" : "pfifo"))
+        .orFail();
+  }
+
+  @Override
+  public void close() throws Exception {
+    for (ServerProcess server : servers) {
+      if (server != null) {
+        server.kill();
+      }
+    }
+    shell(
+            "for i in 0 1 2; do ip link delete $n-$i; ip netns delete $n-$i; done; ip netns delete $n")
+        .orFail();
+  }
+}

@@ -1,0 +1,137 @@
+package dev.pinfold.bench.served;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pinfold.bench.Crew;
+import dev.pinfold.bench.InTurn;
+import dev.pinfold.bench.PinLines;
+import dev.pinfold.bench.Report;
+import dev.pinfold.bench.Report.Goal;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/// Single pins through three members against one server and against three members of etcd, and
+/// reads from a follower against the leader. All run on this machine, in turn, without TLS.
+record ClusterPart(Plan plan, PinSets sets, Report report) {
+
+  private static final int CLIENTS = 64;
+  private static final int ROUNDS = 3;
+  private static final String PIN = "/" + PinLines.cid(1);
+
+  void run() throws Exception {
+    int[] ports = ServerProcess.freePorts(3);
+    String members =
+        "m0=127.0.0.1:" + ports[0] + ",m1=127.0.0.1:" + ports[1] + ",m2=127.0.0.1:" + ports[2];
+    try (ServerProcess single = ServerProcess.start(plan, sets.empty("single"));
+        ServerProcess leader = member("m0", members);
+        ServerProcess second = member("m1", members);
+        ServerProcess third = member("m2", members);
+        Etcd etcd = new Etcd()) {
+      etcd.start(sets.empty("etcd"));
+      List<ServerProcess> all = List.of(leader, second, third);
+      for (ServerProcess member : all) {
+        member.awaitReady();
+      }
+      try (PretendPeers _ = PretendPeers.start(single);
+          PretendPeers _ = PretendPeers.start(leader)) {
+        int bytes =
+            RawHttp.ask(
+                    leader.clusterPort(),
+                    "POST",
+                    "/pins" + PIN + "?name=a-name&meta-kind=image&meta-network=main",
+                    "",
+                    "")
+                .orThrow()
+                .length();
+        writes(single, all, etcd, bytes);
+        reads(leader, second);
+      }
+    }
+  }
+
+  private ServerProcess member(String name, String members) throws IOException {
+    return ServerProcess.launch(
+        plan, sets.empty(name), "--store", "replicated", "--cluster", members, "--member", name);
+  }
+
+  private void writes(ServerProcess single, List<ServerProcess> all, Etcd etcd, int bytes)
+      throws Exception {
+    LongFunction<byte[]> pins = Posts.fresh(Posts.CLUSTER, "");
+    List<InTurn.Way> ways =
+        new ArrayList<>(
+            List.of(
+                () -> rate(List.of(single), pins),
+                () -> rate(leading(all.getFirst()), pins),
+                () -> rate(all, pins)));
+    report.note("warming up");
+    InTurn.medians(plan.quick() ? 1 : 2 * ROUNDS, ways);
+    ways.add(() -> etcd.rate(CLIENTS, false, bytes, phase()));
+    ways.add(() -> etcd.rate(CLIENTS, true, bytes, phase()));
+    List<Double> rates = InTurn.medians(ROUNDS, ways);
+    ratio("pins at the leader / one server", rates.get(1), rates.get(0), Goal.atLeast(0.4));
+    ratio("pins at all members / one server", rates.get(2), rates.get(0), null);
+    ratio(
+        "pins at the leader / etcd, " + bytes + " bytes",
+        rates.get(1),
+        rates.get(3),
+        Goal.atLeast(2));
+    ratio("pins at all members / etcd likewise", rates.get(2), rates.get(4), null);
+  }
+
+  private void reads(ServerProcess leader, ServerProcess follower) throws Exception {
+    byte[] read = RawHttp.request("GET", "/allocations" + PIN, "", "");
+    byte[] stale =
+        new String(read, UTF_8).replaceFirst("\r\n", "\r\nMax-Staleness: 5s\r\n").getBytes(UTF_8);
+    List<InTurn.Way> ways =
+        List.of(
+            () -> rate(leading(leader), _ -> read),
+            () -> rate(List.of(follower), _ -> read),
+            () -> rate(List.of(follower), _ -> stale));
+    InTurn.medians(1, ways);
+    List<Double> rates = InTurn.medians(ROUNDS, ways);
+    ratio("reads through a follower / at the leader", rates.get(1), rates.get(0), null);
+    ratio("reads with Max-Staleness / at the leader", rates.get(2), rates.get(0), null);
+  }
+
+  private static List<ServerProcess> leading(ServerProcess first) throws IOException {
+    RawHttp.ask(first.adminPort(), "POST", "/v1/cluster/transfer?to=m0", "", "").orThrow();
+    return List.of(first);
+  }
+
+  private Duration phase() {
+    return Duration.ofSeconds(plan.quick() ? 2 : 6);
+  }
+
+  private double rate(List<ServerProcess> servers, LongFunction<byte[]> requests)
+      throws IOException, InterruptedException {
+    double[] rates = new double[servers.size()];
+    Crew.run(
+        rates.length,
+        (i, _) -> {
+          OpenLoop.Result result =
+              new OpenLoop(servers.get(i).clusterPort(), (CLIENTS + i) / rates.length, 0, phase())
+                  .run(requests);
+          if (result.failed() > 0) {
+            throw new IOException(result.failed() + " requests have failed");
+          }
+          rates[i] = result.perSecond();
+        });
+    return Arrays.stream(rates).sum();
+  }
+
+  private void ratio(String work, double own, double other, @Nullable Goal goal) {
+    report.figure(
+        Plan.Part.CLUSTER,
+        work,
+        0,
+        own / other,
+        "times",
+        goal,
+        Report.print(own) + " and " + Report.print(other) + " a second");
+  }
+}
