@@ -6,6 +6,7 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /// Generates the ids of requests.
@@ -25,9 +26,17 @@ final class RequestIds {
   private final SecureRandom random;
   private final AtomicLongArray last = new AtomicLongArray(STRIPES);
 
+  /// Goes by an odd step, so its low bits do not repeat. Random ones do among millions of pins with
+  /// one time, as a list without times has them.
+  private final AtomicLong imported;
+
+  private final long step;
+
   RequestIds(Clock clock, SecureRandom random) {
     this.clock = clock;
     this.random = random;
+    this.imported = new AtomicLong(random.nextLong());
+    this.step = random.nextLong() | 1;
   }
 
   /// An id for a new request.
@@ -47,6 +56,6 @@ final class RequestIds {
     if (created.equals(created.truncatedTo(ChronoUnit.SECONDS))) {
       millis += Math.floorMod(cid.hashCode(), 1_000);
     }
-    return RequestId.of(Math.clamp(millis, 0, MILLIS_MAX), owner, random.nextLong());
+    return RequestId.of(Math.clamp(millis, 0, MILLIS_MAX), owner, imported.addAndGet(step));
   }
 }

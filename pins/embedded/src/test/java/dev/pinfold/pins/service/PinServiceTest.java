@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -178,6 +179,21 @@ class PinServiceTest {
     }
     assertTrue(stage.service.request(suspended, id) != null);
     assertFalse(stage.pin(CID).isReleased());
+  }
+
+  @Test
+  void idsOfImportedPinsOfOneTimeDifferWhateverChanceGives() {
+    SecureRandom unlucky =
+        new SecureRandom() {
+          @Override
+          public long nextLong() {
+            return 1L << 40;
+          }
+        };
+    RequestIds ids = new RequestIds(stage.clock, unlucky);
+    Instant one = Instant.parse("2026-01-01T00:00:00.123Z");
+    assertEquals(
+        10_000, Stream.generate(() -> ids.at(1, one, CID)).limit(10_000).distinct().count());
   }
 
   @Test
