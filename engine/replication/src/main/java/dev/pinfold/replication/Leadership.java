@@ -1,6 +1,5 @@
 package dev.pinfold.replication;
 
-import java.util.concurrent.ConcurrentSkipListMap;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.Replica;
 import dev.pinfold.documents.transaction.Consensus;
@@ -8,10 +7,11 @@ import dev.pinfold.replication.link.Dialer;
 import dev.pinfold.replication.log.Group;
 import dev.pinfold.replication.log.Proposal;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
@@ -21,14 +21,20 @@ import org.jspecify.annotations.Nullable;
 /// proposal that fails, or with its term.
 public final class Leadership extends Tenure {
 
+  /// For so long nothing that it proposes may be applied.
+  static final Duration STALL = Duration.ofSeconds(5);
+
   private final long id = new SecureRandom().nextLong();
   private final Group group;
   private final Replica replica;
   private final long term;
   private final Quorum quorum;
-  private final ConcurrentSkipListMap<Long, CompletableFuture<?>> underWay = new ConcurrentSkipListMap<>();
+  private final ConcurrentSkipListMap<Long, CompletableFuture<?>> underWay =
+      new ConcurrentSkipListMap<>();
   private @Nullable Database database;
   private long serial;
+  private volatile long moved;
+  private volatile boolean stalled;
 
   Leadership(Group group, Replica replica, Home home, Dialer dialer) {
     super(home.scratch());
@@ -45,6 +51,26 @@ public final class Leadership extends Tenure {
   /// The term of Raft that it is in.
   public long term() {
     return term;
+  }
+
+  /// Looks, until it ends, whether its proposals get on. A leader whose disk hangs goes on sending
+  /// heartbeats, so nobody else would be elected.
+  void watch() {
+    // Not by the clock alone: the whole process may have stood still.
+    long last = moved;
+    for (int seconds = 0; !hasEnded(); LockSupport.parkNanos(1_000_000_000)) {
+      seconds = underWay.isEmpty() || moved != last ? 0 : seconds + 1;
+      last = moved;
+      if (seconds >= STALL.toSeconds() && group.voters().size() > 2) {
+        stalled = true;
+        end();
+        group.stepDown();
+      }
+    }
+  }
+
+  boolean hasStalled() {
+    return stalled;
   }
 
   /// Loads the database, once the entry with which this begins is applied.
@@ -115,6 +141,9 @@ public final class Leadership extends Tenure {
 
   private CompletableFuture<?> append(Proposal.Kind kind, ByteString content) {
     CompletableFuture<Boolean> applied = new CompletableFuture<>();
+    if (underWay.isEmpty()) {
+      moved = System.nanoTime();
+    }
     long number = serial++;
     underWay.put(number, applied);
     if (hasEnded()) {
@@ -131,6 +160,7 @@ public final class Leadership extends Tenure {
                     end();
                   } else {
                     quorum.agreed(start);
+                    moved = System.nanoTime();
                     CompletableFuture<?> _ = underWay.remove(number);
                     applied.complete(true);
                   }
@@ -142,7 +172,9 @@ public final class Leadership extends Tenure {
   void end() {
     super.end();
     quorum.close();
-    for (var unknown = underWay.pollFirstEntry(); unknown != null; unknown = underWay.pollFirstEntry()) {
+    for (var unknown = underWay.pollFirstEntry();
+        unknown != null;
+        unknown = underWay.pollFirstEntry()) {
       unknown.getValue().completeExceptionally(Troubles.notLeader());
     }
   }

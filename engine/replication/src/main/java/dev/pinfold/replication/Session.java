@@ -83,6 +83,11 @@ final class Session implements JournalMachine.Observer, AutoCloseable {
     comparison.begin(moment, replica.fingerprint());
   }
 
+  @Override
+  public void fails() {
+    tenures.fails();
+  }
+
   Group group() {
     return group;
   }

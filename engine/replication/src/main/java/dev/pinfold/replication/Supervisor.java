@@ -162,9 +162,13 @@ final class Supervisor implements AutoCloseable {
         }
         LockSupport.parkNanos(STEP.toNanos());
       }
+      absence = new Absence(Report.State.OUT, "it is stopping");
       begun.save();
+    } catch (IOException | RuntimeException e) {
+      // At once: closing takes as long as a disk hangs.
+      tell(Troubles.of(e));
+      throw e;
     } finally {
-      absence = new Absence(Report.State.OUT, "it is leaving the group");
       session = null;
     }
   }

@@ -54,13 +54,29 @@ final class Tenures implements AutoCloseable {
     }
   }
 
+  /// Ends a leadership for whose proposals the thread of the steps may be waiting.
+  void fails() {
+    Leadership own = proposed;
+    if (own != null) {
+      own.end();
+    }
+  }
+
   void step(Group group, JournalMachine machine) {
     Leadership own = proposed;
     if (own != null && (own.hasEnded() || !group.leads() || group.term() != own.term())) {
       resign(own);
+      if (own.hasStalled()) {
+        throw Troubles.unavailable(
+            "member_stalled",
+            "as the leader it got nothing written for "
+                + Leadership.STALL.toSeconds()
+                + " s: its disk may hang");
+      }
     } else if (own == null && group.leads()) {
       Leadership next = new Leadership(group, replica, context.home(), context.dialer());
       proposed = next;
+      Thread.startVirtualThread(next::watch);
       beginning = next.propose(Proposal.Kind.BEGIN, new byte[0]);
     } else if (own != null && office == null && beginning.state() == Future.State.SUCCESS) {
       takeOffice(own, group, machine);

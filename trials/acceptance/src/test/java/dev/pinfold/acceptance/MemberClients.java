@@ -64,7 +64,7 @@ final class MemberClients implements AutoCloseable {
           throw new AssertionError("a client of m" + member + " has noticed", e);
         }
       }
-      Thread.sleep(Integer.getInteger("members.pause", 50));
+      Thread.sleep(Integer.getInteger("members.pause", 200));
     }
     return null;
   }

@@ -1,18 +1,19 @@
 package dev.pinfold.acceptance;
 
-import java.io.OutputStream;
-import java.nio.file.StandardOpenOption;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.agent.HttpCoordinator;
 import dev.pinfold.agent.InstantPeer;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -50,8 +51,11 @@ class MemberTroubleTest {
   }
 
   private static String fill(Path file, Machines machines) throws Exception {
-    try (OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
-      assertThrows(IOException.class, () -> {
+    try (OutputStream out =
+        Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
+      assertThrows(
+          IOException.class,
+          () -> {
             while (true) {
               out.write(new byte[1 << 16]);
             }
@@ -73,7 +77,10 @@ class MemberTroubleTest {
         try (MemberClients clients = new MemberClients(machines)) {
           lead(machines, 0);
           // A database that is closed gives back room that it had reserved.
-          Await.until("it stays out", () -> fill(disk.resolve("other"), machines), alert -> alert.contains("disk is full"));
+          Await.until(
+              "it stays out",
+              () -> fill(disk.resolve("other"), machines),
+              alert -> alert.contains("disk is full"));
           machines.server(0).admin().get("/health/ready").expect(503);
           assertShown(machines.server(1).admin().get("/metrics").body());
           clients.pin(0);
@@ -92,6 +99,39 @@ class MemberTroubleTest {
         Programs.run(new ProcessBuilder("umount", "--lazy", disk.toString())).orFail();
       }
     }
+  }
+
+  @Test
+  void aLeaderWhoseDiskHangsGivesWay() throws Exception {
+    try (Machines machines = new Machines(directory)) {
+      assumeTrue(
+          shell("truncate -s 2G image; mkfs.ext4 -q image; mkdir m0; mount -o loop image m0")
+                  .status()
+              == 0,
+          "no loop device");
+      try {
+        machines.start("member-hang");
+        try (MemberClients clients = new MemberClients(machines)) {
+          lead(machines, 0);
+          clients.toggleTrouble(0);
+          shell("fsfreeze --freeze m0").orFail();
+          try {
+            clients.pin(1);
+          } finally {
+            shell("fsfreeze --unfreeze m0").orFail();
+          }
+          machines.awaitWhole();
+          clients.finish();
+        }
+        machines.compare();
+      } finally {
+        shell("umount --lazy m0").orFail();
+      }
+    }
+  }
+
+  private Programs.Ended shell(String script) throws Exception {
+    return Programs.run(new ProcessBuilder("sh", "-ec", script).directory(directory.toFile()));
   }
 
   @Test

@@ -45,7 +45,8 @@ record Frame(byte[] bytes) {
   /// The end of the parts, with the value of the trailer.
   static final byte END = 'E';
 
-  static final int CONTENT_MAX = 256 << 10;
+  /// A few frames wait in memory for each client that reads slowly.
+  static final int CONTENT_MAX = 16 << 10;
 
   private static final int HEAD = 1 + Integer.BYTES;
   private static final byte[] NOTHING = {};

@@ -25,6 +25,7 @@ final class KeptBody {
   private volatile long bytes;
   private long parts;
   private volatile boolean ended;
+  private volatile boolean broken;
 
   KeptBody(Transport client) {
     this.client = client;
@@ -32,7 +33,7 @@ final class KeptBody {
 
   /// Whether all that was read can be read again.
   boolean isWhole() {
-    return bytes <= BYTES_MAX;
+    return bytes <= BYTES_MAX && !broken;
   }
 
   boolean hasEnded() {
@@ -53,10 +54,16 @@ final class KeptBody {
     if (number < kept.size()) {
       return kept.get((int) number).duplicate();
     }
-    if (number < parts) {
+    if (number < parts || broken) {
       throw Relay.unknown();
     }
-    ByteBuffer part = ended ? null : client.read(deadline);
+    ByteBuffer part;
+    try {
+      part = ended ? null : client.read(deadline);
+    } catch (RuntimeException e) {
+      broken = true;
+      throw e;
+    }
     if (part == null) {
       ended = true;
       return null;

@@ -5,10 +5,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.grpc.GrpcUtil;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ClientCall;
+import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.Status;
@@ -17,7 +19,7 @@ import org.apache.ratis.thirdparty.io.netty.channel.ChannelOption;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.jspecify.annotations.Nullable;
 
-/// Opens links, over one connection to each member.
+/// Opens links, over two connections to each member: one is the tenants'.
 ///
 /// Safe for use by many threads.
 public final class Dialer implements AutoCloseable {
@@ -32,9 +34,14 @@ public final class Dialer implements AutoCloseable {
 
   private static final int CONNECT_MILLIS = 2_000;
 
+  /// What may be on its way on a link of a tenant, of which there are as many as clients.
+  private static final int TENANT_WINDOW = 64 << 10;
+
+  private record Line(String address, boolean ofTenants) {}
+
   private final String name;
   private final @Nullable SslContext tls;
-  private final Map<String, ManagedChannel> channels = new HashMap<>();
+  private final Map<Line, ManagedChannel> channels = new HashMap<>();
   private boolean closed;
 
   /// @param name of this member
@@ -48,37 +55,47 @@ public final class Dialer implements AutoCloseable {
   ///
   /// @param cluster the id of the one that the other side must be a member of
   public Link open(String address, Topic topic, String cluster) {
-    Outgoing link = new Outgoing(channel(address).newCall(topic.method(), CallOptions.DEFAULT));
+    Outgoing link =
+        new Outgoing(
+            channel(new Line(address, topic == Topic.TENANT))
+                .newCall(topic.method(), CallOptions.DEFAULT));
     link.start(cluster);
     return link;
   }
 
-  private synchronized ManagedChannel channel(String address) {
+  private synchronized ManagedChannel channel(Line line) {
     if (closed) {
       throw Link.broken("this member is stopping");
     }
-    return channels.computeIfAbsent(address, this::connect);
+    ManagedChannel known = channels.get(line);
+    if (known != null && known.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+      known.resetConnectBackoff();
+    }
+    return channels.computeIfAbsent(line, this::connect);
   }
 
-  private ManagedChannel connect(String address) {
+  private ManagedChannel connect(Line line) {
     NettyChannelBuilder channel =
-        NettyChannelBuilder.forTarget("dns:///" + address.replace("[", "%5B").replace("]", "%5D"))
+        NettyChannelBuilder.forTarget(
+                "dns:///" + line.address().replace("[", "%5B").replace("]", "%5D"))
             .proxyDetector(_ -> null)
             .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
             .keepAliveTime(LinkService.KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
             .userAgent("pinfold/" + name)
             .disableRetry()
             .directExecutor();
+    if (line.ofTenants()) {
+      channel.flowControlWindow(TENANT_WINDOW);
+    }
     return (tls == null ? channel.usePlaintext() : channel.sslContext(tls)).build();
   }
 
   /// Lets further links take a new connection: one that has failed waits ever longer for its next
   /// try. Open links go on.
   public synchronized void redial(String address) {
-    ManagedChannel channel = channels.remove(address);
-    if (channel != null) {
-      channel.shutdown();
-    }
+    Stream.of(true, false)
+        .flatMap(ofTenants -> Stream.ofNullable(channels.remove(new Line(address, ofTenants))))
+        .forEach(ManagedChannel::shutdown);
   }
 
   @Override

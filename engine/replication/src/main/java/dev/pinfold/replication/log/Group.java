@@ -38,6 +38,8 @@ public final class Group implements AutoCloseable {
   /// The code of the problem that a member does not lead, or no longer.
   public static final String NOT_LEADER = "not_leader";
 
+  private static final long STEP_DOWN_MILLIS = 3_000;
+
   static {
     // Else a port that is taken ends the process.
     ExitUtils.disableSystemExit();
@@ -183,6 +185,18 @@ public final class Group implements AutoCloseable {
                   RaftPeerId.valueOf(voter),
                   patience.toMillis())),
           "transfer_failed");
+    } catch (IOException e) {
+      throw refused("transfer_failed", e);
+    }
+  }
+
+  /// Ends its lead, without waiting.
+  public void stepDown() {
+    try {
+      CompletableFuture<?> _ =
+          server.transferLeadershipAsync(
+              new TransferLeadershipRequest(
+                  client, server.getId(), id, calls.incrementAndGet(), null, STEP_DOWN_MILLIS));
     } catch (IOException e) {
       throw refused("transfer_failed", e);
     }

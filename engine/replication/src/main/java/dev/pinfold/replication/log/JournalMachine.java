@@ -33,10 +33,13 @@ import org.jspecify.annotations.Nullable;
 /// be applied again from any earlier position.
 public final class JournalMachine extends BaseStateMachine {
 
-  /// What the member is told, by the thread that applies.
+  /// What the member is told, by the threads of Ratis.
   public interface Observer {
     /// A tenure begins. Nothing of it has been applied yet.
     default void begins(long tenure) {}
+
+    /// The log cannot be written any more.
+    default void fails() {}
 
     /// The replica is at the moment that is to be compared.
     default void compares(long moment) {}
@@ -206,6 +209,7 @@ public final class JournalMachine extends BaseStateMachine {
   @Override
   public void notifyLogFailed(Throwable cause, LogEntryProto failed) {
     failure.compareAndSet(null, cause);
+    observer.fails();
   }
 
   @Override
