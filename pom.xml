@@ -53,6 +53,7 @@
     <module>app/agent</module>
     <module>app/node</module>
     <module>app/cli</module>
+    <module>trials/lint</module>
     <module>trials/bench</module>
     <module>trials/acceptance</module>
   </modules>
@@ -97,7 +98,7 @@
 
     <!-- Native access: RocksDB. Dynamic agents: the fuzzing library attaches one to the running JVM. Most test processes end
          before the optimizing compiler has paid for itself. -->
-    <tests.compiler>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</tests.compiler>
+    <tests.compiler>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</tests.compiler>
     <tests.jvm>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading --sun-misc-unsafe-memory-access=allow -Xmx2g ${tests.compiler}</tests.jvm>
 
     <!-- A tag names the part of the tests that a class or method belongs to; those without one run in every build:
@@ -109,11 +110,9 @@
     <!-- A fuzz test replays its stored inputs in the build. Without hooks it leaves the classes of other tests alone. -->
     <fuzz.hooks>false</fuzz.hooks>
 
-    <!-- The lint of main code; a module may replace one part of it and keep the rest. -->
-    <lint.javac>-Xlint:all,-processing,-serial</lint.javac>
-    <lint.failOnWarning>true</lint.failOnWarning>
-    <lint.errorProne>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/(lint/)?generated-.* -Xep:ArrayRecordComponent:OFF -Xep:StatementSwitchToExpressionSwitch:OFF -Xep:RefactorSwitch:OFF -Xep:EnumOrdinal:OFF -Xep:NonApiType:OFF -Xep:IntLongMath:OFF -Xep:GuardedBy:ERROR -Xep:NullAway:ERROR -Xep:RequireExplicitNullMarking:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.pinfold -XepOpt:NullAway:JSpecifyMode=true</lint.errorProne>
-    <lint.errorProne.tests>-Xplugin:ErrorProne -XepDisableAllWarnings -Xep:GuardedBy:ERROR -Xep:NullAway:OFF -Xep:RequireExplicitNullMarking:OFF -XepOpt:NullAway:AnnotatedPackages=dev.pinfold</lint.errorProne.tests>
+    <!-- ./dev check runs tests in two lanes side by side. A module that needs Cassandra, or one that does, sets skipTests to false. -->
+    <tests.cassandraLane>false</tests.cassandraLane>
+    <skipTests>${tests.cassandraLane}</skipTests>
   </properties>
 
   <dependencyManagement>
@@ -457,48 +456,9 @@
           <configuration>
             <release>${maven.compiler.release}</release>
             <parameters>true</parameters>
-            <showWarnings>true</showWarnings>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
+            <!-- They are the business of trials/lint. -->
+            <showWarnings>false</showWarnings>
           </configuration>
-          <executions>
-            <execution>
-              <id>default-compile</id>
-              <configuration>
-                <failOnWarning>${lint.failOnWarning}</failOnWarning>
-                <compilerArgs>
-                  <arg>${lint.javac}</arg>
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                  <arg>${lint.errorProne}</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-            <execution>
-              <id>default-testCompile</id>
-              <configuration>
-                <!-- A test may hold a null or discard a result on purpose: only patterns that are surely bugs fail it. -->
-                <compilerArgs>
-                  <arg>-Xlint:none</arg>
-                  <arg>-XDcompilePolicy=simple</arg>
-                  <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                  <arg>${lint.errorProne.tests}</arg>
-                </compilerArgs>
-              </configuration>
-            </execution>
-          </executions>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
@@ -600,21 +560,11 @@
 
   <profiles>
     <profile>
-      <!-- For who waits: no lint, no check of the format. -->
+      <!-- For who waits: no check of the format. -->
       <id>fast</id>
       <properties>
-        <lint.javac>-Xlint:none</lint.javac>
-        <lint.errorProne>-Xlint:none</lint.errorProne>
-        <lint.errorProne.tests>-Xlint:none</lint.errorProne.tests>
         <spotless.check.skip>true</spotless.check.skip>
       </properties>
-    </profile>
-    <profile>
-      <!-- Classes of its own, so that lint can run beside the tests, and passes over nothing that was compiled without it. -->
-      <id>lint</id>
-      <build>
-        <directory>${project.basedir}/target/lint</directory>
-      </build>
     </profile>
     <profile>
       <!-- What a library has beside its classes, and a description that needs no other: ./dev publish. -->
@@ -678,12 +628,10 @@
       </build>
     </profile>
     <profile>
-      <!-- The command alone, as ./pinfold builds it for who wants to use it: no lint, no tests, and nothing is resolved that
+      <!-- The command alone, as ./pinfold builds it for who wants to use it: no tests, and nothing is resolved that
            only tests need. So it takes a list of modules, not their upstream (`-am`), which has those of tests. -->
       <id>product</id>
       <properties>
-        <lint.javac>-Xlint:none</lint.javac>
-        <lint.errorProne>-Xlint:none</lint.errorProne>
         <maven.test.skip>true</maven.test.skip>
       </properties>
       <build>
@@ -715,10 +663,6 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <proc>none</proc>
-              <annotationProcessorPaths combine.self="override" />
-            </configuration>
             <executions>
               <execution>
                 <id>default-testCompile</id>

@@ -7,7 +7,7 @@
 # All that run tests but the one for guests with ZFS, which modules without such tests do not have.
 readonly OTHER_ENGINES=junit-jupiter,jqwik,archunit
 
-readonly PARTS=(contracts nodes members kills daemons backups models histories packages zfs long)
+readonly PARTS=(lengths contracts nodes members kills daemons backups models histories packages zfs long)
 
 # What the sources are, uncommitted changes included: a part that passed on the same need not run again.
 source_id() {
@@ -31,6 +31,7 @@ run_part() {
       "$root/dev" package "$(uname -m)" && "$root/dev" publish "$root/target/repository" &&
         maven verify "${common[@]}" -pl trials/acceptance -am -Dtests.groups=packages -Dtests.excludedGroups=long "$@"
       ;;
+    lengths) maven verify "${common[@]}" -Dtests.groups=lengths -Dtests.atLength=true "$@" ;;
     long) maven verify "${common[@]}" -Dtests.groups=long -Dtests.excludedGroups=none "$@" ;;
     *) maven verify "${common[@]}" -Dtests.groups="$part" -Dtests.excludedGroups=long "$@" ;;
   esac

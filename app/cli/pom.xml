@@ -15,6 +15,7 @@
   <description>The pinfold command.</description>
 
   <properties>
+    <skipTests>false</skipTests>
     <!-- For packages: -Dpinfold.commit=$(git rev-parse HEAD). In a checkout the program finds it by itself. -->
     <pinfold.commit />
   </properties>

@@ -14,6 +14,10 @@
   <name>Pinfold node</name>
   <description>The server: configuration, wiring, metrics, health, shutdown.</description>
 
+  <properties>
+    <skipTests>false</skipTests>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.pinfold</groupId>

@@ -115,7 +115,7 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
-              <annotationProcessorPaths combine.children="append">
+              <annotationProcessorPaths>
                 <path>
                   <!-- Writes the harness of each test. -->
                   <groupId>org.openjdk.jcstress</groupId>

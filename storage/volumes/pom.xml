@@ -14,6 +14,11 @@
   <name>Pinfold volumes</name>
   <description>What databases lie on: ZFS datasets that are planned, checkpointed and replicated.</description>
 
+  <properties>
+    <!-- Deriving keys from passphrases takes ten times as long without the optimizing compiler. -->
+    <tests.compiler>-XX:+UseSerialGC</tests.compiler>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.pinfold</groupId>

@@ -14,6 +14,10 @@
   <name>Pinfold acceptance</name>
   <description>The command as a process, and the clients that users have. It has tests only.</description>
 
+  <properties>
+    <skipTests>false</skipTests>
+  </properties>
+
   <dependencies>
     <dependency>
       <!-- The command; the tests start it as a process and call nothing of it. -->
@@ -94,8 +98,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- No other module is left to run beside this one, and its tests wait for others half of their time. -->
-          <forkCount>3</forkCount>
+          <!-- Its tests wait for others half of their time. -->
+          <forkCount>4</forkCount>
         </configuration>
       </plugin>
     </plugins>

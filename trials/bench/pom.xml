@@ -15,10 +15,8 @@
   <description>Benchmarks against PostgreSQL, Cassandra and of single parts. Nothing here runs in the build.</description>
 
   <properties>
+    <skipTests>false</skipTests>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <!-- The code that JMH generates is not ours to make clean. -->
-    <lint.javac>-Xlint:none</lint.javac>
-    <lint.failOnWarning>false</lint.failOnWarning>
   </properties>
 
   <dependencies>
@@ -113,7 +111,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <annotationProcessorPaths combine.children="append">
+          <annotationProcessorPaths>
             <path>
               <groupId>org.openjdk.jmh</groupId>
               <artifactId>jmh-generator-annprocess</artifactId>

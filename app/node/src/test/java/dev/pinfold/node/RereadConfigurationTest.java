@@ -2,6 +2,7 @@ package dev.pinfold.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.node.config.NodeConfig;
@@ -112,6 +113,12 @@ class RereadConfigurationTest {
   }
 
   private static void hangUp() throws IOException, InterruptedException {
+    Path status = Path.of("/proc/self/status");
+    assumeFalse(
+        Files.exists(status)
+            && Files.readAllLines(status).stream()
+                .anyMatch(line -> line.matches("SigIgn:.*[13579bdf]")),
+        "the signal is ignored, as under nohup");
     String self = Long.toString(ProcessHandle.current().pid());
     assertEquals(0, new ProcessBuilder("kill", "-HUP", self).start().waitFor());
   }

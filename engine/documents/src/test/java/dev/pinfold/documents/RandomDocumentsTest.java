@@ -25,7 +25,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Random writes of documents and of parts of them, small and large, against a model in memory;
 /// with indexes on the way, and the check at the end.
+@Tag("lengths")
 class RandomDocumentsTest {
+
+  private static final boolean AT_LENGTH = Boolean.getBoolean("tests.atLength");
 
   private static final ObjectMapper MAPPER =
       JsonMapper.builder()
@@ -43,18 +46,18 @@ class RandomDocumentsTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3})
   void theDatabaseIsTheModel(int seed) throws Exception {
-    run(seed);
+    run(seed, AT_LENGTH ? 600 : 150);
   }
 
   @Test
   @Tag("histories")
   void theDatabaseIsTheModelAtLength() throws Exception {
     for (int seed = 4; seed <= 40; seed++) {
-      run(seed);
+      run(seed, 600);
     }
   }
 
-  private void run(int seed) throws Exception {
+  private void run(int seed, int steps) throws Exception {
     random = new Random(seed);
     scale = seed % 2 == 0 ? 300 : 6;
     Map<String, JsonNode> model = new HashMap<>();
@@ -65,7 +68,7 @@ class RandomDocumentsTest {
       documents.createIndex("a", Path.of("a"));
       documents.createIndex("meta.b", Path.of("meta", "b"));
       documents.createIndex("members", Path.parse("meta.*"));
-      for (int i = 0; i < 600; i++) {
+      for (int i = 0; i < steps; i++) {
         step(documents, model);
         if (i == 300) {
           documents.createIndex("late", Path.of("b"));

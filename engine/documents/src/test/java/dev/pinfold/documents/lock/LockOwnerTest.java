@@ -6,11 +6,15 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("lengths")
 class LockOwnerTest {
 
-  private static final int ROUNDS = 100_000;
+  private static final boolean AT_LENGTH = Boolean.getBoolean("tests.atLength");
+
+  private static final int ROUNDS = AT_LENGTH ? 100_000 : 10_000;
 
   private final LockOwner victim = new LockOwner(1, "victim");
   private final AtomicInteger arrived = new AtomicInteger();

@@ -17,6 +17,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,7 +26,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// each event. Besides, every write adds to a plain number, so that a lost exclusion loses an
 /// addition.
 @Timeout(value = 100, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("lengths")
 class LockStressTest {
+
+  private static final boolean AT_LENGTH = Boolean.getBoolean("tests.atLength");
 
   private static final int DOCUMENTS = 3;
   private static final int NAMES = 3;
@@ -57,7 +61,8 @@ class LockStressTest {
     List<Thread> running = new ArrayList<>();
     for (int i = 0; i < threads; i++) {
       SplittableRandom own = random.split();
-      Runnable work = () -> work(table, own, transactions);
+      Runnable work =
+          () -> work(table, own, AT_LENGTH || threads < 64 ? transactions : transactions / 8);
       running.add(virtual ? Thread.ofVirtual().unstarted(work) : new Thread(work));
     }
     running.forEach(Thread::start);

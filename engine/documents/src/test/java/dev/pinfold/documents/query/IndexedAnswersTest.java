@@ -24,17 +24,23 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The same documents in two collections, one with indexes and one without, give the same answers.
 /// Many documents match nothing, so that indexes are worth their while.
+@Tag("lengths")
 class IndexedAnswersTest {
+
+  private static final boolean AT_LENGTH = Boolean.getBoolean("tests.atLength");
 
   private static final ObjectMapper MAPPER = new ObjectMapper();
   private static final int FILLERS = 300;
@@ -374,12 +380,12 @@ class IndexedAnswersTest {
   private static final String[] PATHS = {"o", "s", "n", "t", "m.k", "m.l", "_id", "m"};
   private static final String[] TEXTS = {"", "a", "a\0", "a\0b", "ab", "b", "ÿ", "d3", "d1"};
 
+  static IntStream seeds() {
+    return IntStream.rangeClosed(1, AT_LENGTH ? 40 : 8);
+  }
+
   @ParameterizedTest
-  @ValueSource(
-      ints = {
-        1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25,
-        26, 27, 28, 29, 30, 31, 32, 33, 34, 35, 36, 37, 38, 39, 40
-      })
+  @MethodSource("seeds")
   void indexesByChance(int seed) throws Exception {
     Random random = new Random(seed);
     for (int i = 0; i < 60; i++) {

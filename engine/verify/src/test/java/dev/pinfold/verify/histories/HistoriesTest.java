@@ -18,7 +18,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Histories of the engine are free of anomalies, those of broken engines are not, and what is
 /// found has its right name.
+@Tag("lengths")
 class HistoriesTest {
+
+  private static final boolean AT_LENGTH = Boolean.getBoolean("tests.atLength");
 
   private static final int MANY = Integer.getInteger("histories.runs", 200);
   private static final int SEEDS = 20;
@@ -31,9 +34,10 @@ class HistoriesTest {
   @ParameterizedTest(name = "{0} threads, indexed {1}, seed {2}")
   @CsvSource({"4,false,1", "8,true,2", "16,false,3"})
   void theEngineShowsNoAnomaly(int threads, boolean indexed, long seed) throws Exception {
-    HistoryRun run = run(threads, 80, indexed, seed);
+    int each = AT_LENGTH ? 80 : 30;
+    HistoryRun run = run(threads, each, indexed, seed);
     assertEquals(List.of(), run.call());
-    assertTrue(committed(run) > threads * 80 / 2, "most were given up");
+    assertTrue(committed(run) > threads * each / 2, "most were given up");
   }
 
   @Tag("long")

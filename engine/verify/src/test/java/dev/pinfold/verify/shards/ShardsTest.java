@@ -13,14 +13,17 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// Transactions over shards come to their end and are serial, whatever messages and leaders do; and
 /// broken protocols are found out. What fails says its seed: the same seed fails again.
+@Tag("lengths")
 class ShardsTest {
+
+  private static final boolean AT_LENGTH = Boolean.getBoolean("tests.atLength");
 
   private static final int MANY = Integer.getInteger("shards.seeds", 50_000);
   private static final int MUTANT_SEEDS = 2_000;
 
   @Test
   void theProtocolHolds() {
-    run(200);
+    run(AT_LENGTH ? 200 : 40);
   }
 
   @Tag("long")

@@ -34,11 +34,15 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What is read is what was written, whatever pins say: as bytes, and through the engine.
+@Tag("lengths")
 class RoundTripTest {
+
+  private static final boolean AT_LENGTH = Boolean.getBoolean("tests.atLength");
 
   private static final List<String> TEXTS =
       List.of(
@@ -214,7 +218,7 @@ class RoundTripTest {
 
   @Test
   void pins() {
-    for (int i = 0; i < 3_000; i++) {
+    for (int i = 0; i < (AT_LENGTH ? 3_000 : 300); i++) {
       Pin pin = pin();
       assertEquals(pin, PinDocument.decode(pin.cid(), json(out -> PinDocument.write(pin, out))));
     }
@@ -222,7 +226,7 @@ class RoundTripTest {
 
   @Test
   void requests() {
-    for (int i = 0; i < 3_000; i++) {
+    for (int i = 0; i < (AT_LENGTH ? 3_000 : 300); i++) {
       PinRequest request = request();
       assertEquals(
           request,

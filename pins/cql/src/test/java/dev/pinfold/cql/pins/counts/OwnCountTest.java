@@ -12,10 +12,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A row says exactly which changes are in its counts, whatever is open, forgotten and read again.
+@Tag("lengths")
 class OwnCountTest {
+
+  private static final boolean AT_LENGTH = Boolean.getBoolean("tests.atLength");
 
   private static final CountSubject SUBJECT = CountSubject.PINS;
   private static final CountRow NONE = CountRow.of(null, SUBJECT);
@@ -108,7 +112,7 @@ class OwnCountTest {
     long stuckBefore = begin();
     long stuckBehind = begin();
     add(stuckBehind);
-    for (int i = 0; i < 10_000; i++) {
+    for (int i = 0; i < (AT_LENGTH ? 10_000 : 3_100); i++) {
       long number = begin();
       add(number);
       write();

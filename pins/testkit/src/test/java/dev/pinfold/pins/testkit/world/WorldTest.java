@@ -12,7 +12,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Worlds in which peers come, go, fail and fill up while owners pin: copies are kept as promised.
 /// A failure names its seed and its last steps; `-Dworld.first=SEED -Dworld.count=1` does it again.
+@Tag("lengths")
 class WorldTest {
+
+  private static final boolean AT_LENGTH = Boolean.getBoolean("tests.atLength");
 
   private static final int STEPS = 30;
 
@@ -31,7 +34,10 @@ class WorldTest {
 
   @Test
   void copiesAreKept() {
-    run(Long.getLong("world.first", 0), Long.getLong("world.count", 1_000), MemoryPinStore::new);
+    run(
+        Long.getLong("world.first", 0),
+        Long.getLong("world.count", AT_LENGTH ? 1_000 : 150),
+        MemoryPinStore::new);
   }
 
   /// A lost peer behind one that returns; an unpin that is taken back before it is done; a new peer
