@@ -1,5 +1,6 @@
 package dev.pinfold.acceptance;
 
+import org.junit.jupiter.api.Tag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -321,6 +322,7 @@ class ImportExportTest {
   }
 
   @Test
+  @Tag("kills")
   void anImportThatWasInterruptedGoesOn() throws Exception {
     List<Line> lines = manyLines();
     Path file = file("long.json", lines);

@@ -30,9 +30,6 @@ final class PinfoldCommand {
                 COMPILER,
                 "-XX:+UseSerialGC",
                 "-XX:-UsePerfData",
-                // A fifth of a start, and other tests load the same classes.
-                "-XX:+UnlockDiagnosticVMOptions",
-                "-XX:-BytecodeVerificationRemote",
                 "-Xmx512m",
                 // As the program has it for servers.
                 "-Djdk.virtualThreadScheduler.parallelism=16",

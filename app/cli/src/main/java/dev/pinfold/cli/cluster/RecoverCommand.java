@@ -23,8 +23,8 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Examples:",
-      "  pinfold cluster recover --config /etc/pinfold.yaml         says what may be lost",
-      "  pinfold cluster recover --config /etc/pinfold.yaml --yes",
+      "  pinfold cluster recover --data DIR           says what may be lost",
+      "  pinfold cluster recover --data DIR --yes",
       "Of several members that are left, take the one with the greatest commit."
     })
 final class RecoverCommand implements Callable<Integer> {

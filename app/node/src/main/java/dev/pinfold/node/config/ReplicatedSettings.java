@@ -95,7 +95,7 @@ final class ReplicatedSettings {
       define(
           "groups-under-way",
           ValueTypes.number(1, 64),
-          "2",
+          "1",
           "How many groups of commits may wait for a majority at once."
               + " More pay where members are far apart.");
 

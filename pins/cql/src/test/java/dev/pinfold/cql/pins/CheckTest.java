@@ -46,6 +46,7 @@ import org.junit.jupiter.api.Test;
 
 /// The check finds what is wrong and mends what can be mended.
 @Tag("cassandra")
+@Tag("contracts")
 class CheckTest {
 
   private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");

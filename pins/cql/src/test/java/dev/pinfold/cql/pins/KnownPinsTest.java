@@ -58,6 +58,7 @@ import org.junit.jupiter.api.Test;
 /// A node that knows a pin from its last change saves a read, and is never late with an answer: two
 /// nodes change the same pins, each guessing whatever it knows.
 @Tag("cassandra")
+@Tag("contracts")
 class KnownPinsTest {
 
   private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");

@@ -68,8 +68,10 @@ record ClusterPart(Plan plan, PinSets sets, Report report) {
                 () -> rate(List.of(single), pins),
                 () -> rate(leading(all.getFirst()), pins),
                 () -> rate(all, pins)));
-    report.note("warming up");
-    InTurn.medians(plan.quick() ? 1 : 2 * ROUNDS, ways);
+    // Four servers share the processors with their compilers.
+    for (int round = plan.quick() ? 1 : 4 * ROUNDS; round > 0; round--) {
+      report.note("warming up: " + InTurn.medians(1, ways).stream().map(Report::print).toList());
+    }
     ways.add(() -> etcd.rate(CLIENTS, false, bytes, phase()));
     ways.add(() -> etcd.rate(CLIENTS, true, bytes, phase()));
     List<Double> rates = InTurn.medians(ROUNDS, ways);

@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Counts by several writers that die and recover each other, on a real node.
 @Tag("cassandra")
+@Tag("contracts")
 class CountsTest {
 
   private static final List<String> PEERS = List.of("a", "b", "c");

@@ -49,6 +49,7 @@ import org.junit.jupiter.api.Test;
 
 /// What lists make of entries that are true, not true any more, or not yet.
 @Tag("cassandra")
+@Tag("contracts")
 class ListsTest {
 
   private static final Instant START = Instant.parse("2026-03-01T12:00:00Z");

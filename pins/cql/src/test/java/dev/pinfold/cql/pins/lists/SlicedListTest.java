@@ -47,6 +47,7 @@ import org.junit.jupiter.api.Test;
 
 /// Lists of slices on a real node, without what their entries mean.
 @Tag("cassandra")
+@Tag("contracts")
 class SlicedListTest {
 
   private static final long NOW = Instant.parse("2026-03-01T12:00:00Z").toEpochMilli();
