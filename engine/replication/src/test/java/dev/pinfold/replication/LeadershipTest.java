@@ -17,6 +17,8 @@ import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// What is acknowledged, and what is read, while leaders change.
 class LeadershipTest extends OnCluster {
@@ -51,9 +53,11 @@ class LeadershipTest extends OnCluster {
     assertAllHave(5);
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(ints = {1, 4})
   @Tag("members")
-  void groupsThatAreUnderWayTogetherSeeEachOther() {
+  void groupsThatAreUnderWayTogetherSeeEachOther(int underWay) {
+    cluster.underWay = underWay;
     cluster.startAll().delay(Duration.ofMillis(2));
     cluster.write(database -> database.collection("c").put("shared", json("{}")));
     try (ExecutorService writers = Executors.newCachedThreadPool()) {

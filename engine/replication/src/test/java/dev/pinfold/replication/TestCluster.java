@@ -54,6 +54,7 @@ public final class TestCluster implements AutoCloseable {
   long checkpointRate = 1 << 30;
   Duration compareEvery = Duration.ofDays(1);
   int format = Engine.FORMAT;
+  int underWay = 4;
   MutualTls tls;
 
   /// Three members, not started.
@@ -108,7 +109,8 @@ public final class TestCluster implements AutoCloseable {
             home(name),
             DatabaseOptions.DEFAULT,
             0,
-            new MemberOptions.Tuning(election, logBytes, logAge, checkpointRate, compareEvery, 4));
+            new MemberOptions.Tuning(
+                election, logBytes, logAge, checkpointRate, compareEvery, underWay));
     Tenant tenant =
         new Tenant() {
           @Override

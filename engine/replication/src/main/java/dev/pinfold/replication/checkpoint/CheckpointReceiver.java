@@ -56,7 +56,8 @@ public record CheckpointReceiver(Path incoming, Path own, AtomicLong received) {
       Files.createLink(file, mine);
     }
     link.send(Wire.encode(Files.exists(file) ? Prefix.of(file, Long.MAX_VALUE) : Prefix.NONE));
-    long at = link.receive(Prefix.class, Prefix.PATIENCE).bytes();
+    Prefix common = link.receive(Prefix.class, Prefix.PATIENCE);
+    long at = common.bytes();
     if (at == 0) {
       Files.deleteIfExists(file);
     }
@@ -70,7 +71,8 @@ public record CheckpointReceiver(Path incoming, Path own, AtomicLong received) {
       }
     }
     Disk.sync(file);
-    if (!Prefix.of(file, Long.MAX_VALUE).equals(link.receive(Prefix.class, Prefix.PATIENCE))) {
+    Prefix whole = common.bytes() == size ? common : Prefix.of(file, Long.MAX_VALUE);
+    if (!whole.equals(link.receive(Prefix.class, Prefix.PATIENCE))) {
       throw new IOException(file + " is not as it was sent");
     }
   }

@@ -80,7 +80,7 @@ public final class CheckpointSender {
         link.send(chunk);
       }
     }
-    link.send(Wire.encode(Prefix.of(file, size)));
+    link.send(Wire.encode(common.bytes() == size ? common : Prefix.of(file, size)));
   }
 
   private void pace(int bytes) throws InterruptedException {

@@ -1,0 +1,109 @@
+package dev.pinfold.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.pinfold.http.Api;
+import dev.pinfold.http.ErrorShape;
+import dev.pinfold.http.Router;
+import dev.pinfold.http.Transport;
+import dev.pinfold.http.auth.OpenAccess;
+import dev.pinfold.http.auth.Principal;
+import dev.pinfold.http.server.Exposure;
+import dev.pinfold.http.server.HttpListener;
+import dev.pinfold.http.server.ListenerConfig;
+import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.pins.PinStore;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Each change of one pin that a member asks again has its first answer, and is not made again.
+class RelayedOperationsTest {
+
+  private static final String CID = "QmP63DkAFEnDYNjDYBpyNDfttu1fvUw99x1brscPzpqmmq";
+
+  private Node node;
+  private Map<String, Api> apis;
+  private String token;
+
+  @Test
+  void onEveryApi(@TempDir Path directory) throws Exception {
+    Closing closing = new Closing();
+    // No command here asks the daemon.
+    Map<String, String> keys =
+        Map.of(
+            "data",
+            directory.toString(),
+            "ipfs-proxy.enabled",
+            "true",
+            "ipfs.add-api",
+            "http://127.0.0.1:1");
+    try (Node _ = node = Node.start(NodeConfig.read(null, Map.of(), keys), Listeners.none())) {
+      apis = new ApiListeners(null, closing).apis(node.parts(), null);
+      token = node.parts().owners().tokens().issue("cluster", "", null, null).text();
+      twice("cluster", "POST", "/pins/" + CID, "");
+      twice("cluster", "DELETE", "/pins/" + CID, "");
+      twice("admin", "PUT", "/v1/owners/cluster/pins/" + CID, "{}");
+      twice("admin", "DELETE", "/v1/owners/cluster/pins/" + CID, "");
+      twice("ipfs-proxy", "POST", "/api/v0/pin/add?arg=" + CID, "");
+      twice("ipfs-proxy", "POST", "/api/v0/pin/rm?arg=" + CID, "");
+      String pin = "{\"cid\":\"" + CID + "\"}";
+      String made = twice("pinning", "POST", "/pins", pin);
+      twice("pinning", "DELETE", pathOf(twice("pinning", "POST", pathOf(made), pin)), "");
+    } finally {
+      closing.run();
+    }
+  }
+
+  private static String pathOf(String answer) throws IOException {
+    return "/pins/" + new JsonMapper().readTree(answer).path("requestid").asText();
+  }
+
+  private String twice(String api, String method, String path, String body) throws Exception {
+    String id = UUID.randomUUID().toString();
+    Api front =
+        Api.named(api)
+            .router(Router.builder().build())
+            .errors(ErrorShape.cluster())
+            .authenticator(new OpenAccess(new Principal("cluster")))
+            .relay((_, transport) -> apis.get(api).handle(under(id, transport)))
+            .build();
+    try (HttpListener listener =
+            HttpListener.start(
+                ListenerConfig.of(api, "127.0.0.1", 0), front, Exposure.LOOPBACK_ONLY);
+        HttpClient client = HttpClient.newHttpClient()) {
+      HttpRequest request =
+          HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + listener.port() + path))
+              .header("Authorization", "Bearer " + token)
+              .method(method, HttpRequest.BodyPublishers.ofString(body))
+              .build();
+      HttpResponse<String> first = client.send(request, HttpResponse.BodyHandlers.ofString());
+      assertEquals(2, first.statusCode() / 100, first.body());
+      PinStore store = node.parts().service().store();
+      long last = store.lastChange();
+      assertEquals(
+          first.body(), client.send(request, HttpResponse.BodyHandlers.ofString()).body(), path);
+      assertEquals(List.of(), store.changes(last, 10).changes(), path);
+      return first.body();
+    }
+  }
+
+  private static Transport under(String id, Transport transport) {
+    return (Transport)
+        Proxy.newProxyInstance(
+            Transport.class.getClassLoader(),
+            new Class<?>[] {Transport.class},
+            (_, method, arguments) ->
+                method.getName().equals("operationId") ? id : method.invoke(transport, arguments));
+  }
+}
