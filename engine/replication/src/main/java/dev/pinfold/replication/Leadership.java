@@ -7,7 +7,6 @@ import dev.pinfold.replication.link.Dialer;
 import dev.pinfold.replication.log.Group;
 import dev.pinfold.replication.log.Proposal;
 import java.security.SecureRandom;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -21,8 +20,12 @@ import org.jspecify.annotations.Nullable;
 /// proposal that fails, or with its term.
 public final class Leadership extends Tenure {
 
-  /// For so long nothing that it proposes may be applied.
-  static final Duration STALL = Duration.ofSeconds(5);
+  /// For so long nothing that it proposes may reach its own disk.
+  private static final int UNSYNCED_SECONDS_MAX = 5;
+
+  /// For so long nothing may be applied: a database holds writes up while it compacts, as it does
+  /// on the others.
+  private static final int UNAPPLIED_SECONDS_MAX = 60;
 
   private final long id = new SecureRandom().nextLong();
   private final Group group;
@@ -58,10 +61,13 @@ public final class Leadership extends Tenure {
   void watch() {
     // Not by the clock alone: the whole process may have stood still.
     long last = moved;
+    int unsynced = 0;
     for (int seconds = 0; !hasEnded(); LockSupport.parkNanos(1_000_000_000)) {
       seconds = underWay.isEmpty() || moved != last ? 0 : seconds + 1;
       last = moved;
-      if (seconds >= STALL.toSeconds() && group.voters().size() > 2) {
+      unsynced = seconds == 0 || group.isSynced() ? 0 : unsynced + 1;
+      if ((unsynced >= UNSYNCED_SECONDS_MAX || seconds >= UNAPPLIED_SECONDS_MAX)
+          && group.voters().size() > 2) {
         stalled = true;
         end();
         group.stepDown();

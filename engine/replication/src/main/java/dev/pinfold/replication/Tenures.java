@@ -68,10 +68,7 @@ final class Tenures implements AutoCloseable {
       resign(own);
       if (own.hasStalled()) {
         throw Troubles.unavailable(
-            "member_stalled",
-            "as the leader it got nothing written for "
-                + Leadership.STALL.toSeconds()
-                + " s: its disk may hang");
+            "member_stalled", "as the leader it got nothing written: its disk may hang");
       }
     } else if (own == null && group.leads()) {
       Leadership next = new Leadership(group, replica, context.home(), context.dialer());

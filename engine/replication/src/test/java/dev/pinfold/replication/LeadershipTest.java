@@ -31,9 +31,9 @@ class LeadershipTest extends OnCluster {
     cluster.election = Duration.ofMillis(900);
     cluster.startAll();
     put(0, 3);
+    cluster.write(database -> assertEquals(3, database.collection("c").count()));
     String leader = cluster.leader();
     Leadership old = cluster.leadership();
-    assertEquals(3, (long) old.use(database -> database.collection("c").count()));
 
     cluster.cut(leader);
     CompletableFuture<?> reading =

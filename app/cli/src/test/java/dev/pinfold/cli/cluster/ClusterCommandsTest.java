@@ -49,6 +49,7 @@ class ClusterCommandsTest {
       }
     }
     keys.put("store", "replicated");
+    keys.put("replicated.election-timeout", "1500ms");
     keys.put("replicated.members", String.join(",", members));
     said(
         0,

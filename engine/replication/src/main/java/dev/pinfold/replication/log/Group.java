@@ -123,6 +123,11 @@ public final class Group implements AutoCloseable {
     return division.getInfo().isAlive();
   }
 
+  /// Whether all of its log is on its device.
+  public boolean isSynced() {
+    return division.getRaftLog().getFlushIndex() + 1 >= division.getRaftLog().getNextIndex();
+  }
+
   public boolean leads() {
     return division.getInfo().isLeaderReady();
   }
