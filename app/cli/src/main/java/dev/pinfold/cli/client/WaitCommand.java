@@ -40,10 +40,9 @@ public final class WaitCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    ApiClient admin = server.admin();
     long start = System.nanoTime();
     while (true) {
-      ProblemException missing = missing(admin);
+      ProblemException missing = missing(server.admin());
       if (missing == null) {
         return ExitCode.DONE.number();
       }

@@ -39,6 +39,7 @@ final class StatusCommand implements Callable<Integer> {
       output.json(status);
     } else {
       printMembers(status, output);
+      output.flush();
       status.path("alerts").forEach(alert -> output.note("ALERT " + alert.asText()));
     }
     return (status.path("alerts").isEmpty() ? ExitCode.DONE : ExitCode.NOT_FOUND).number();
