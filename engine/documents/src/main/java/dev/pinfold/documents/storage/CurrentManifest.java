@@ -125,7 +125,7 @@ record CurrentManifest(Path file, Manifest content, long end, boolean isTorn) {
         return new CurrentManifest(file, content, end, false);
       }
       long place = in.place();
-      boolean torn = in.isCutOff() || in.isUnwritten();
+      boolean torn = in.isUnwritten() || (in.isCutOff() && !in.hasFragmentBehind());
       if (in.nextReadable() || !torn) {
         throw damaged(file, "has changed at byte " + place);
       }

@@ -1,5 +1,6 @@
 package dev.pinfold.documents.storage;
 
+import dev.pinfold.base.Disk;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.DbPath;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
@@ -39,7 +41,7 @@ final class DatabaseFiles {
       return;
     }
     LogSurvey log = survey(manifest);
-    Problem damage = problem(log);
+    Problem damage = problem(manifest, log);
     if (damage != null) {
       throw new ProblemException(damage);
     }
@@ -60,9 +62,9 @@ final class DatabaseFiles {
     return log;
   }
 
-  private @Nullable Problem problem(LogSurvey log) throws IOException {
+  private @Nullable Problem problem(CurrentManifest manifest, LogSurvey log) throws IOException {
     LogDamage damage = log.damage();
-    return damage == null ? null : damage.problem(directory, commitInTables());
+    return damage == null ? null : damage.problem(directory, commitInTables(manifest));
   }
 
   private static void cut(Path file, long end) throws IOException {
@@ -73,14 +75,21 @@ final class DatabaseFiles {
   }
 
   /// The last commit that is in the tables; 0 if there is none, or they are damaged.
-  private long commitInTables() throws IOException {
+  /// RocksDB is shown no log, and only what is whole of the manifest: on some damage it never
+  /// returns.
+  private long commitInTables(CurrentManifest manifest) throws IOException {
     Path noLog = Files.createTempDirectory("no-log");
     List<ColumnFamilyHandle> handles = new ArrayList<>();
     try (RocksOptions options = new RocksOptions(StoreOptions.DEFAULT)) {
-      options.database().setWalDir(noLog.toString());
+      Files.copy(
+          directory.resolve(CurrentManifest.CURRENT), noLog.resolve(CurrentManifest.CURRENT));
+      cut(
+          Files.copy(manifest.file(), noLog.resolve(manifest.file().getFileName())),
+          manifest.end());
+      options.database().setDbPaths(List.of(new DbPath(directory, Long.MAX_VALUE)));
       try (RocksDB tables =
               RocksDB.openReadOnly(
-                  options.database(), directory.toString(), options.families(), handles);
+                  options.database(), noLog.toString(), options.families(), handles);
           RocksIterator changes = tables.newIterator(handles.get(Table.CHANGES.ordinal()))) {
         changes.seekToLast();
         return changes.isValid() ? new Bytes(changes.key(), Long.BYTES).bigEndian(Long.BYTES) : 0;
@@ -90,7 +99,7 @@ final class DatabaseFiles {
     } catch (RocksDBException _) {
       return 0;
     } finally {
-      Files.delete(noLog);
+      Disk.deleteTree(noLog);
     }
   }
 
@@ -105,7 +114,7 @@ final class DatabaseFiles {
       return new Recovery(null, List.of());
     }
     LogSurvey log = survey(manifest);
-    Problem damage = problem(log);
+    Problem damage = problem(manifest, log);
     if (damage == null) {
       return new Recovery(name, List.of());
     }

@@ -170,6 +170,18 @@ final class LogReader implements AutoCloseable {
     }
   }
 
+  /// Whether a fragment begins at any later byte of this block: a length that is damaged hides
+  /// those.
+  boolean hasFragmentBehind() {
+    int here = at;
+    boolean found = false;
+    while (!found && limit - ++at >= HEADER) {
+      found = kind() != 0;
+    }
+    at = here;
+    return found;
+  }
+
   private void skipBlock() {
     at = limit;
   }

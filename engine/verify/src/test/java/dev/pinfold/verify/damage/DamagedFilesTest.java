@@ -1,6 +1,7 @@
 package dev.pinfold.verify.damage;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
@@ -10,8 +11,11 @@ import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseOptions;
 import dev.pinfold.documents.transaction.Check;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -54,6 +58,31 @@ class DamagedFilesTest {
   @Tag("kills")
   void muchDamageIsToldOrHarmless() throws IOException {
     damage(FIRST, MANY);
+  }
+
+  /// RocksDB reads such a record for ever if its kind is one of logs that are used again.
+  @Test
+  void aRecordOfTheManifestThatSeemsToReachBeyondItsEndIsNoCrash() throws IOException {
+    Image image =
+        images.stream()
+            .filter(one -> one.name().equals("tables and a log"))
+            .findFirst()
+            .orElseThrow();
+    var files = new TreeMap<>(image.files());
+    String name = files.ceilingKey("MANIFEST");
+    for (int kind = 1; kind <= 11; kind++) {
+      byte[] manifest = image.files().get(name).clone();
+      ByteBuffer records = ByteBuffer.wrap(manifest).order(ByteOrder.LITTLE_ENDIAN);
+      int at = 0;
+      while (at < manifest.length / 3) {
+        at += 7 + records.getShort(at + 4);
+      }
+      records.putShort(at + 4, (short) 30_000).put(at + 6, (byte) kind);
+      files.put(name, manifest);
+      assertEquals("storage_corrupt", outcome(image.with(files), "kind " + kind));
+      files.put(name, Arrays.copyOf(manifest, at + 12));
+      assertNotEquals("right", outcome(image.with(files), "the last, of kind " + kind));
+    }
   }
 
   private void damage(int first, int count) throws IOException {
