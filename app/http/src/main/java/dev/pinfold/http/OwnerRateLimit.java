@@ -44,6 +44,17 @@ public final class OwnerRateLimit {
         };
   }
 
+  private OwnerRateLimit(ToDoubleFunction<Principal> perSecond, OwnerRateLimit shared) {
+    this.perSecond = perSecond;
+    this.nanoClock = shared.nanoClock;
+    this.buckets = shared.buckets;
+  }
+
+  /// A limit on the same buckets that finds the rates in another way.
+  public OwnerRateLimit at(ToDoubleFunction<Principal> rates) {
+    return new OwnerRateLimit(rates, this);
+  }
+
   /// Takes one request from the bucket of `principal` and returns 0, or the seconds after which
   /// there will be one, rounded up.
   long secondsUntilAllowed(Principal principal) {

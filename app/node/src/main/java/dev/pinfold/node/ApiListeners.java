@@ -34,12 +34,14 @@ final class ApiListeners implements Listeners {
   private static final int LISTENERS_MAX = 4;
 
   private final @Nullable LineFile access;
+  private final Apis.Budgets budgets;
   private final Closing closing;
   private volatile @Nullable Apis apis;
 
   /// @param access gets a line for each request; null if none is wanted
   /// @param closing closes what a listener needs, after it
-  ApiListeners(@Nullable LineFile access, Closing closing) {
+  ApiListeners(@Nullable LineFile access, Apis.Budgets budgets, Closing closing) {
+    this.budgets = budgets;
     this.access = access;
     this.closing = closing;
   }
@@ -98,6 +100,7 @@ final class ApiListeners implements Listeners {
         new Apis(
             config,
             new Apis.Callers(parts.owners()::find, parts.owners().tokens()::holding),
+            budgets,
             observer(parts.metrics(), access, parts.clock()),
             parts.clock());
     this.apis = apis;

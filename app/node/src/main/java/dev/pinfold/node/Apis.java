@@ -49,7 +49,7 @@ final class Apis {
   private final Callers callers;
   private final RequestObserver observer;
   private final Clock clock;
-  private final RequestMemory memory = RequestMemory.ofHeap();
+  private final RequestMemory memory;
   private final OwnerRateLimit rateLimit;
   private final ConfiguredUsers clusterUsers;
   private final ConfiguredUsers operators;
@@ -61,12 +61,20 @@ final class Apis {
   record Callers(
       Function<String, @Nullable Owner> byName, Function<String, @Nullable Token> byHash) {}
 
-  Apis(NodeConfig config, Callers callers, RequestObserver observer, Clock clock) {
+  /// What all APIs of a process share, also those of several tenures.
+  record Budgets(RequestMemory memory, OwnerRateLimit rates) {
+    Budgets() {
+      this(RequestMemory.ofHeap(), new OwnerRateLimit(_ -> 0, RATED_OWNERS_MAX, System::nanoTime));
+    }
+  }
+
+  Apis(NodeConfig config, Callers callers, Budgets budgets, RequestObserver observer, Clock clock) {
     this.config = config;
     this.callers = callers;
     this.observer = observer;
     this.clock = clock;
-    this.rateLimit = new OwnerRateLimit(this::allowed, RATED_OWNERS_MAX, System::nanoTime);
+    this.memory = budgets.memory();
+    this.rateLimit = budgets.rates().at(this::allowed);
     this.clusterUsers = new ConfiguredUsers(clusterUsers(config.cluster()));
     this.operators = new ConfiguredUsers(operators(config.admin()));
   }

@@ -2,6 +2,7 @@ package dev.pinfold.node;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,6 +21,21 @@ final class Closing {
   /// Something was opened.
   void add(String name, Runnable close) {
     steps.push(new Step(name, close));
+  }
+
+  /// Starts something, and closes what it has opened if it fails.
+  static <T> T orClosed(Function<Closing, T> start) {
+    Closing closing = new Closing();
+    try {
+      return start.apply(closing);
+    } catch (RuntimeException e) {
+      try {
+        closing.run();
+      } catch (RuntimeException second) {
+        e.addSuppressed(second);
+      }
+      throw e;
+    }
   }
 
   /// Closes everything.

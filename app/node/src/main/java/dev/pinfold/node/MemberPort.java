@@ -4,6 +4,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.admin.Membership;
 import dev.pinfold.http.json.JsonWriter;
+import dev.pinfold.model.Rfc3339;
 import dev.pinfold.node.config.MemberAddress;
 import dev.pinfold.node.config.ReplicatedConfig;
 import dev.pinfold.replication.ClusterStatus;
@@ -58,7 +59,7 @@ record MemberPort(Member member, ReplicatedConfig config) implements Membership 
   }
 
   private static String time(long millis) {
-    return Instant.ofEpochMilli(millis).toString();
+    return Rfc3339.format(Instant.ofEpochMilli(millis));
   }
 
   @Override

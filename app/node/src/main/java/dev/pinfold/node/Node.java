@@ -100,17 +100,7 @@ public final class Node implements AutoCloseable {
 
   static Node start(
       NodeConfig config, Listeners listeners, Clock clock, SecureRandom random, Seat seat) {
-    Closing closing = new Closing();
-    try {
-      return start(config, listeners, clock, random, seat, closing);
-    } catch (RuntimeException e) {
-      try {
-        closing.run();
-      } catch (RuntimeException second) {
-        e.addSuppressed(second);
-      }
-      throw e;
-    }
+    return Closing.orClosed(closing -> start(config, listeners, clock, random, seat, closing));
   }
 
   private static Node start(

@@ -46,6 +46,7 @@ final class ReplicatedNode implements Deployment, Tenant {
   private final Clock clock = Clock.systemUTC();
   private final NodeMetrics metrics = new NodeMetrics();
   private final Readiness readiness = new Readiness();
+  private final Apis.Budgets budgets = new Apis.Budgets();
   private final Member member;
   private final Membership membership;
   private final Relay relay;
@@ -67,6 +68,7 @@ final class ReplicatedNode implements Deployment, Tenant {
         new Apis(
             config,
             new Apis.Callers(_ -> null, this::token),
+            budgets,
             ApiListeners.observer(metrics, access, clock),
             clock);
     this.listeners = ApiListeners.listeners(config, this::front);
@@ -139,33 +141,31 @@ final class ReplicatedNode implements Deployment, Tenant {
 
   @Override
   public synchronized Runnable begin(Tenure tenure) {
-    Closing closing = new Closing();
-    try {
-      ApiListeners made = new ApiListeners(access, closing);
-      Node node =
-          Node.start(
-              config, Listeners.none(), clock, new SecureRandom(), new Node.Seat(metrics, tenure));
-      closing.add("node", node::close);
-      Map<String, Api> apis = made.apis(node.parts(), membership);
-      Running running = new Running(tenure, new SingleNode(node, made));
-      switch (tenure) {
-        case Leadership leadership -> {
-          DocumentPinStore.expectRelayed(tenure.database());
-          running.node().take(admitted);
-          leading = running;
-          relay.lead(new Relay.Desk<>(leadership, apis));
-        }
-        case Readership readership -> {
-          made.admit(admitted);
-          reading = running;
-          relay.read(new Relay.Desk<>(readership, apis));
-        }
+    return Closing.orClosed(closing -> begin(tenure, closing));
+  }
+
+  private Runnable begin(Tenure tenure, Closing closing) {
+    ApiListeners made = new ApiListeners(access, budgets, closing);
+    Node node =
+        Node.start(
+            config, Listeners.none(), clock, new SecureRandom(), new Node.Seat(metrics, tenure));
+    closing.add("node", node::close);
+    Map<String, Api> apis = made.apis(node.parts(), membership);
+    Running running = new Running(tenure, new SingleNode(node, made));
+    switch (tenure) {
+      case Leadership leadership -> {
+        DocumentPinStore.expectRelayed(tenure.database());
+        running.node().take(admitted);
+        leading = running;
+        relay.lead(new Relay.Desk<>(leadership, apis));
       }
-      return closing::run;
-    } catch (RuntimeException e) {
-      closing.run();
-      throw e;
+      case Readership readership -> {
+        made.admit(admitted);
+        reading = running;
+        relay.read(new Relay.Desk<>(readership, apis));
+      }
     }
+    return closing::run;
   }
 
   @Override

@@ -65,17 +65,7 @@ public final class Server implements AutoCloseable {
   public static Server start(NodeConfig config, int instantPeers) {
     Logs.apply(config.log());
     Logs.driver(config.cql().driverLog());
-    Closing closing = new Closing();
-    try {
-      return start(config, instantPeers, closing);
-    } catch (RuntimeException e) {
-      try {
-        closing.run();
-      } catch (RuntimeException second) {
-        e.addSuppressed(second);
-      }
-      throw e;
-    }
+    return Closing.orClosed(closing -> start(config, instantPeers, closing));
   }
 
   private static Server start(NodeConfig config, int instantPeers, Closing closing) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 record SingleNode(Node node, ApiListeners listeners) implements Deployment {
 
   static SingleNode start(NodeConfig config, @Nullable LineFile access, Closing closing) {
-    ApiListeners listeners = new ApiListeners(access, closing);
+    ApiListeners listeners = new ApiListeners(access, new Apis.Budgets(), closing);
     Node node = Node.start(config, listeners);
     closing.add("node", node::close);
     return new SingleNode(node, listeners);

@@ -1,6 +1,7 @@
 package dev.pinfold.replication;
 
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.Threads;
 import dev.pinfold.documents.storage.Fingerprint;
 import java.util.Map;
 import java.util.concurrent.CancellationException;

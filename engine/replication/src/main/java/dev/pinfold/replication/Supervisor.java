@@ -3,6 +3,7 @@ package dev.pinfold.replication;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
+import dev.pinfold.base.Threads;
 import dev.pinfold.documents.Replica;
 import dev.pinfold.replication.log.LogFiles;
 import java.io.IOException;

@@ -116,6 +116,9 @@ public final class Relay {
   private void persist(Call call, Manner manner) {
     long start = System.nanoTime();
     Fate fate = attempt(call, manner);
+    if (fate == Fate.ANSWERED) {
+      return;
+    }
     long deadline = System.nanoTime() + patience(call.client()).toNanos();
     boolean changed = false;
     while (fate != Fate.ANSWERED) {

@@ -71,8 +71,8 @@ public final class JournalEntry {
     Bytes in = new Bytes(bytes, bytes.length);
     while (!in.isEmpty()) {
       int tag = (int) in.fixed(1);
-      long family = tag == 0x04 || tag == 0x05 || tag == 0x0E ? in.varint() : 0;
-      boolean deletes = tag == 0x00 || tag == 0x04;
+      long family = LoggedBatch.table(tag, in);
+      boolean deletes = LoggedBatch.deletesKey(tag);
       if (family == table.ordinal() && tag < 0x0E) {
         write.accept(in.string(), deletes ? null : in.string());
       } else {

@@ -24,7 +24,7 @@ record LoggedBatch(
     long lastTable = 0;
     while (!in.isEmpty()) {
       int tag = (int) in.fixed(1);
-      long family = tag == 0x04 || tag == 0x05 || tag == 0x0E ? in.varint() : 0;
+      long family = table(tag, in);
       writes++;
       lastTable = Math.max(lastTable, family);
       long key = in.varint();
@@ -34,12 +34,24 @@ record LoggedBatch(
       } else {
         in.skip(key);
       }
-      switch (tag) {
-        case 0x00, 0x04 -> {}
-        case 0x01, 0x05, 0x0E, 0x0F -> in.skipString();
-        default -> throw new IllegalArgumentException("there is no write of kind " + tag);
+      if (!deletesKey(tag)) {
+        in.skipString();
       }
     }
     return new LoggedBatch(first, first + count, firstCommit, lastCommit, writes, lastTable);
+  }
+
+  /// Reads the number of the table of a write, which only some tags are followed by.
+  static long table(int tag, Bytes in) {
+    return tag == 0x04 || tag == 0x05 || tag == 0x0E ? in.varint() : 0;
+  }
+
+  /// Whether a write has a key alone; the others have a value, or the end of a range.
+  static boolean deletesKey(int tag) {
+    return switch (tag) {
+      case 0x00, 0x04 -> true;
+      case 0x01, 0x05, 0x0E, 0x0F -> false;
+      default -> throw new IllegalArgumentException("there is no write of kind " + tag);
+    };
   }
 }

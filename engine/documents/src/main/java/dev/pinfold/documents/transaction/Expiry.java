@@ -1,6 +1,7 @@
 package dev.pinfold.documents.transaction;
 
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.Threads;
 import dev.pinfold.documents.index.IndexEntry;
 import dev.pinfold.documents.lock.rules.LockRequest;
 import dev.pinfold.documents.query.IndexDefinition;
@@ -125,16 +126,6 @@ public final class Expiry implements AutoCloseable {
   @Override
   public void close() {
     closing.countDown();
-    boolean interrupted = false;
-    while (thread.isAlive()) {
-      try {
-        thread.join();
-      } catch (InterruptedException _) {
-        interrupted = true;
-      }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
+    Threads.join(thread);
   }
 }

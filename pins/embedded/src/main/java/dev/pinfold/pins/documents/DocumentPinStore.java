@@ -30,9 +30,13 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Stores pins in the embedded document engine.
@@ -153,9 +157,18 @@ public final class DocumentPinStore implements MovablePinStore {
     Rounds.checkSize(operations.size(), "operations");
     List<@Nullable Outcome> outcomes = new ArrayList<>(operations.size());
     try (ReadView view = database.readView()) {
+      Map<String, Iterator<byte @Nullable []>> documents = new HashMap<>();
+      operations.stream()
+          .collect(
+              Collectors.groupingBy(
+                  OperationDocument::collection,
+                  Collectors.mapping(OperationDocument::key, Collectors.toList())))
+          .forEach(
+              (collection, keys) ->
+                  documents.put(collection, view.get(collection, keys).iterator()));
       for (Operation operation : operations) {
         byte[] first =
-            view.get(OperationDocument.collection(operation), OperationDocument.key(operation));
+            Objects.requireNonNull(documents.get(OperationDocument.collection(operation))).next();
         outcomes.add(first == null ? null : Writing.repeat(first, operation));
       }
     }

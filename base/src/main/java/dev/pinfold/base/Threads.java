@@ -1,12 +1,12 @@
-package dev.pinfold.replication;
+package dev.pinfold.base;
 
 /// Waits that must not end early, as a database is closed behind them.
-final class Threads {
+public final class Threads {
 
   private Threads() {}
 
   /// Waits for the end of a thread, and leaves an interrupt for later.
-  static void join(Thread thread) {
+  public static void join(Thread thread) {
     boolean interrupted = false;
     while (thread.isAlive()) {
       try {
