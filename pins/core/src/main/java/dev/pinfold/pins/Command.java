@@ -14,7 +14,8 @@ public sealed interface Command {
 
   /// Makes a request, or changes the one that the owner has.
   ///
-  /// @param id of the request, if one is made
+  /// @param id of the request, if one is made; with `expectedVersion`, that of an unkeyed one to
+  ///     change
   /// @param keyed whether the owner has one such request on the CID, which this changes if it is
   ///     there
   /// @param created as the client says it

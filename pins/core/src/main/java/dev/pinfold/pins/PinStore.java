@@ -76,6 +76,10 @@ public interface PinStore extends AutoCloseable {
   /// @param token of the page before; null for the first
   RequestPage requests(RequestQuery query, int max, @Nullable String token);
 
+  /// The token with which [#requests] goes on behind an id, which need not be of a request of
+  /// that owner, or of any.
+  String tokenBehind(RequestId id);
+
   /// A page of requests.
   ///
   /// @param next the token of the next page; null if there is none

@@ -77,6 +77,11 @@ public record RequestQuery(
         owner, Set.of(), null, List.of(), null, null, Map.of(), Set.of(), Set.of());
   }
 
+  public RequestQuery withOwner(int number) {
+    return new RequestQuery(
+        number, statuses, name, cids, after, before, metadata, tags, priorities);
+  }
+
   public RequestQuery withStatuses(Set<PinStatus> wanted) {
     return new RequestQuery(owner, wanted, name, cids, after, before, metadata, tags, priorities);
   }

@@ -16,6 +16,8 @@ public record Backend(String name, MovablePinStore pins, Registry registry) {
           "owner-numbers",
           "tokens",
           "departures",
+          "job-orders",
+          "jobs",
           "peers",
           "removed-peers",
           "sweeps",

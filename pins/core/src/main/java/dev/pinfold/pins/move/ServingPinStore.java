@@ -134,6 +134,12 @@ final class ServingPinStore implements PinStore {
   }
 
   @Override
+  public String tokenBehind(RequestId id) {
+    Backend backend = serving.now();
+    return backend.name() + SEPARATOR + backend.pins().tokenBehind(id);
+  }
+
+  @Override
   public Tally count(RequestQuery query, int max) {
     return now().count(query, max);
   }

@@ -27,7 +27,7 @@ final class Requesting {
 
   private Requesting() {}
 
-  /// Makes a request, or changes the keyed one that the owner has.
+  /// Makes a request, or changes one that the owner has.
   ///
   /// @throws ProblemException why it is refused
   static Change want(
@@ -38,7 +38,7 @@ final class Requesting {
       long version) {
     PinSpec spec = want.spec();
     Texts.check(spec);
-    RequestRef mine = pin != null && want.keyed() ? keyed(pin, want.id().owner()) : null;
+    RequestRef mine = pin == null ? null : find(pin, want);
     PinRequest before = mine == null ? null : requests.apply(mine.id());
     PinRules.checkVersion(want.expectedVersion(), before == null ? 0 : before.version());
     if (before != null
@@ -202,6 +202,13 @@ final class Requesting {
         List.of(request),
         List.of(new PinEvent(now, PinEvent.Kind.CHANGED, over.to(), "", "handed over")),
         new Outcome.Done(after, made, false));
+  }
+
+  private static @Nullable RequestRef find(Pin pin, Command.Want want) {
+    if (want.keyed()) {
+      return keyed(pin, want.id().owner());
+    }
+    return want.expectedVersion() == null ? null : find(pin, want.id());
   }
 
   private static @Nullable RequestRef find(Pin pin, Command.Release release) {

@@ -36,7 +36,9 @@ public record AuditEvent(
     STORE_MOVED,
     CHECKPOINT_MADE,
     UNPINS_RELEASED,
-    CLUSTER_CHANGED;
+    CLUSTER_CHANGED,
+    JOB_BEGUN,
+    JOB_STOPPED;
 
     /// The name in stored data and on the wire; never changed.
     public String word() {

@@ -85,6 +85,15 @@ public final class Owners {
     return owner;
   }
 
+  /// The owner of that number.
+  ///
+  /// @throws ProblemException `owner_not_found`
+  public Owner require(int number) {
+    Owner owner = require(nameOf(number));
+    // Another one may have the name by now.
+    return owner.number() == number ? owner : require("owner " + number);
+  }
+
   /// Name of an owner; its number in words if it is gone.
   public String nameOf(int number) {
     String name = names.get(number, this::storedName);

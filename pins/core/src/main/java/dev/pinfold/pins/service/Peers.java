@@ -277,7 +277,7 @@ public final class Peers {
   }
 
   /// Peers with ids after `id`, by id.
-  List<Peer> after(String id, int max) {
+  public List<Peer> after(String id, int max) {
     return peers.tailMap(id, false).values().stream().limit(max).toList();
   }
 

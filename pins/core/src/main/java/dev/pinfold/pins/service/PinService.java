@@ -26,6 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The use cases of owners: pin, replace, unpin, recover.
@@ -42,6 +44,7 @@ public final class PinService {
   private final SpecRules specs;
   private final Quotas quotas;
   private final Arrivals arrivals;
+  private final LongAdder pinned = new LongAdder();
 
   public PinService(
       PinStore store, Peers peers, ServiceSettings settings, Clock clock, SecureRandom random) {
@@ -83,18 +86,27 @@ public final class PinService {
   public List<Outcome> want(Owner owner, List<Wish> wishes) {
     owner.checkMayWrite();
     Instant now = clock.instant();
-    Outcome[] outcomes = new Outcome[wishes.size()];
+    return submit(
+        wishes, wish -> submission(owner, wish, now), valid -> applyWithinQuota(owner, valid));
+  }
+
+  /// Applies those of which a submission can be made, and refuses the others.
+  private static <T> List<Outcome> submit(
+      List<T> asked,
+      Function<T, Submission> submission,
+      Function<List<Submission>, List<Outcome>> apply) {
+    Outcome[] outcomes = new Outcome[asked.size()];
     List<Submission> submissions = new ArrayList<>();
     List<Integer> places = new ArrayList<>();
-    for (int i = 0; i < wishes.size(); i++) {
+    for (int i = 0; i < asked.size(); i++) {
       try {
-        submissions.add(submission(owner, wishes.get(i), now));
+        submissions.add(submission.apply(asked.get(i)));
         places.add(i);
       } catch (ProblemException e) {
         outcomes[i] = new Outcome.Refused(e.problem());
       }
     }
-    List<Outcome> answers = applyWithinQuota(owner, submissions);
+    List<Outcome> answers = apply.apply(submissions);
     for (int i = 0; i < answers.size(); i++) {
       outcomes[places.get(i)] = answers.get(i);
     }
@@ -323,6 +335,32 @@ public final class PinService {
         : new Operation(operation.owner(), operation.id() + "\0end", operation.hash());
   }
 
+  /// Changes requests independently. They keep their ids and times.
+  ///
+  /// @param requests of the owner, as they were read
+  /// @return an outcome for each, in their order; refused as `version_conflict` if it has changed
+  ///     or gone since
+  public List<Outcome> change(Owner owner, List<PinRequest> requests, SpecEdit edit) {
+    owner.checkMayWrite();
+    Instant now = clock.instant();
+    // Peers that are too few today are no reason to refuse another name.
+    Allocator allocator =
+        edit.replication() == null ? importing(peers.allocator(), List.of()) : peers.allocator();
+    return submit(
+        requests,
+        request ->
+            Submission.of(
+                new Command.Want(
+                    request.cid(),
+                    request.id(),
+                    request.keyed(),
+                    specs.complete(edit.apply(request.spec()), now),
+                    request.created(),
+                    allocator,
+                    request.version())),
+        this::apply);
+  }
+
   // ---- taking back
 
   /// Unpins: removes the owner's request on a CID.
@@ -393,13 +431,21 @@ public final class PinService {
   /// @param peer where; null for everywhere
   /// @throws ProblemException `not_pinned`
   public Pin recover(Cid cid, @Nullable String peer) {
-    Outcome.Done done =
-        apply(List.of(Submission.of(new Command.Recover(cid, peer)))).getFirst().orThrow();
-    Pin pin = done.pin();
+    Pin pin = recover(List.of(cid), peer).getFirst().orThrow().pin();
     if (pin == null) {
       throw notPinned();
     }
     return pin;
+  }
+
+  /// Retries the failed placements of pins independently.
+  public List<Outcome> recover(List<Cid> cids, @Nullable String peer) {
+    return apply(cids.stream().map(cid -> Submission.of(new Command.Recover(cid, peer))).toList());
+  }
+
+  /// How often peers have told this server that they have pinned something.
+  long pinned() {
+    return pinned.sum();
   }
 
   /// Applies commands, and wakes the peers that have new work by them.
@@ -409,6 +455,10 @@ public final class PinService {
     Set<String> woken = new HashSet<>();
     for (int i = 0; i < outcomes.size(); i++) {
       if (outcomes.get(i) instanceof Outcome.Done(Pin pin, _, _) && pin != null) {
+        if (submissions.get(i).command() instanceof Command.Acknowledge told
+            && told.observation() == Command.Observation.PINNED) {
+          pinned.increment();
+        }
         // A release has the pin as it was before, so it is unknown which of its peers are to unpin.
         boolean all = submissions.get(i).command() instanceof Command.Release;
         for (Map.Entry<String, Placement> entry : pin.placements().entrySet()) {

@@ -222,7 +222,7 @@ public final class Tokens {
         node.has("expires") ? Instant.ofEpochMilli(node.path("expires").asLong()) : null);
   }
 
-  private static String hash(String text) {
+  static String hash(String text) {
     try {
       return HexFormat.of()
           .formatHex(

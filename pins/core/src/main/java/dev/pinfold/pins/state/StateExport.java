@@ -1,6 +1,5 @@
 package dev.pinfold.pins.state;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
@@ -99,14 +98,10 @@ public final class StateExport {
   }
 
   private void line(StateLine line) {
-    try {
-      byte[] json = StateJson.MAPPER.writeValueAsBytes(line);
-      byte[] ended = Arrays.copyOf(json, json.length + 1);
-      ended[json.length] = '\n';
-      sink.accept(ended);
-      lines++;
-    } catch (JsonProcessingException e) {
-      throw new UncheckedIOException("Every line has a form", e);
-    }
+    byte[] json = StateJson.write(line);
+    byte[] ended = Arrays.copyOf(json, json.length + 1);
+    ended[json.length] = '\n';
+    sink.accept(ended);
+    lines++;
   }
 }

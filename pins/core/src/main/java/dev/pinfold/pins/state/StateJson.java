@@ -15,16 +15,33 @@ import com.fasterxml.jackson.databind.ser.std.StdScalarSerializer;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.RequestId;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.function.Function;
 
-/// The JSON of [lines][StateLine]: each record as an object with its components, so a component
-/// that is renamed is a new format.
-final class StateJson {
+/// The JSON of [lines][StateLine] and of jobs: each record as an object with its components, so a
+/// component that is renamed is a new format.
+public final class StateJson {
 
   static final JsonMapper MAPPER = mapper();
 
   private StateJson() {}
+
+  public static byte[] write(Record record) {
+    try {
+      return MAPPER.writeValueAsBytes(record);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  public static <T extends Record> T read(byte[] json, Class<T> type) {
+    try {
+      return MAPPER.readValue(json, type);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
 
   private static JsonMapper mapper() {
     SimpleModule texts = new SimpleModule();

@@ -323,6 +323,11 @@ public final class CqlPinStore implements MovablePinStore {
   }
 
   @Override
+  public String tokenBehind(RequestId id) {
+    return Lists.tokenBehind(id);
+  }
+
+  @Override
   public Tally count(RequestQuery query, int max) {
     return lists.count(query, max, counts.of(CountSubject.owner(query.owner())));
   }

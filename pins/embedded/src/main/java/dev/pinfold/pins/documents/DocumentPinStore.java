@@ -245,6 +245,11 @@ public final class DocumentPinStore implements MovablePinStore {
   }
 
   @Override
+  public String tokenBehind(RequestId id) {
+    return RequestLists.token(id);
+  }
+
+  @Override
   public Tally count(RequestQuery query, int max) {
     return requests.count(query, max);
   }

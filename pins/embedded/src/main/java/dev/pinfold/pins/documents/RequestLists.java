@@ -11,6 +11,7 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinStatus;
+import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.PinStore.RequestPage;
@@ -82,6 +83,10 @@ final class RequestLists {
     return name != null && name.kind() != NameMatch.Kind.WHOLE && name.text().isEmpty()
         ? query.withName(null)
         : query;
+  }
+
+  static String token(RequestId behind) {
+    return new Newest.Place(behind.millis(), RequestKey.of(behind)).token();
   }
 
   private static Newest.@Nullable Place place(@Nullable String token) {
@@ -325,9 +330,7 @@ final class RequestLists {
       if (!more || found.isEmpty()) {
         return new RequestPage(found, null);
       }
-      PinRequest end = found.getLast();
-      return new RequestPage(
-          found, new Newest.Place(end.id().millis(), RequestKey.of(end.id())).token());
+      return new RequestPage(found, token(found.getLast().id()));
     }
   }
 }

@@ -16,6 +16,7 @@ import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.PinType;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.Priority;
+import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Command;
@@ -29,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 
 /// Making, changing and taking back requests, and what a pin wants by all that are on it.
@@ -506,6 +508,63 @@ abstract class RequestsContract extends Theme {
   }
 
   // ---- handing over
+
+  @Test
+  void anUnkeyedRequestIsChangedUnderItsVersion() {
+    Cid cid = Samples.v1(1);
+    RequestId id = RequestId.of(clock.millis(), ALICE, 7);
+    BiFunction<String, Long, Command> tagged =
+        (tag, version) ->
+            new Command.Want(
+                cid,
+                id,
+                false,
+                Samples.some(1, 1).toBuilder().tags(List.of(tag)).build(),
+                clock.instant(),
+                Samples.on("a"),
+                version);
+    PinRequest first = made(tagged.apply("old", 0L));
+    PinRequest second = made(tagged.apply("new", first.version()));
+
+    assertEquals(second, request(id));
+    RequestQuery hers = RequestQuery.of(ALICE);
+    assertEquals(List.of(second), store.requests(hers.withTags(Set.of("new")), 9, null).requests());
+    assertEquals(List.of(), store.requests(hers.withTags(Set.of("old")), 9, null).requests());
+    assertEquals(1, store.count(hers, 9).count());
+    assertEquals("version_conflict", refused(tagged.apply("late", first.version())).code());
+    done(new Command.Release(cid, ALICE, id, Samples.on("a"), null, null));
+    assertEquals("version_conflict", refused(tagged.apply("gone", second.version())).code());
+  }
+
+  @Test
+  void aListGoesOnBehindAnyId() {
+    List<RequestId> ids = new ArrayList<>();
+    for (int i = 0; i < 8; i++) {
+      RequestId id =
+          RequestId.of(clock.millis() + i / 4, i % 2 == 0 ? ALICE : BOB, (long) (i % 3) << 40 | i);
+      made(
+          new Command.Want(
+              Samples.v1(i),
+              id,
+              false,
+              Samples.some(1, 1),
+              clock.instant(),
+              Samples.on("a"),
+              null));
+      ids.add(id);
+    }
+    for (RequestId behind : ids) {
+      assertEquals(
+          ids.stream()
+              .filter(id -> id.owner() == ALICE && id.compareTo(behind) < 0)
+              .sorted()
+              .toList()
+              .reversed(),
+          store.requests(RequestQuery.of(ALICE), 9, store.tokenBehind(behind)).requests().stream()
+              .map(PinRequest::id)
+              .toList());
+    }
+  }
 
   @Test
   void aRequestThatIsHandedOverStaysAsItIsButForItsOwner() {

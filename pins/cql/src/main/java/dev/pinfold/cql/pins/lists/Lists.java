@@ -169,6 +169,11 @@ public final class Lists implements AutoCloseable {
     return requests.requests(query, max, token);
   }
 
+  /// See [dev.pinfold.pins.PinStore#tokenBehind].
+  public static String tokenBehind(RequestId id) {
+    return RequestLists.token(id);
+  }
+
   /// See [dev.pinfold.pins.PinStore#count].
   ///
   /// @param ofOwner number of requests of the owner, by status number

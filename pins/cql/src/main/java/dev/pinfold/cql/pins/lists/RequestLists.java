@@ -153,7 +153,7 @@ final class RequestLists {
     return token == null ? end : Place.min(end, Entries.place(parse(token)));
   }
 
-  private static String token(RequestId id) {
+  static String token(RequestId id) {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(Entries.bytes(id).array());
   }
 

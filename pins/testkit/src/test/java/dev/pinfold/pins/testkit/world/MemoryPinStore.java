@@ -199,6 +199,11 @@ final class MemoryPinStore implements PinStore {
   }
 
   @Override
+  public String tokenBehind(RequestId id) {
+    throw unasked();
+  }
+
+  @Override
   public Tally count(RequestQuery query, int max) {
     throw unasked();
   }

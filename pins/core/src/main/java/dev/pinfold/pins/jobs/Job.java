@@ -1,0 +1,83 @@
+package dev.pinfold.pins.jobs;
+
+import dev.pinfold.model.Cid;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/// How far an [Order] has come. It is stored by the names of its components.
+///
+/// @param id sorts by the time of its beginning
+/// @param total how many pins it was to touch then
+/// @param exact false if they were more than are counted
+/// @param restore the id of the store's last restore then; empty if there was none
+/// @param updated when it last changed
+/// @param runner who may go on with it until its lease has run out
+/// @param reason why it has failed; else null
+public record Job(
+    String id,
+    Action action,
+    Origin origin,
+    long total,
+    boolean exact,
+    Instant begun,
+    String restore,
+    State state,
+    Progress progress,
+    Instant updated,
+    String runner,
+    @Nullable String reason) {
+
+  /// Who asked for a job.
+  ///
+  /// @param owner the number of the owner who did; 0 for an operator
+  /// @param filter that chose its pins, for people; may be empty
+  public record Origin(String caller, int owner, String filter) {}
+
+  /// Whether a job goes on. The names are stored.
+  public enum State {
+    RUNNING,
+    DONE,
+    STOPPED,
+    FAILED;
+
+    /// Its name on the wire.
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /// What is done.
+  ///
+  /// @param skipped pins that were gone, there already, or newer than the count
+  /// @param refusals the first few
+  /// @param cursor where the next page begins; null for the first, and after the last
+  public record Progress(
+      long done, long skipped, long refused, List<Refusal> refusals, @Nullable String cursor) {
+    static final Progress NONE = new Progress(0, 0, 0, List.of(), null);
+
+    long seen() {
+      return done + skipped + refused;
+    }
+  }
+
+  /// A pin that was left as it is.
+  public record Refusal(Cid cid, String code, String message) {}
+
+  boolean isRunning() {
+    return state == State.RUNNING;
+  }
+
+  Job with(Progress further, String by, Instant now) {
+    return new Job(
+        id, action, origin, total, exact, begun, restore, state, further, now, by, reason);
+  }
+
+  /// The job at its end; as it is if it has ended before.
+  Job ended(State how, @Nullable String why, Instant now) {
+    return isRunning()
+        ? new Job(id, action, origin, total, exact, begun, restore, how, progress, now, runner, why)
+        : this;
+  }
+}

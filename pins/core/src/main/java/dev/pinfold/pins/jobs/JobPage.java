@@ -1,0 +1,185 @@
+package dev.pinfold.pins.jobs;
+
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinRequest;
+import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.model.RequestId;
+import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.service.Owner;
+import dev.pinfold.pins.service.PinService;
+import dev.pinfold.pins.service.RequestSearch;
+import dev.pinfold.pins.service.Services;
+import dev.pinfold.pins.service.Wish;
+import dev.pinfold.pins.service.Withdrawal;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Does the next page of a job. Doing a page twice is doing it once.
+final class JobPage {
+
+  static final Set<PlacementStatus> FAILED =
+      Set.of(PlacementStatus.FAILED, PlacementStatus.UNPIN_FAILED);
+
+  private static final int PINS = 200;
+  private static final int REFUSALS_MAX = 10;
+
+  private final Services services;
+  private final Job job;
+  private final Order order;
+  private final List<Job.Refusal> refusals;
+  private long done;
+  private long skipped;
+  private long refused;
+
+  JobPage(Services services, Job job, Order order) {
+    this.services = services;
+    this.job = job;
+    this.order = order;
+    this.refusals = new ArrayList<>(job.progress().refusals());
+    this.done = job.progress().done();
+    this.skipped = job.progress().skipped();
+    this.refused = job.progress().refused();
+  }
+
+  /// Returns the progress behind the page.
+  ///
+  /// @throws ProblemException why some of it may not be done
+  Job.Progress run() {
+    String cursor = job.progress().cursor();
+    String next =
+        switch (order.selection()) {
+          case Order.Matching matching -> matching(matching, cursor);
+          case Order.Chosen chosen -> slice(chosen.ids(), cursor, this::chosen);
+          case Order.Added added -> slice(added.pins(), cursor, some -> add(added.owner(), some));
+          case Order.Failing failing -> failing(failing.peer(), cursor);
+        };
+    return new Job.Progress(done, skipped, refused, refusals, next);
+  }
+
+  private @Nullable String matching(Order.Matching matching, @Nullable String cursor) {
+    RequestId behind = cursor == null ? null : RequestId.parse(cursor).orElseThrow();
+    RequestSearch.Page page = services.search().list(matching.query(), PINS, behind);
+    // Not by the query: it goes by the times of ids, which may run ahead of the clock.
+    List<PinRequest> counted =
+        page.requests().stream().filter(one -> !one.created().isAfter(matching.asOf())).toList();
+    skipped += page.requests().size() - counted.size();
+    touch(counted);
+    return page.next() == null ? null : page.next().toString();
+  }
+
+  private static <T> @Nullable String slice(
+      List<T> all, @Nullable String cursor, Consumer<List<T>> work) {
+    int from = cursor == null ? 0 : Integer.parseInt(cursor);
+    int to = Math.min(all.size(), from + PINS);
+    work.accept(all.subList(from, to));
+    return to == all.size() ? null : Integer.toString(to);
+  }
+
+  private void chosen(List<RequestId> ids) {
+    List<PinRequest> there =
+        ids.stream().map(services.store()::request).filter(Objects::nonNull).toList();
+    skipped += ids.size() - there.size();
+    touch(there);
+  }
+
+  private void add(int owner, List<Order.Named> pins) {
+    PinSpec spec = order.edit().apply(PinSpec.DEFAULT);
+    List<Wish> wishes =
+        pins.stream()
+            .map(
+                pin ->
+                    new Wish(
+                        pin.cid(),
+                        pin.name().isEmpty() ? spec : spec.toBuilder().name(pin.name()).build(),
+                        true,
+                        null,
+                        0L))
+            .toList();
+    as(owner, wishes.stream().map(Wish::cid).toList(), her -> services.pins().want(her, wishes));
+  }
+
+  private @Nullable String failing(@Nullable String peer, @Nullable String cursor) {
+    PinStore.PinPage page =
+        peer == null
+            ? services.store().unsettled(FAILED, PINS, cursor)
+            : services.store().unsettled(peer, FAILED, PINS, cursor);
+    List<Cid> cids = page.pins().stream().map(Pin::cid).toList();
+    count(cids, services.pins().recover(cids, peer));
+    // What fails again comes back to this list.
+    return job.progress().seen() >= job.total() ? null : page.next();
+  }
+
+  private void touch(List<PinRequest> requests) {
+    requests.stream().collect(Collectors.groupingBy(PinRequest::owner)).forEach(this::touch);
+  }
+
+  private void touch(int owner, List<PinRequest> hers) {
+    PinService service = services.pins();
+    List<Cid> cids = hers.stream().map(PinRequest::cid).toList();
+    as(
+        owner,
+        cids,
+        her ->
+            switch (order.action()) {
+              case CHANGE -> service.change(her, hers, order.edit());
+              case RETRY -> service.recover(cids, null);
+              case REMOVE ->
+                  service.release(
+                      her, hers.stream().map(one -> Withdrawal.of(one.cid(), one.id())).toList());
+              case ADD ->
+                  throw new IllegalArgumentException("Requests that are there are not added");
+            });
+  }
+
+  /// Acts for an owner. One who may not write has her pins refused, and those of others go on.
+  private void as(int number, List<Cid> cids, Function<Owner, List<Outcome>> work) {
+    Owner owner;
+    try {
+      owner = services.owners().require(number);
+      owner.checkMayWrite();
+    } catch (ProblemException e) {
+      count(cids, Collections.nCopies(cids.size(), new Outcome.Refused(e.problem())));
+      return;
+    }
+    count(cids, work.apply(owner));
+  }
+
+  private void count(List<Cid> cids, List<Outcome> outcomes) {
+    String needless = order.action() == Action.ADD ? "version_conflict" : "not_pinned";
+    for (int i = 0; i < cids.size(); i++) {
+      if (!(outcomes.get(i) instanceof Outcome.Refused(Problem problem)) || passes(problem)) {
+        outcomes.get(i).orThrow();
+        done++;
+      } else if (problem.code().equals(needless)) {
+        skipped++;
+      } else if (refused++ < REFUSALS_MAX) {
+        refusals.add(new Job.Refusal(cids.get(i), problem.code(), problem.message()));
+      }
+    }
+  }
+
+  /// Whether a problem is the store's, and the page is to be tried again.
+  static boolean passes(Problem problem) {
+    return !problem.code().equals("not_enough_peers")
+        && !EnumSet.of(
+                Problem.Kind.INVALID,
+                Problem.Kind.NOT_FOUND,
+                Problem.Kind.CONFLICT,
+                Problem.Kind.LIMIT,
+                Problem.Kind.CORRUPT)
+            .contains(problem.kind());
+  }
+}

@@ -1,0 +1,253 @@
+package dev.pinfold.pins.jobs;
+
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.Seldom;
+import dev.pinfold.base.Threads;
+import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.service.RestoreMark;
+import dev.pinfold.pins.service.Services;
+import dev.pinfold.pins.state.StateJson;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+
+/// Keeps jobs on record, and runs them in turns, a page each. A job goes on after a restart, on the
+/// next leader or on another server of the store, but not in a store that was restored: the
+/// restore may have been made to undo it.
+///
+/// Safe for use by many threads.
+public final class Jobs implements AutoCloseable {
+
+  private static final System.Logger LOG = System.getLogger(Jobs.class.getName());
+  private static final String JOBS = "jobs";
+  private static final String ORDERS = "job-orders";
+  private static final int COUNT_MAX = 100_000;
+
+  /// Running jobs of one owner, and of all operators.
+  private static final int OWN_MAX = 4;
+
+  /// With so many running, owners can begin no more.
+  private static final int RUNNING_MAX = 64;
+
+  private static final int ENDED_MAX = 200;
+  private static final Duration LEASE = Duration.ofSeconds(15);
+  private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
+
+  private final Services services;
+  private final Registry registry;
+  private final Clock clock;
+  private final String runner = UUID.randomUUID().toString();
+  private final Seldom seldom = new Seldom();
+  private final Semaphore news = new Semaphore(0);
+  private final Thread thread = Thread.ofPlatform().name("jobs").daemon().unstarted(this::run);
+  private volatile boolean closed;
+
+  public Jobs(Services services) {
+    this.services = services;
+    this.registry = services.registry();
+    this.clock = services.clock();
+  }
+
+  /// Counts what a job would touch; of [Order.Failing] the placements, of which a pin may have
+  /// several.
+  public PinStore.Tally count(Order.Selection selection) {
+    return switch (selection) {
+      case Order.Matching matching -> services.search().count(matching.query(), COUNT_MAX);
+      case Order.Chosen chosen -> new PinStore.Tally(chosen.ids().size(), true);
+      case Order.Added added -> new PinStore.Tally(added.pins().size(), true);
+      case Order.Failing failing -> {
+        Map<PlacementStatus, Long> counts = services.store().placementCounts(failing.peer());
+        yield new PinStore.Tally(
+            JobPage.FAILED.stream().mapToLong(status -> counts.getOrDefault(status, 0L)).sum(),
+            true);
+      }
+    };
+  }
+
+  /// Puts a job on record.
+  ///
+  /// @throws ProblemException `too_many_jobs`, `too_many_owners`
+  public Job begin(Order order, Job.Origin origin) {
+    PinStore.Tally tally = count(order.selection());
+    Instant now = clock.instant();
+    String id = "%012x%.8s".formatted(now.toEpochMilli(), UUID.randomUUID());
+    Job job =
+        new Job(
+            id,
+            order.action(),
+            origin,
+            tally.count(),
+            tally.exact(),
+            now,
+            restore(),
+            Job.State.RUNNING,
+            Job.Progress.NONE,
+            now,
+            runner,
+            null);
+    synchronized (this) {
+      makeRoom(origin.owner());
+      registry.put(ORDERS, id, StateJson.write(order));
+      registry.put(JOBS, id, StateJson.write(job));
+    }
+    news.release();
+    return job;
+  }
+
+  private void makeRoom(int owner) {
+    List<Job> all = all();
+    List<Job> running = all.stream().filter(Job::isRunning).toList();
+    if (running.stream().filter(job -> job.origin().owner() == owner).count() >= OWN_MAX
+        || (owner != 0 && running.size() >= RUNNING_MAX)) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.CONFLICT,
+              "too_many_jobs",
+              "as many jobs run as are allowed: wait for one, or stop it"));
+    }
+    for (Job old : all.stream().filter(job -> !job.isRunning()).skip(ENDED_MAX).toList()) {
+      registry.remove(ORDERS, old.id());
+      registry.remove(JOBS, old.id());
+    }
+  }
+
+  private String restore() {
+    RestoreMark.Restore last = services.work().restoreMark().last();
+    return last == null ? "" : last.id();
+  }
+
+  /// Running jobs and the last that have ended, the newest first.
+  public List<Job> all() {
+    List<Job> all = new ArrayList<>();
+    registry.forEach(JOBS, (_, record) -> all.add(StateJson.read(record, Job.class)));
+    return all.reversed();
+  }
+
+  /// Stops a job behind the page that is under way. What is done stays.
+  public Job stop(Job job) {
+    return update(job, now -> now.ended(Job.State.STOPPED, null, clock.instant()));
+  }
+
+  private Job update(Job job, UnaryOperator<Job> change) {
+    byte[] record =
+        registry.update(
+            JOBS,
+            job.id(),
+            old ->
+                old == null ? null : StateJson.write(change.apply(StateJson.read(old, Job.class))));
+    Job changed = record == null ? job : StateJson.read(record, Job.class);
+    if (!changed.isRunning()) {
+      registry.remove(ORDERS, job.id());
+    }
+    return changed;
+  }
+
+  // ---- running
+
+  /// Runs jobs on a thread of their own: a search may take longer than housekeeping can wait.
+  public void start() {
+    thread.start();
+  }
+
+  private void run() {
+    try {
+      while (!closed) {
+        if (!attempt(this::round)
+            && news.tryAcquire(LOOK_EVERY.toMillis(), TimeUnit.MILLISECONDS)) {
+          news.drainPermits();
+        }
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /// Does a page of each job.
+  ///
+  /// @return whether there may be more to do at once
+  public boolean round() {
+    boolean more = false;
+    for (Job job : all()) {
+      more |= job.isRunning() && !closed && attempt(() -> step(job));
+    }
+    return more;
+  }
+
+  private boolean attempt(BooleanSupplier work) {
+    try {
+      return work.getAsBoolean();
+    } catch (RuntimeException e) {
+      seldom.say(
+          e.getClass().getName(),
+          more ->
+              LOG.log(System.Logger.Level.WARNING, "a job failed; it is tried again" + more, e));
+      return false;
+    }
+  }
+
+  private boolean step(Job job) {
+    if (!job.restore().equals(restore())) {
+      return fail(job, "the store was restored");
+    }
+    if (!job.runner().equals(runner)) {
+      return takeOver(job);
+    }
+    byte[] order = registry.get(ORDERS, job.id());
+    if (order == null) {
+      return fail(job, "its order is gone");
+    }
+    Job.Progress progress;
+    try {
+      progress = new JobPage(services, job, StateJson.read(order, Order.class)).run();
+    } catch (ProblemException e) {
+      if (JobPage.passes(e.problem())) {
+        throw e;
+      }
+      return fail(job, e.problem().message());
+    }
+    update(
+        job,
+        now -> {
+          if (!now.progress().equals(job.progress())) {
+            // Another server has taken it over meanwhile, and was quicker.
+            return now;
+          }
+          Job further = now.with(progress, runner, clock.instant());
+          return progress.cursor() == null
+              ? further.ended(Job.State.DONE, null, clock.instant())
+              : further;
+        });
+    return true;
+  }
+
+  private boolean takeOver(Job job) {
+    if (Duration.between(job.updated(), clock.instant()).abs().compareTo(LEASE) < 0) {
+      return false;
+    }
+    update(job, now -> now.equals(job) ? now.with(now.progress(), runner, clock.instant()) : now);
+    return true;
+  }
+
+  private boolean fail(Job job, String reason) {
+    update(job, now -> now.ended(Job.State.FAILED, reason, clock.instant()));
+    return false;
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    news.release();
+    Threads.join(thread);
+  }
+}

@@ -1,0 +1,77 @@
+package dev.pinfold.pins.service;
+
+import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.Registry;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Duration;
+
+/// The services over one store, wired to each other. None has a thread.
+public record Services(
+    PinService pins,
+    RequestSearch search,
+    Owners owners,
+    Departures departures,
+    Sessions sessions,
+    Peers peers,
+    PeerWork work,
+    Sweeps sweeps,
+    GarbageCollections collections,
+    AuditLog audit,
+    History history,
+    Registry registry,
+    ServiceSettings settings,
+    Clock clock) {
+
+  /// Makes them.
+  ///
+  /// @param eventsKept how long it is kept who changed what
+  public static Services over(
+      PinStore store,
+      Registry registry,
+      ServiceSettings settings,
+      Duration eventsKept,
+      Clock clock,
+      SecureRandom random) {
+    Owners owners = new Owners(registry, clock, random);
+    Peers peers = new Peers(registry, settings, clock);
+    PinService pins = new PinService(store, peers, settings, clock, random);
+    Sweeps sweeps = new Sweeps(pins, peers, registry);
+    return new Services(
+        pins,
+        new RequestSearch(store, owners),
+        owners,
+        new Departures(pins, owners, registry, clock),
+        new Sessions(registry, owners.tokens(), clock, random),
+        peers,
+        new PeerWork(pins, peers, sweeps, new RestoreMark(registry), settings, clock),
+        sweeps,
+        new GarbageCollections(registry, clock),
+        new AuditLog(registry, eventsKept, clock, random),
+        new History(pins, clock),
+        registry,
+        settings,
+        clock);
+  }
+
+  /// The store, for reading.
+  public PinStore store() {
+    return pins.store();
+  }
+
+  /// Makes what does their periodic work, not yet started.
+  public Housekeeping housekeeping() {
+    return new Housekeeping(
+        pins,
+        peers,
+        sweeps,
+        settings,
+        clock,
+        new ClockWatch(peers, work, sweeps, settings, clock)::step,
+        audit::forget,
+        sessions::forget,
+        work.restoreMark()::step,
+        departures::step,
+        history::step);
+  }
+}

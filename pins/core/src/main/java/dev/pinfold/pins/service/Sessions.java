@@ -1,0 +1,142 @@
+package dev.pinfold.pins.service;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pinfold.pins.Registry;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Sessions of browsers. A session stands for the token that began it, for [#LENGTH] at most, on
+/// every server of the store.
+///
+/// A token's sessions are one record. It has hashes of their secrets, and the token's hash masked
+/// by each secret: who reads the store can use none, nor guess at the operator's token.
+///
+/// Safe for use by many threads.
+public final class Sessions {
+
+  /// How long a session lasts.
+  public static final Duration LENGTH = Duration.ofHours(12);
+
+  /// Of one token; one more ends the oldest.
+  static final int SESSIONS_MAX = 50;
+
+  private static final String KIND = "sessions";
+  private static final Pattern SECRET =
+      Pattern.compile("([0-9a-f]{12}|configured)\\.[0-9a-f]{128}");
+  private static final Duration FORGET_EVERY = Duration.ofHours(1);
+  private static final HexFormat HEX = HexFormat.of();
+
+  private final Registry registry;
+  private final Tokens tokens;
+  private final Clock clock;
+  private final SecureRandom random;
+  private Instant forgotten;
+
+  Sessions(Registry registry, Tokens tokens, Clock clock, SecureRandom random) {
+    this.registry = registry;
+    this.tokens = tokens;
+    this.clock = clock;
+    this.random = random;
+    this.forgotten = clock.instant();
+  }
+
+  /// Begins a session.
+  ///
+  /// @param token the SHA-256 of a token that holds
+  /// @return its secret, of which each half is too long to guess
+  public String begin(byte[] token) {
+    Token stored = tokens.holding(HEX.formatHex(token));
+    String id = stored == null ? "configured" : stored.id();
+    byte[] chance = new byte[64];
+    random.nextBytes(chance);
+    String secret = id + "." + HEX.formatHex(chance);
+    JsonNode session =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("hash", Tokens.hash(secret))
+            .put("token", HEX.formatHex(mask(token, secret)))
+            .put("ends", clock.instant().plus(LENGTH).toEpochMilli());
+    update(id, others -> Stream.concat(Stream.of(session), others).limit(SESSIONS_MAX));
+    return secret;
+  }
+
+  /// The SHA-256 of the token of a session; null if there is no such session.
+  public byte @Nullable [] token(String secret) {
+    Matcher parts = SECRET.matcher(secret);
+    return open(parts.matches() ? registry.get(KIND, parts.group(1)) : null)
+        .filter(with(secret))
+        .map(session -> mask(HEX.parseHex(session.path("token").asText()), secret))
+        .findAny()
+        .orElse(null);
+  }
+
+  /// Ends a session, if there is one.
+  public void end(String secret) {
+    Matcher parts = SECRET.matcher(secret);
+    if (parts.matches()) {
+      update(parts.group(1), all -> all.filter(with(secret).negate()));
+    }
+  }
+
+  /// Removes records whose sessions have all ended: a step of [Housekeeping].
+  public boolean forget() {
+    if (Duration.between(forgotten, clock.instant()).abs().compareTo(FORGET_EVERY) >= 0) {
+      forgotten = clock.instant();
+      registry.forEach(
+          KIND,
+          (id, record) -> {
+            if (open(record).findAny().isEmpty()) {
+              update(id, all -> all);
+            }
+          });
+    }
+    return false;
+  }
+
+  private static Predicate<JsonNode> with(String secret) {
+    String hash = Tokens.hash(secret);
+    return session -> session.path("hash").asText().equals(hash);
+  }
+
+  private Stream<JsonNode> open(byte @Nullable [] record) {
+    return record == null
+        ? Stream.empty()
+        : Owners.read(record)
+            .path(KIND)
+            .valueStream()
+            .filter(session -> session.path("ends").asLong() > clock.millis());
+  }
+
+  private void update(String id, UnaryOperator<Stream<JsonNode>> change) {
+    registry.update(
+        KIND,
+        id,
+        record -> {
+          List<JsonNode> left = change.apply(open(record)).toList();
+          ObjectNode json = JsonNodeFactory.instance.objectNode();
+          json.putArray(KIND).addAll(left);
+          return left.isEmpty() ? null : Owners.write(json);
+        });
+  }
+
+  /// Masks a hash, or unmasks it.
+  private static byte[] mask(byte[] hash, String secret) {
+    byte[] masked = HEX.parseHex(Tokens.hash("mask " + secret));
+    for (int i = 0; i < masked.length; i++) {
+      masked[i] ^= hash[i];
+    }
+    return masked;
+  }
+}
