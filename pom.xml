@@ -50,6 +50,7 @@
     <module>app/files</module>
     <module>app/http</module>
     <module>app/api</module>
+    <module>app/console</module>
     <module>app/agent</module>
     <module>app/node</module>
     <module>app/cli</module>
@@ -77,6 +78,7 @@
     <prometheus.version>1.4.1</prometheus.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.5.38</logback.version>
+    <lit-html.version>3.3.2</lit-html.version>
     <picocli.version>4.7.7</picocli.version>
     <jspecify.version>1.0.1</jspecify.version>
     <errorprone.version>2.50.0</errorprone.version>
@@ -104,7 +106,7 @@
     <!-- A tag names the part of the tests that a class or method belongs to; those without one run in every build:
          docs/testing.md. -->
     <tests.groups />
-    <tests.excludedGroups>backups,contracts,daemons,histories,kills,long,members,models,nodes,packages</tests.excludedGroups>
+    <tests.excludedGroups>backups,console,contracts,daemons,histories,kills,long,members,models,nodes,packages</tests.excludedGroups>
     <surefire.excludeJUnit5Engines>zfs-guest</surefire.excludeJUnit5Engines>
 
     <!-- A fuzz test replays its stored inputs in the build. Without hooks it leaves the classes of other tests alone. -->
@@ -242,6 +244,23 @@
         <groupId>dev.pinfold</groupId>
         <artifactId>pinfold-http</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pinfold</groupId>
+        <artifactId>pinfold-console</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>lit-html</artifactId>
+        <version>${lit-html.version}</version>
+        <!-- Declarations for TypeScript. -->
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>dev.pinfold</groupId>

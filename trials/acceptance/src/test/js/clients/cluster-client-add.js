@@ -4,7 +4,7 @@
 
 import { createHash } from 'node:crypto'
 import { Cluster } from '@nftstorage/ipfs-cluster'
-import { check, cidOf, equal, eventually, finish, match, ok, refused, same } from './checks.js'
+import { check, cidOf, equal, eventually, finish, match, ok, refused, same } from '../shared/checks.mjs'
 
 const [url] = process.argv.slice(2)
 const cluster = new Cluster(url)

@@ -3,7 +3,7 @@
 // Arguments: URL of the cluster API, its Authorization header or "-", number of peers.
 
 import { Cluster } from '@nftstorage/ipfs-cluster'
-import { check, cidOf, equal, eventually, finish, match, ok, refused, same } from './checks.js'
+import { check, cidOf, equal, eventually, finish, match, ok, refused, same } from '../shared/checks.mjs'
 
 const [url, authorization, peerCount] = process.argv.slice(2)
 const headers = authorization === '-' ? {} : { authorization }

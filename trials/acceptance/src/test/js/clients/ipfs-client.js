@@ -3,7 +3,7 @@
 // Arguments: URL of the proxy, URL of the cluster API, whose pins it must find.
 
 import { CID, create } from 'kubo-rpc-client'
-import { check, cidOf, equal, eventually, finish, match, ok, refused, same } from './checks.js'
+import { check, cidOf, equal, eventually, finish, match, ok, refused, same } from '../shared/checks.mjs'
 
 const [url, cluster] = process.argv.slice(2)
 const ipfs = create({ url })

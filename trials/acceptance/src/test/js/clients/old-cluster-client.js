@@ -4,7 +4,7 @@
 
 import { once } from 'node:events'
 import clusterApi from 'ipfs-cluster-api'
-import { check, cidOf, equal, eventually, finish, match, ok, refused, same } from './checks.js'
+import { check, cidOf, equal, eventually, finish, match, ok, refused, same } from '../shared/checks.mjs'
 
 const [url, peerCount] = process.argv.slice(2)
 const { hostname, port } = new URL(url)

@@ -6,7 +6,7 @@
 import {
   Configuration, RemotePinningServiceClient, Status, TextMatchingStrategy
 } from '@ipfs-shipyard/pinning-service-client'
-import { check, cidOf, equal, eventually, finish, match, ok, refused, same } from './checks.js'
+import { check, cidOf, equal, eventually, finish, match, ok, refused, same } from '../shared/checks.mjs'
 
 const [endpointUrl, accessToken, otherToken] = process.argv.slice(2)
 const client = new RemotePinningServiceClient(new Configuration({ endpointUrl, accessToken }))

@@ -43,6 +43,8 @@ tags:
     description: Pins, the requests on them, and what became of them.
   - name: pinset
     description: The pinset as a whole.
+  - name: jobs
+    description: Changes of many pins that the server makes by itself.
   - name: cluster
   - name: move
     description: All pins move to another store, while they are used.
@@ -59,7 +61,7 @@ paths:
       security: []
       responses:
         "200":
-          description: A page for browsers, and plain text for others.
+          description: The console for browsers, and plain text for others.
           content:
             text/html:
               schema: {type: string}
@@ -132,6 +134,10 @@ paths:
       tags: [owners]
       summary: Owners by name
       parameters:
+        - name: counts
+          in: query
+          description: Adds `requests` to each, as a single owner has them.
+          schema: {type: boolean, default: false}
         - name: after
           in: query
           description: The name to go on behind.
@@ -580,6 +586,15 @@ paths:
       operationId: listPeers
       tags: [peers]
       summary: All peers
+      parameters:
+        - name: after
+          in: query
+          description: The id to go on behind.
+          schema: {type: string}
+        - name: limit
+          in: query
+          description: How many; by default all.
+          schema: {type: integer, minimum: 1, maximum: 10000}
       responses:
         "200":
           description: The peers, by id.
@@ -589,6 +604,9 @@ paths:
                 type: object
                 required: [peers]
                 properties:
+                  next:
+                    type: string
+                    description: What to send as `after`, if there are more.
                   peers:
                     type: array
                     items:
@@ -832,6 +850,10 @@ paths:
       summary: The requests of an owner, the newest first
       description: All conditions hold at once. A page costs what it returns, whatever there is.
       parameters:
+        - name: errors
+          in: query
+          description: Adds the `error` of a peer that has failed to requests that are not pinned.
+          schema: {type: boolean, default: false}
         - $ref: "#/components/parameters/filterOwner"
         - $ref: "#/components/parameters/filterStatus"
         - $ref: "#/components/parameters/filterCid"
@@ -1096,6 +1118,10 @@ paths:
             The column of a table that has the names: its heading, or its number from 1. Without it,
             the one that is called name, file name, title, label or key.
           schema: {type: string, maxLength: 4096}
+        - name: summary
+          in: query
+          description: Answers when the whole body is read, with 100 refusals at most and the last line.
+          schema: {type: boolean, default: false}
         - name: dry-run
           in: query
           description: Tells what would be imported, and changes nothing.
@@ -1590,12 +1616,436 @@ paths:
           $ref: "#/components/responses/NoMove"
         "409":
           $ref: "#/components/responses/MoveNotReady"
+  /console/{file}:
+    parameters:
+      - name: file
+        in: path
+        required: true
+        description: Its path.
+        schema: {type: string}
+    get:
+      operationId: consoleFile
+      tags: [health]
+      summary: A file of the console
+      security: []
+      responses:
+        "200":
+          description: A script, a style sheet or a picture.
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/session:
+    get:
+      operationId: getSession
+      tags: [owners]
+      summary: Who asks
+      responses:
+        "200":
+          description: The caller.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Session"
+        default:
+          $ref: "#/components/responses/Problem"
+    post:
+      operationId: beginSession
+      tags: [owners]
+      summary: Exchange a bearer token for a session of a browser
+      description: |
+        Requests with both the cookie and the header `Session-Key` count as made with the token,
+        while that holds, for 12 hours. A token has up to 50 sessions; one more ends the oldest.
+      responses:
+        "200":
+          description: The caller with a `key`; a cookie is set.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Session"
+        default:
+          $ref: "#/components/responses/Problem"
+    delete:
+      operationId: endSession
+      tags: [owners]
+      summary: End the session of this request
+      responses:
+        "204":
+          description: It has ended.
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/requests:
+    post:
+      operationId: addRequest
+      tags: [pins]
+      summary: Make an owner's keyed request, unless there is one
+      description: |
+        If there is one, the answer is `409`, `pinned_already`.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              required: [owner, cid]
+              type: object
+              properties:
+                owner:
+                  $ref: "#/components/schemas/OwnerName"
+                cid:
+                  $ref: "#/components/schemas/Cid"
+                change:
+                  $ref: "#/components/schemas/Edit"
+      responses:
+        "200":
+          description: The request.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Request"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/requests/{id}:
+    parameters:
+      - name: id
+        in: path
+        required: true
+        description: Of the request, through whichever API it came.
+        schema: {type: string}
+    patch:
+      operationId: changeRequest
+      tags: [pins]
+      summary: Change parts of a request, which keeps its id and time
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/Edit"
+      responses:
+        "200":
+          description: The request.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Request"
+        default:
+          $ref: "#/components/responses/Problem"
+    delete:
+      operationId: removeRequest
+      tags: [pins]
+      summary: Take a request back
+      responses:
+        "200":
+          description: The request.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Request"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/placements:
+    get:
+      operationId: listUnsettled
+      tags: [pins]
+      summary: Pins at which peers have work left
+      parameters:
+        - name: status
+          in: query
+          description: Statuses of placements but `pinned`, with commas between; by default all of those.
+          schema: {type: string}
+        - name: peer
+          in: query
+          description: Only on this one.
+          schema: {type: string}
+        - $ref: "#/components/parameters/limit"
+        - name: cursor
+          in: query
+          description: The `next` of the page before.
+          schema: {type: string}
+      responses:
+        "200":
+          description: Some pins, each with one placement that matches.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  pins:
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        cid:
+                          $ref: "#/components/schemas/Cid"
+                        name: {type: string}
+                        matching: {type: integer}
+                        peer:
+                          $ref: "#/components/schemas/PeerId"
+                        placement:
+                          $ref: "#/components/schemas/Placement"
+                  next: {type: [string, "null"]}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/jobs:
+    get:
+      operationId: listJobs
+      tags: [jobs]
+      summary: Running jobs and the last 200 that have ended, the newest first
+      parameters:
+        - name: limit
+          in: query
+          description: How many.
+          schema: {type: integer, minimum: 1, maximum: 100, default: 100}
+        - name: cursor
+          in: query
+          description: The `next` of the page before.
+          schema: {type: string}
+      responses:
+        "200":
+          description: Some jobs.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  jobs:
+                    type: array
+                    items:
+                      $ref: "#/components/schemas/Job"
+                  next: {type: [string, "null"]}
+        default:
+          $ref: "#/components/responses/Problem"
+    post:
+      operationId: beginJob
+      tags: [jobs]
+      summary: Add, change, retry or remove many pins
+      description: |
+        The pins are those of `filter`, or of `requests`; for `retry` also `failing`; for `add`,
+        `pins` with `owner`. Lists have up to 10,000 elements, the body 2 MiB. Each owner, and all
+        operators together, can have four jobs running.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              required: [action]
+              type: object
+              properties:
+                action: {enum: [add, change, retry, remove]}
+                dry_run:
+                  type: boolean
+                  description: Only count.
+                filter:
+                  type: string
+                  description: A query of `/v1/pins/count`, such as `owner=*&status=failed`.
+                as_of:
+                  type: string
+                  description: From a dry run with this filter; newer requests are left alone.
+                requests:
+                  type: array
+                  items:
+                    $ref: "#/components/schemas/RequestId"
+                failing:
+                  type: boolean
+                  description: All pins whose last attempt on a peer, or on `peer`, has failed.
+                peer:
+                  $ref: "#/components/schemas/PeerId"
+                owner:
+                  $ref: "#/components/schemas/OwnerName"
+                pins:
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      cid:
+                        $ref: "#/components/schemas/Cid"
+                      name: {type: string}
+                change:
+                  $ref: "#/components/schemas/Edit"
+      responses:
+        "200":
+          description: What a dry run has counted; with `failing`, placements.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  total: {type: integer}
+                  exact: {type: boolean}
+                  as_of: {type: string, format: date-time}
+        "202":
+          description: The job is on record.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Job"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/jobs/{id}:
+    parameters:
+      - name: id
+        in: path
+        required: true
+        description: Of the job.
+        schema: {type: string}
+    get:
+      operationId: getJob
+      tags: [jobs]
+      summary: A job
+      responses:
+        "200":
+          description: The job.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Job"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/jobs/{id}/stop:
+    parameters:
+      - name: id
+        in: path
+        required: true
+        description: Of the job.
+        schema: {type: string}
+    post:
+      operationId: stopJob
+      tags: [jobs]
+      summary: Stop a job behind the 200 pins that it is at
+      responses:
+        "200":
+          description: The job.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Job"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/overview:
+    get:
+      operationId: overview
+      tags: [pinset]
+      summary: Counts of the whole
+      responses:
+        "200":
+          description: With more than 1,000 owners, `requests` is left out.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  pins: {type: integer}
+                  requests:
+                    $ref: "#/components/schemas/RequestCounts"
+                  placements:
+                    $ref: "#/components/schemas/PlacementCounts"
+                  pinned_per_second: {type: number}
+                  peers: {type: integer}
+                  peers_alive: {type: integer}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/history:
+    get:
+      operationId: history
+      tags: [pinset]
+      summary: Figures of the last hour or day, since this server started
+      description: |
+        `waiting` and `failed` count placements; `pinned` is the sum of those that were acknowledged
+        to this server.
+      parameters:
+        - name: span
+          in: query
+          required: true
+          description: An hour has a sample each 30 seconds, a day each 10 minutes.
+          schema: {enum: [hour, day]}
+      responses:
+        "200":
+          description: Columns of equal length, the oldest first.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  at_ms: {type: array, items: {type: integer}}
+                  pins: {type: array, items: {type: integer}}
+                  waiting: {type: array, items: {type: integer}}
+                  failed: {type: array, items: {type: integer}}
+                  pinned: {type: array, items: {type: integer}}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/alerts:
+    get:
+      operationId: alerts
+      tags: [pinset]
+      summary: What needs somebody
+      responses:
+        "200":
+          description: The first 50 of `count`.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  count: {type: integer}
+                  alerts:
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        source: {enum: [server, members, backup, volumes, move, peers]}
+                        name: {type: string}
+                        subject: {type: string}
+                        message: {type: string}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/volumes:
+    get:
+      operationId: volumes
+      tags: [checkpoints]
+      summary: Pools, datasets and replicas, as they were last measured
+      responses:
+        "200":
+          description: Only `replicas` while this server has measured nothing.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  measured: {type: string, format: date-time}
+                  pools:
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        name: {type: string}
+                        health: {type: string}
+                        used_bytes: {type: integer}
+                        free_bytes: {type: integer}
+                  datasets:
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        name: {type: string}
+                        used_bytes: {type: integer}
+                        free_bytes: {type: integer}
+                  replicas:
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        name: {type: string}
+                        as_of: {type: [string, "null"]}
+                        failure: {type: [string, "null"]}
+        default:
+          $ref: "#/components/responses/Problem"
 components:
   securitySchemes:
     token:
       type: http
       scheme: bearer
-      description: The token that the server's configuration names for this API, if it names one.
+      description: |
+        The token that the server's configuration names for this API, if it names one, or one of
+        `/v1/tokens`. An owner's token is good for her own things at `/v1/session`, `/v1/pins`,
+        `/v1/requests`, `/v1/jobs` and `GET /v1/owners/{name}`.
   parameters:
     name:
       name: name
@@ -1652,9 +2102,8 @@ components:
       name: owner
       in: query
       required: true
-      description: Whose requests.
-      schema:
-        $ref: "#/components/schemas/OwnerName"
+      description: Whose requests; `*` for those of all, of up to 1,000 owners.
+      schema: {type: string}
     filterStatus:
       name: status
       in: query
@@ -1890,6 +2339,61 @@ components:
               error:
                 $ref: "#/components/schemas/LineError"
   schemas:
+    Session:
+      type: object
+      properties:
+        caller: {type: string}
+        owner:
+          type: [string, "null"]
+          description: Null for an operator.
+        right: {enum: [read, pin, administer]}
+        key: {type: string}
+    Edit:
+      description: What is left out stays as it is. Factors are for operators only.
+      type: object
+      properties:
+        name: {type: string}
+        expire_at: {type: string, format: date-time}
+        expire_in: {type: string}
+        never_expire: {type: boolean}
+        replication_min: {type: integer}
+        replication_max: {type: integer}
+        priority: {enum: [critical, high, normal, low]}
+        origins: {type: array, items: {type: string}}
+        add_tags: {type: array, items: {type: string}}
+        remove_tags: {type: array, items: {type: string}}
+        metadata: {type: object, additionalProperties: {type: string}}
+        remove_metadata: {type: array, items: {type: string}}
+    Job:
+      type: object
+      properties:
+        id: {type: string}
+        action: {enum: [add, change, retry, remove]}
+        caller: {type: string}
+        filter: {type: string}
+        state: {enum: [running, done, stopped, failed]}
+        reason: {type: [string, "null"]}
+        begun: {type: string, format: date-time}
+        updated: {type: string, format: date-time}
+        total: {type: integer}
+        exact:
+          type: boolean
+          description: False if there were more than were counted.
+        done: {type: integer}
+        skipped:
+          type: integer
+          description: Pins that were gone, there already, or newer than the count.
+        refused: {type: integer}
+        refusals:
+          description: The first ten.
+          type: array
+          items:
+            type: object
+            properties:
+              cid:
+                $ref: "#/components/schemas/Cid"
+              code: {type: string}
+              message: {type: string}
     Checkpoint:
       type: object
       required: [name, time, sequence, state, used_bytes, holds]
@@ -2379,6 +2883,8 @@ components:
         - checkpoint_made
         - unpins_released
         - cluster_changed
+        - job_begun
+        - job_stopped
     ClusterPin:
       type: object
       description: |

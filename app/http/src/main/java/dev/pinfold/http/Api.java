@@ -31,6 +31,7 @@ public final class Api {
   private final Router router;
   private final ErrorShape errors;
   private final Authenticator authenticator;
+  private final Set<String> ofConfined;
   private final Cors cors;
   private final PageRules pages;
   private final RequestsInFlight inFlight;
@@ -46,6 +47,7 @@ public final class Api {
     this.router = router;
     this.errors = errors;
     this.authenticator = authenticator;
+    this.ofConfined = from.ofConfined;
     this.cors = from.cors;
     this.pages = new PageRules(from.cors, from.hostNames);
     this.inFlight = from.inFlight;
@@ -147,7 +149,7 @@ public final class Api {
         fail(transport, progress, refusal);
         return;
       }
-      switch (authenticator.authenticate(transport.header("Authorization"))) {
+      switch (authenticator.ofRequest(transport::headers)) {
         case Authentication.Granted granted -> principal = granted.principal();
         case Authentication.Refused refused -> {
           fail(transport, progress, unauthorized(refused));
@@ -190,8 +192,10 @@ public final class Api {
       }
       case Router.Found.Route route -> {
         progress.route = route.match().pattern();
-        if (principal != null && principal.right().compareTo(route.needs()) < 0) {
-          fail(transport, progress, forbidden(principal.right(), route.needs()));
+        Failure forbidden =
+            principal == null ? null : forbidden(principal, transport.method(), route);
+        if (forbidden != null) {
+          fail(transport, progress, forbidden);
           return;
         }
         run(transport, progress, route, principal);
@@ -233,12 +237,15 @@ public final class Api {
     if (named != null) {
       return sharer + " " + named;
     }
-    return principal == null ? "" : principal.owner();
+    if (principal == null) {
+      return "";
+    }
+    return principal.confined() ? "owner " + principal.owner() : principal.owner();
   }
 
   /// Who asks, if the credentials still hold.
   private Principal authenticatedAgain(Transport transport) {
-    return switch (authenticator.authenticate(transport.header("Authorization"))) {
+    return switch (authenticator.ofRequest(transport::headers)) {
       case Authentication.Granted granted -> granted.principal();
       case Authentication.Refused refused -> throw unauthorized(refused).raise();
     };
@@ -258,10 +265,19 @@ public final class Api {
     return failure;
   }
 
-  private static Failure forbidden(Right given, Right needed) {
-    return Failure.of(403, "right_missing", "The token is not good for this.")
-        .with("needed", needed.word())
-        .with("given", given.word());
+  /// Why somebody may not take a route; null if she may.
+  private @Nullable Failure forbidden(
+      Principal principal, String method, Router.Found.Route route) {
+    if (principal.confined()
+        && !ofConfined.contains(
+            (method.equals("HEAD") ? "GET" : method) + " " + route.match().pattern())) {
+      return Failure.of(403, "right_missing", "An owner's token is not good for this.");
+    }
+    return principal.right().compareTo(route.needs()) >= 0
+        ? null
+        : Failure.of(403, "right_missing", "The token is not good for this.")
+            .with("needed", route.needs().word())
+            .with("given", principal.right().word());
   }
 
   /// Where to send a request whose path ends in a slash, or null if it does not, or if it would
@@ -354,6 +370,7 @@ public final class Api {
     private @Nullable Router router;
     private @Nullable ErrorShape errors;
     private @Nullable Authenticator authenticator;
+    private Set<String> ofConfined = Set.of();
     private Cors cors = Cors.NONE;
     private @Nullable Set<String> hostNames;
     private RequestsInFlight inFlight = new RequestsInFlight(IN_FLIGHT_MAX);
@@ -382,6 +399,13 @@ public final class Api {
     /// Whom it answers.
     public Builder authenticator(Authenticator value) {
       authenticator = value;
+      return this;
+    }
+
+    /// The routes, such as `GET /pins/{cid}`, whose handlers keep a confined [Principal] to what is
+    /// hers. All others refuse her.
+    public Builder ofConfined(Set<String> routes) {
+      ofConfined = Set.copyOf(routes);
       return this;
     }
 

@@ -1,7 +1,13 @@
 package dev.pinfold.http;
 
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Answers `GET /`: who opens an API in a browser reads what it is and where to go; a program gets
 /// the same as plain text.
@@ -13,6 +19,9 @@ import java.util.List;
 public record Greeting(String title, String about, String example, List<String> paths)
     implements Handler {
 
+  private static final Pattern HOST = Pattern.compile("([\\w.-]+|\\[[\\p{XDigit}:]+])(?::\\d+)?");
+  private static final Pattern ANY_HOST = Pattern.compile("(?<=//)(0\\.0\\.0\\.0|\\[[0:]+])");
+
   public Greeting {
     paths = List.copyOf(paths);
   }
@@ -20,14 +29,39 @@ public record Greeting(String title, String about, String example, List<String> 
   @Override
   public void handle(Exchange exchange) {
     exchange.setHeader("Vary", "Accept");
-    String accept = exchange.header("Accept");
-    if (accept != null && accept.contains("text/html")) {
+    if (isForBrowser(exchange)) {
       exchange.setHeader(
           "Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'");
       exchange.answer(200, "text/html; charset=utf-8", page());
     } else {
       exchange.answer(200, "text/plain; charset=utf-8", text());
     }
+  }
+
+  /// Whether a request asks for a page.
+  public static boolean isForBrowser(Exchange exchange) {
+    String accept = exchange.header("Accept");
+    return accept != null && accept.contains("text/html");
+  }
+
+  /// The same with a link to the console.
+  ///
+  /// @param console null if there is none; a host that stands for all addresses is replaced by the
+  ///     one that was asked
+  public Handler linking(@Nullable URI console) {
+    if (console == null) {
+      return this;
+    }
+    return exchange -> {
+      Matcher asked = HOST.matcher(Objects.requireNonNullElse(exchange.header("Host"), ""));
+      String link =
+          ANY_HOST
+              .matcher(console.toString())
+              .replaceFirst(asked.matches() ? asked.group(1) : "localhost");
+      List<String> more = new ArrayList<>(paths);
+      more.add(link + " is the console");
+      new Greeting(title, about, example, more).handle(exchange);
+    };
   }
 
   private byte[] page() {

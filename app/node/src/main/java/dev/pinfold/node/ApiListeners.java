@@ -1,5 +1,6 @@
 package dev.pinfold.node;
 
+import dev.pinfold.console.Console;
 import dev.pinfold.http.AccessLog;
 import dev.pinfold.http.Api;
 import dev.pinfold.http.RequestObserver;
@@ -18,6 +19,8 @@ import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.log.LineFile;
 import dev.pinfold.node.metrics.Exposition;
 import dev.pinfold.node.metrics.NodeMetrics;
+import dev.pinfold.node.volume.VolumesPort;
+import dev.pinfold.pins.service.Services;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.HashMap;
@@ -95,62 +98,60 @@ final class ApiListeners implements Listeners {
   /// @param membership null unless the store is replicated
   Map<String, Api> apis(NodeParts parts, @Nullable Membership membership) {
     NodeConfig config = parts.config();
-    ServerIdentity identity = Identity.of(parts.registry(), new SecureRandom());
+    Services services = parts.services();
+    ServerIdentity identity = Identity.of(services.registry(), new SecureRandom());
     Apis apis =
         new Apis(
             config,
-            new Apis.Callers(parts.owners()::find, parts.owners().tokens()::holding),
+            new Apis.Callers(
+                services.owners()::find,
+                services.owners().tokens()::holding,
+                services.sessions()::token),
             budgets,
-            observer(parts.metrics(), access, parts.clock()),
-            parts.clock());
+            observer(parts.metrics(), access, services.clock()),
+            services.clock());
     this.apis = apis;
     Map<String, Api> made = new HashMap<>();
     if (config.cluster().endpoint().enabled()) {
       Api api =
           apis.cluster(
               new ClusterApi(
-                      parts.service(),
-                      parts.owners(),
-                      parts.peers(),
-                      parts.sweeps(),
+                      services.pins(),
+                      services.owners(),
+                      services.peers(),
+                      services.sweeps(),
                       identity,
                       parts.uploads(),
-                      parts.collections(),
-                      parts.clock())
-                  .routes());
+                      services.collections(),
+                      services.clock())
+                  .routes(config.admin().console()));
       made.put(api.name(), api);
     }
     if (config.pinning().endpoint().enabled()) {
       Api api =
           apis.pinning(
               new PinningApi(
-                      parts.service(),
-                      parts.owners(),
-                      parts.peers(),
+                      services.pins(),
+                      services.owners(),
+                      services.peers(),
                       config.pinning().delegates(),
                       config.pinning().highestPriority(),
-                      parts.clock())
-                  .router());
+                      services.clock())
+                  .router(config.admin().console()));
       made.put(api.name(), api);
     }
     if (config.admin().endpoint().enabled()) {
       Api api =
           apis.admin(
               new AdminApi(
-                      parts.service(),
-                      parts.owners(),
-                      parts.departures(),
-                      parts.peers(),
-                      parts.work(),
-                      parts.collections(),
-                      parts.sweeps(),
-                      () -> reasons(parts.readiness()),
-                      accept -> scrape(parts.metrics(), accept),
+                      services,
+                      parts.jobs(),
                       parts.mover(),
-                      parts.audit(),
+                      front(parts.readiness(), parts.metrics()),
                       config.cluster().owner(),
-                      parts.clock())
-                  .with(parts.checkpointing())
+                      config.pinning().highestPriority())
+                  .with(parts.volume() == null ? null : parts.volume().checkpointing())
+                  .withVolumes(parts.volume() == null ? null : new VolumesPort(parts.volume()))
                   .withBackups(parts.backups())
                   .withMembership(membership)
                   .router());
@@ -163,12 +164,12 @@ final class ApiListeners implements Listeners {
       Api api =
           apis.proxy(
               new IpfsProxy(
-                      parts.service(),
-                      parts.owners(),
-                      parts.peers(),
-                      new Adding(parts.service(), uploads, parts.clock()),
+                      services.pins(),
+                      services.owners(),
+                      services.peers(),
+                      new Adding(services.pins(), uploads, services.clock()),
                       new Collecting(
-                          parts.peers(), parts.collections(), identity, uploads.daemon()),
+                          services.peers(), services.collections(), identity, uploads.daemon()),
                       daemon,
                       uploads.daemon()::resolve,
                       daemon.authorizes())
@@ -178,13 +179,18 @@ final class ApiListeners implements Listeners {
     return made;
   }
 
-  static List<String> reasons(Readiness readiness) {
+  static AdminApi.Front front(Readiness readiness, NodeMetrics metrics) {
+    return new AdminApi.Front(
+        () -> reasons(readiness), accept -> scrape(metrics, accept), new Console());
+  }
+
+  private static List<String> reasons(Readiness readiness) {
     return readiness.reasons().entrySet().stream()
         .map(reason -> reason.getKey() + ": " + reason.getValue())
         .toList();
   }
 
-  static Metrics.Scrape scrape(NodeMetrics metrics, @Nullable String accept) {
+  private static Metrics.Scrape scrape(NodeMetrics metrics, @Nullable String accept) {
     Exposition exposition = metrics.scrape(accept);
     return new Metrics.Scrape(exposition.bytes(), exposition.contentType());
   }

@@ -19,6 +19,7 @@ import dev.pinfold.http.auth.Principal;
 import dev.pinfold.http.auth.Right;
 import dev.pinfold.http.auth.SignedTokens;
 import dev.pinfold.http.auth.TokenAuthenticator;
+import dev.pinfold.http.rights.RouteRights;
 import dev.pinfold.node.config.AdminConfig;
 import dev.pinfold.node.config.ClusterConfig;
 import dev.pinfold.node.config.Endpoint;
@@ -59,7 +60,9 @@ final class Apis {
 
   /// Finds what the store knows of those who ask; null for what it does not.
   record Callers(
-      Function<String, @Nullable Owner> byName, Function<String, @Nullable Token> byHash) {}
+      Function<String, @Nullable Owner> byName,
+      Function<String, @Nullable Token> byHash,
+      Function<String, byte @Nullable []> bySession) {}
 
   /// What all APIs of a process share, also those of several tenures.
   record Budgets(RequestMemory memory, OwnerRateLimit rates) {
@@ -120,8 +123,8 @@ final class Apis {
     }
     byte[] expected = TokenAuthenticator.sha256(secret.text());
     return new TokenAuthenticator(
-        given ->
-            MessageDigest.isEqual(given, expected) ? new Principal(OPERATOR) : holder(given, true),
+        given -> MessageDigest.isEqual(given, expected) ? new Principal(OPERATOR) : onAdmin(given),
+        callers.bySession(),
         ADMIN_REALM);
   }
 
@@ -170,25 +173,32 @@ final class Apis {
         .build();
   }
 
-  /// Who asks with the token of that hash.
-  ///
-  /// @param ofServer whether it must be one of the server's own API, or must be an owner's
-  private @Nullable Principal holder(byte[] sha256, boolean ofServer) {
+  private @Nullable Principal onPinning(byte[] sha256) {
     Token token = callers.byHash().apply(HexFormat.of().formatHex(sha256));
-    if (token == null || (token.owner() == null) != ofServer) {
-      return null;
-    }
+    return token == null || token.owner() == null ? null : holder(token, false);
+  }
+
+  private @Nullable Principal onAdmin(byte[] sha256) {
+    Token token = callers.byHash().apply(HexFormat.of().formatHex(sha256));
+    return token == null ? null : holder(token, token.owner() != null);
+  }
+
+  private static @Nullable Principal holder(Token token, boolean confined) {
     String right = token.right();
     if (right == null) {
-      return ofServer ? null : new Principal(token.caller());
+      return token.owner() == null ? null : new Principal(token.caller(), Right.PIN, confined);
     }
     // A right that only a later version knows is none here.
-    return Right.of(right).map(known -> new Principal(token.caller(), known)).orElse(null);
+    return Right.of(right)
+        .map(known -> new Principal(token.caller(), known, confined))
+        .orElse(null);
   }
 
   Api admin(Router routes) {
-    // Who asks here is no owner, even one of that name: no owner's rate holds.
     return api(config.admin().endpoint(), routes, ErrorShape.problemDetails(), operators)
+        .ofConfined(RouteRights.OF_OWNERS)
+        // An operator is no owner, even one of that name.
+        .rateLimit(rateLimit.at(principal -> principal.confined() ? allowed(principal) : 0))
         .sharer("peer")
         .build();
   }
@@ -212,7 +222,7 @@ final class Apis {
   }
 
   private Authenticator ownersByToken() {
-    return new TokenAuthenticator(hash -> holder(hash, false), PINNING_REALM);
+    return new TokenAuthenticator(this::onPinning, PINNING_REALM);
   }
 
   private Api.Builder api(

@@ -2,6 +2,8 @@ package dev.pinfold.node;
 
 import dev.pinfold.http.auth.Authentication;
 import dev.pinfold.http.auth.Authenticator;
+import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Who may use an API by the configuration as it was last read.
@@ -23,6 +25,11 @@ final class ConfiguredUsers implements Authenticator {
   @Override
   public Authentication authenticate(@Nullable String authorization) {
     return current.authenticate(authorization);
+  }
+
+  @Override
+  public Authentication ofRequest(Function<String, List<String>> headers) {
+    return current.ofRequest(headers);
   }
 
   @Override

@@ -11,6 +11,7 @@ import dev.pinfold.replication.ClusterStatus;
 import dev.pinfold.replication.Member;
 import dev.pinfold.replication.Report;
 import java.time.Instant;
+import java.util.Map;
 
 /// A member as Pinfold's own API knows it.
 record MemberPort(Member member, ReplicatedConfig config) implements Membership {
@@ -60,6 +61,11 @@ record MemberPort(Member member, ReplicatedConfig config) implements Membership 
 
   private static String time(long millis) {
     return Rfc3339.format(Instant.ofEpochMilli(millis));
+  }
+
+  @Override
+  public Map<String, String> alerts() {
+    return member.status().alerts();
   }
 
   @Override

@@ -15,21 +15,11 @@ import dev.pinfold.node.metrics.MeteredPinStore;
 import dev.pinfold.node.metrics.NodeMetrics;
 import dev.pinfold.node.volume.Volume;
 import dev.pinfold.node.volume.VolumeWork;
-import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.jobs.Jobs;
 import dev.pinfold.pins.move.Mover;
 import dev.pinfold.pins.move.Serving;
-import dev.pinfold.pins.service.AuditLog;
-import dev.pinfold.pins.service.ClockWatch;
-import dev.pinfold.pins.service.Departures;
-import dev.pinfold.pins.service.GarbageCollections;
 import dev.pinfold.pins.service.Housekeeping;
-import dev.pinfold.pins.service.Owners;
-import dev.pinfold.pins.service.PeerWork;
-import dev.pinfold.pins.service.Peers;
-import dev.pinfold.pins.service.PinService;
-import dev.pinfold.pins.service.RestoreMark;
-import dev.pinfold.pins.service.ServiceSettings;
-import dev.pinfold.pins.service.Sweeps;
+import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.state.StateImport;
 import dev.pinfold.replication.Readership;
 import dev.pinfold.replication.Tenure;
@@ -152,44 +142,23 @@ public final class Node implements AutoCloseable {
     MeteredPinStore store =
         new MeteredPinStore(serving.pins(), metrics.store(), config.log().slowFrom());
     readiness.check("store", () -> storeFailure(backends, serving, store));
-    Registry registry = serving.registry();
-    Owners owners = new Owners(registry, clock, random);
-    ServiceSettings settings = config.service();
-    Peers peers = new Peers(registry, settings, clock);
-    PinService service = new PinService(store, peers, settings, clock, random);
-    Sweeps sweeps = new Sweeps(service, peers, registry);
-    RestoreMark mark = new RestoreMark(registry);
-    PeerWork work = new PeerWork(service, peers, sweeps, mark, settings, clock);
-    Departures departures = new Departures(service, owners, registry, clock);
-    AuditLog audit = new AuditLog(registry, config.admin().eventsKept(), clock, random);
-    if (writes) {
-      ownersOf(config.cluster()).forEach(owners::ensure);
-      closing.add("metrics of restores", metrics.restores(mark));
-      closing.add("metrics", metrics.watch(store, peers, owners, mover));
-      SettingsWatch.look(config.given(), member, registry, audit);
-      Housekeeping housekeeping =
-          new Housekeeping(
-              service,
-              peers,
-              sweeps,
-              settings,
-              clock,
-              new ClockWatch(peers, work, sweeps, settings, clock)::step,
-              audit::forget,
-              mark::step,
-              departures::step);
-      closing.add("housekeeping", housekeeping::close);
-      housekeeping.start();
-    } else {
-      closing.add("peers", PeerRefresh.start(peers, settings.heartbeat()));
-    }
-    KuboDaemon daemon = writes ? KuboDaemon.of(config.ipfs()) : null;
+    Services services =
+        Services.over(
+            store,
+            serving.registry(),
+            config.service(),
+            config.admin().eventsKept(),
+            clock,
+            random);
+    Jobs jobs = new Jobs(services);
     Uploads uploads = null;
-    if (daemon != null) {
-      closing.add("IPFS daemon", daemon::close);
-      uploads = new Uploads(service, peers, registry, daemon, clock);
-      closing.add("uploads", uploads::close);
-      uploads.start();
+    if (writes) {
+      closing.add("metrics of restores", metrics.restores(services.work().restoreMark()));
+      closing.add("metrics", metrics.watch(store, services.peers(), services.owners(), mover));
+      SettingsWatch.look(config.given(), member, services.registry(), services.audit());
+      uploads = startWriting(config, services, jobs, closing);
+    } else {
+      closing.add("peers", PeerRefresh.start(services.peers(), config.service().heartbeat()));
     }
     if (volumeWork != null) {
       closing.add("volume", volumeWork::close);
@@ -198,30 +167,14 @@ public final class Node implements AutoCloseable {
     }
     NodeParts parts =
         new NodeParts(
-            config,
-            clock,
-            service,
-            work,
-            new GarbageCollections(registry, clock),
-            peers,
-            sweeps,
-            owners,
-            departures,
-            registry,
-            audit,
-            mover,
-            metrics,
-            readiness,
-            uploads,
-            volumeWork == null ? null : volumeWork.checkpointing(),
-            backup);
+            config, services, jobs, mover, metrics, readiness, uploads, volumeWork, backup);
     List<Listener> made = List.copyOf(listeners.of(parts));
     for (Listener listener : made) {
       // Before its start: one that began to listen and then failed has something to close.
       closing.add("listener " + listener.name(), listener::close);
       listener.start();
     }
-    closing.add("waiting agents", work::end);
+    closing.add("waiting agents", services.work()::end);
     closing.add("readiness", () -> readiness.hold(SELF, "it is stopping"));
     readiness.clear(SELF);
     Node node = new Node(parts, backends, made, closing);
@@ -229,6 +182,30 @@ public final class Node implements AutoCloseable {
       node.logStart(System.nanoTime() - start);
     }
     return node;
+  }
+
+  /// Starts the threads that change the store.
+  ///
+  /// @return null without an IPFS daemon
+  private static @Nullable Uploads startWriting(
+      NodeConfig config, Services services, Jobs jobs, Closing closing) {
+    ownersOf(config.cluster()).forEach(services.owners()::ensure);
+    Housekeeping housekeeping = services.housekeeping();
+    closing.add("housekeeping", housekeeping::close);
+    housekeeping.start();
+    closing.add("jobs", jobs::close);
+    jobs.start();
+    KuboDaemon daemon = KuboDaemon.of(config.ipfs());
+    if (daemon == null) {
+      return null;
+    }
+    closing.add("IPFS daemon", daemon::close);
+    Uploads uploads =
+        new Uploads(
+            services.pins(), services.peers(), services.registry(), daemon, services.clock());
+    closing.add("uploads", uploads::close);
+    uploads.start();
+    return uploads;
   }
 
   /// Opens the archive, and takes the database from it if that is wanted; null if there is none.
@@ -269,10 +246,10 @@ public final class Node implements AutoCloseable {
             parts.config().replicated() == null
                 ? parts.mover().serving().name()
                 : StoreKind.REPLICATED.word())
-        .addKeyValue("pins", parts.service().store().pinCount())
+        .addKeyValue("pins", parts.services().store().pinCount())
         .addKeyValue("millis", nanos / 1_000_000)
         .log(parts.config().replicated() == null ? "the node is ready" : "this member leads");
-    if (parts.work().restoreMark().holdsUnpins()) {
+    if (parts.services().work().restoreMark().holdsUnpins()) {
       LOG.warn(
           "the store was restored: no peer unpins anything before `pinfold backup release-unpins`");
     }

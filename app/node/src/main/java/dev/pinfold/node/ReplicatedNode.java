@@ -15,7 +15,7 @@ import dev.pinfold.node.metrics.NodeMetrics;
 import dev.pinfold.node.relay.Relay;
 import dev.pinfold.pins.documents.DocumentPinStore;
 import dev.pinfold.pins.move.Mover;
-import dev.pinfold.pins.service.Token;
+import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.state.StateImport;
 import dev.pinfold.replication.Leadership;
 import dev.pinfold.replication.Member;
@@ -29,6 +29,7 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +68,10 @@ final class ReplicatedNode implements Deployment, Tenant {
     this.fronts =
         new Apis(
             config,
-            new Apis.Callers(_ -> null, this::token),
+            new Apis.Callers(
+                _ -> null,
+                hash -> read(services -> services.owners().tokens().holding(hash)),
+                secret -> read(services -> services.sessions().token(secret))),
             budgets,
             ApiListeners.observer(metrics, access, clock),
             clock);
@@ -107,18 +111,14 @@ final class ReplicatedNode implements Deployment, Tenant {
     member.retire();
     Running last = leading;
     if (last != null) {
-      last.node().parts().work().end();
+      last.node().parts().services().work().end();
     }
   }
 
   private Api front(Endpoint endpoint) {
     Router own;
     if (endpoint.equals(config.admin().endpoint())) {
-      own =
-          AdminApi.ofMember(
-              () -> ApiListeners.reasons(readiness),
-              accept -> ApiListeners.scrape(metrics, accept),
-              membership);
+      own = AdminApi.ofMember(ApiListeners.front(readiness, metrics), membership);
     } else if (endpoint.equals(config.ipfsProxy())) {
       own = Router.builder().build();
     } else {
@@ -127,13 +127,14 @@ final class ReplicatedNode implements Deployment, Tenant {
     return fronts.front(endpoint, own, relay);
   }
 
-  private @Nullable Token token(String hash) {
+  /// Looks something up in this member's own copy; null while that cannot be read.
+  private <T> @Nullable T read(Function<Services, @Nullable T> lookup) {
     Running now = reading;
     if (now == null || !now.tenure().enter()) {
       return null;
     }
     try {
-      return now.node().parts().owners().tokens().holding(hash);
+      return lookup.apply(now.node().parts().services());
     } finally {
       now.tenure().leave();
     }

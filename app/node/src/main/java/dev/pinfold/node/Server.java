@@ -184,15 +184,15 @@ public final class Server implements AutoCloseable {
   // ---- what it is made of; on a member of a cluster, while that leads
 
   public PinService service() {
-    return node.parts().service();
+    return node.parts().services().pins();
   }
 
   public Owners owners() {
-    return node.parts().owners();
+    return node.parts().services().owners();
   }
 
   public Peers peers() {
-    return node.parts().peers();
+    return node.parts().services().peers();
   }
 
   @Override

@@ -34,7 +34,7 @@ record SingleNode(Node node, ApiListeners listeners) implements Deployment {
 
   @Override
   public void take(NodeConfig changed) {
-    Node.ownersOf(changed.cluster()).forEach(parts().owners()::ensure);
+    Node.ownersOf(changed.cluster()).forEach(parts().services().owners()::ensure);
     listeners.admit(changed);
     node.renewCertificates();
   }

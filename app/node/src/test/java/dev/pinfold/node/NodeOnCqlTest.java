@@ -60,12 +60,12 @@ class NodeOnCqlTest {
   void keepsPinsFromOneStartToTheNext() {
     NodeConfig config = development("node_pins");
     try (Node node = Node.start(config, Listeners.none())) {
-      Owner owner = node.parts().owners().require("cluster");
-      node.parts().service().want(owner, Wish.of(CID, PinSpec.DEFAULT, true));
+      Owner owner = node.parts().services().owners().require("cluster");
+      node.parts().services().pins().want(owner, Wish.of(CID, PinSpec.DEFAULT, true));
       assertEquals(Map.of(), node.parts().readiness().reasons());
     }
     try (Node node = Node.start(config, Listeners.none())) {
-      assertNotNull(node.parts().service().store().pin(CID));
+      assertNotNull(node.parts().services().store().pin(CID));
     }
   }
 
@@ -107,8 +107,8 @@ class NodeOnCqlTest {
     Set<String> asked = asked();
     assertFalse(asked.isEmpty());
     try (Node node = Node.start(development("node_dashboard"), Listeners.none())) {
-      Owner owner = node.parts().owners().require("cluster");
-      node.parts().service().want(owner, Wish.of(CID, PinSpec.DEFAULT, true));
+      Owner owner = node.parts().services().owners().require("cluster");
+      node.parts().services().pins().want(owner, Wish.of(CID, PinSpec.DEFAULT, true));
       String scrape =
           new String(node.parts().metrics().scrape(null).bytes(), StandardCharsets.UTF_8);
       List<String> lines = scrape.lines().toList();

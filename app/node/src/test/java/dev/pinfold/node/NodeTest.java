@@ -83,7 +83,7 @@ class NodeTest {
               + ", "
               + parts.readiness().reasons()
               + ", pins "
-              + parts.service().store().pinCount());
+              + parts.services().store().pinCount());
     }
   }
 
@@ -106,6 +106,7 @@ class NodeTest {
     try (Node node = Node.start(config(environment), Listeners.none())) {
       return node
           .parts()
+          .services()
           .audit()
           .list(new AuditLog.Query(null, null, null, List.of("settings_changed"), null), 10, null)
           .events()
@@ -130,27 +131,27 @@ class NodeTest {
   void keepsPinsFromOneStartToTheNext() throws Exception {
     try (Node node = Node.start(config(), Listeners.none())) {
       NodeParts parts = node.parts();
-      parts.work().heartbeat(peer("p1"), "s1");
-      Owner owner = parts.owners().require("cluster");
-      parts.service().want(owner, Wish.of(CID, PinSpec.DEFAULT, true));
-      assertEquals(1, parts.work().work("p1", 10, Duration.ZERO).size());
+      parts.services().work().heartbeat(peer("p1"), "s1");
+      Owner owner = parts.services().owners().require("cluster");
+      parts.services().pins().want(owner, Wish.of(CID, PinSpec.DEFAULT, true));
+      assertEquals(1, parts.services().work().work("p1", 10, Duration.ZERO).size());
     }
     try (Node node = Node.start(config(), Listeners.none())) {
-      assertNotNull(node.parts().service().store().pin(CID));
-      assertNotNull(node.parts().peers().find("p1"));
+      assertNotNull(node.parts().services().store().pin(CID));
+      assertNotNull(node.parts().services().peers().find("p1"));
     }
   }
 
   @Test
   void makesTheOwnersThatTheConfigurationNames() {
     try (Node node = Node.start(config(), Listeners.none())) {
-      assertNotNull(node.parts().owners().find("cluster"));
+      assertNotNull(node.parts().services().owners().find("cluster"));
     }
     NodeConfig closed = config(Map.of("PINFOLD_CLUSTER_CREDENTIALS", "{ada: x, bob: y}"));
     try (Node node = Node.start(closed, Listeners.none())) {
-      assertNotNull(node.parts().owners().find("ada"));
-      assertNotNull(node.parts().owners().find("bob"));
-      assertNull(node.parts().owners().find("eve"));
+      assertNotNull(node.parts().services().owners().find("ada"));
+      assertNotNull(node.parts().services().owners().find("bob"));
+      assertNull(node.parts().services().owners().find("eve"));
     }
   }
 

@@ -49,8 +49,8 @@ class RelayedOperationsTest {
             "ipfs.add-api",
             "http://127.0.0.1:1");
     try (Node _ = node = Node.start(NodeConfig.read(null, Map.of(), keys), Listeners.none())) {
-      apis = new ApiListeners(null, closing).apis(node.parts(), null);
-      token = node.parts().owners().tokens().issue("cluster", "", null, null).text();
+      apis = new ApiListeners(null, new Apis.Budgets(), closing).apis(node.parts(), null);
+      token = node.parts().services().owners().tokens().issue("cluster", "", null, null).text();
       twice("cluster", "POST", "/pins/" + CID, "");
       twice("cluster", "DELETE", "/pins/" + CID, "");
       twice("admin", "PUT", "/v1/owners/cluster/pins/" + CID, "{}");
@@ -89,7 +89,7 @@ class RelayedOperationsTest {
               .build();
       HttpResponse<String> first = client.send(request, HttpResponse.BodyHandlers.ofString());
       assertEquals(2, first.statusCode() / 100, first.body());
-      PinStore store = node.parts().service().store();
+      PinStore store = node.parts().services().store();
       long last = store.lastChange();
       assertEquals(
           first.body(), client.send(request, HttpResponse.BodyHandlers.ofString()).body(), path);

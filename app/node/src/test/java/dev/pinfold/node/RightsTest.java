@@ -134,11 +134,26 @@ class RightsTest {
             Caller.stranger("nobody", null),
             Caller.stranger("a wrong token", "Bearer other"),
             Caller.stranger("a user of the cluster", basic("alice:secret")),
-            Caller.stranger("an owner", "Bearer " + ofOwner("alice", null).text()),
             Caller.bearer("to read", ofServer("read"), Right.READ, "right_missing"),
             Caller.bearer("to pin", ofServer("pin"), Right.PIN, "right_missing"),
             Caller.bearer("to administer", ofServer("administer"), Right.ADMINISTER, ""),
             new Caller("the operator", "Bearer of-the-configuration", Right.ADMINISTER, "")));
+  }
+
+  @Test
+  void ownersHaveFewRoutesOfPinfoldsOwnApi() throws Exception {
+    Map<String, Right> table = new TreeMap<>(RouteRights.ADMIN);
+    table.replaceAll(
+        (route, needs) ->
+            needs == Right.NONE || RouteRights.OF_OWNERS.contains(route)
+                ? needs
+                : Right.ADMINISTER);
+    check(
+        server.adminUri(),
+        table,
+        List.of(
+            Caller.bearer("an old token", ofOwner("alice", null), Right.PIN, "right_missing"),
+            Caller.bearer("to read", ofOwner("alice", "read"), Right.READ, "right_missing")));
   }
 
   private void check(URI api, Map<String, Right> table, List<Caller> callers) throws Exception {

@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.sun.net.httpserver.HttpServer;
 import dev.pinfold.base.Problem;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.pins.service.Tokens;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -101,6 +103,75 @@ class ServerTest {
       assertEquals("background_work_ended", failure.code());
       assertEquals("some work", failure.details().get("thread"));
       assertEquals(503, status(ready, "Bearer x"));
+    }
+  }
+
+  private static HttpResponse<String> ask(URI uri, String method, String... headers)
+      throws Exception {
+    try (HttpClient client = HttpClient.newHttpClient()) {
+      return client.send(
+          HttpRequest.newBuilder(uri)
+              .method(method, HttpRequest.BodyPublishers.noBody())
+              .headers(headers)
+              .build(),
+          HttpResponse.BodyHandlers.ofString());
+    }
+  }
+
+  /// Returns the headers of a session, names and values.
+  private static String[] signIn(URI session, String token) throws Exception {
+    HttpResponse<String> begun =
+        ask(session, "POST", "Authorization", "Bearer " + token, "Origin", "https://localhost");
+    String[] cookie = begun.headers().firstValue("Set-Cookie").orElseThrow().split("; ", 2);
+    assertEquals("Max-Age=43200; HttpOnly; SameSite=Strict; Secure", cookie[1]);
+    return new String[] {
+      "Cookie",
+      "other=1; " + cookie[0],
+      "Session-Key",
+      new JsonMapper().readTree(begun.body()).path("key").asText()
+    };
+  }
+
+  @Test
+  void aSessionNeedsBothHalvesAndEndsWithItsToken() throws Exception {
+    Files.writeString(directory.resolve("token"), "a-token");
+    String yaml =
+        """
+        data: data
+        cluster.enabled: false
+        pinning.listen: 127.0.0.1:0
+        admin: {listen: "127.0.0.1:0", token-file: token, url: "https://localhost/pinfold/"}
+        """;
+    try (Server server = Server.start(config(yaml), 0)) {
+      URI session = server.adminUri().resolve("/v1/session");
+      String[] first = signIn(session, "a-token");
+      String[] second = signIn(session, "a-token");
+      assertEquals(200, ask(session, "GET", first).statusCode());
+      assertEquals(401, ask(session, "GET", first[0], first[1]).statusCode());
+      assertEquals(401, ask(session, "GET", first[2], first[3]).statusCode());
+      assertEquals(400, ask(session, "POST", first).statusCode());
+      assertEquals(204, ask(session, "DELETE", first).statusCode());
+      assertEquals(401, ask(session, "GET", first).statusCode());
+      assertEquals(200, ask(session, "GET", second).statusCode());
+      Files.writeString(directory.resolve("token"), "another-token");
+      server.take(config(yaml));
+      assertEquals(401, ask(session, "GET", second).statusCode());
+
+      Tokens.Issued issued =
+          server.owners().tokens().issue(server.owners().ensure("alice").name(), "", null, null);
+      String[] hers = signIn(session, issued.text());
+      assertEquals(403, ask(session.resolve("owners"), "GET", hers).statusCode());
+      server.owners().tokens().revoke(issued.token().id());
+      assertEquals(401, ask(session, "GET", hers).statusCode());
+
+      assertTrue(
+          ask(server.pinningUri(), "GET", "Accept", "text/html")
+              .body()
+              .contains("href=\"https://localhost/pinfold/\""));
+      assertTrue(
+          ask(server.adminUri(), "GET", "Accept", "text/html").body().contains("console/app.js"));
+      assertTrue(
+          ask(server.adminUri(), "GET", "Accept", "*/*").body().startsWith("Pinfold's own API"));
     }
   }
 

@@ -18,6 +18,7 @@ record NpmProject(Path directory) {
     Path source = Folders.scripts(name);
     Path directory = Files.createDirectories(Folders.target("npm").resolve(name));
     copy(source, directory);
+    copy(Folders.scripts("shared"), Folders.target("npm").resolve("shared"));
     NpmPackages.link(source, directory);
     return new NpmProject(directory);
   }

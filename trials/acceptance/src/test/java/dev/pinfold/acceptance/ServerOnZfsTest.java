@@ -3,6 +3,7 @@ package dev.pinfold.acceptance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.pinfold.bed.Commands;
 import dev.pinfold.bed.Pool;
@@ -217,6 +218,12 @@ class ServerOnZfsTest {
         String suspended = "pinfold_zfs_pool_suspended{pool=\"" + tank.name() + "\"} ";
         awaitMetric(server, suspended + "1");
         assertEquals(pinned, Pinset.of(server).cids(), "what is known is still answered");
+        JsonNode measured = server.admin().get("/v1/volumes").expect(200).json();
+        assertEquals("SUSPENDED", measured.at("/pools/0/health").asText(), measured::toString);
+        Await.until(
+            "an alert is listed",
+            () -> server.admin().get("/v1/alerts").expect(200).json(),
+            alerts -> alerts.findValuesAsText("subject").contains(tank.name()));
         Pool.injectNothing();
         awaitMetric(server, suspended + "0");
         answer.get().expect(200);

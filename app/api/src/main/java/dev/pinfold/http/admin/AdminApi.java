@@ -2,18 +2,17 @@ package dev.pinfold.http.admin;
 
 import dev.pinfold.http.ApiDescription;
 import dev.pinfold.http.Greeting;
+import dev.pinfold.http.Handler;
 import dev.pinfold.http.Router;
 import dev.pinfold.http.rights.RouteRights;
+import dev.pinfold.model.Priority;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.jobs.Jobs;
 import dev.pinfold.pins.move.Mover;
-import dev.pinfold.pins.service.AuditLog;
-import dev.pinfold.pins.service.Departures;
-import dev.pinfold.pins.service.GarbageCollections;
 import dev.pinfold.pins.service.Owners;
-import dev.pinfold.pins.service.PeerWork;
 import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.PinService;
-import dev.pinfold.pins.service.Sweeps;
+import dev.pinfold.pins.service.Services;
 import java.time.Clock;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +29,7 @@ public final class AdminApi {
           "Agents beside IPFS daemons and the pinfold command speak to this address.",
           "pinfold doctor",
           List.of(
+              "/ is the console, in a browser",
               "/health/ready tells whether it serves",
               "/metrics has figures for Prometheus",
               "/openapi.yaml describes all that can be asked"));
@@ -38,38 +38,50 @@ public final class AdminApi {
   private volatile @Nullable Checkpoints checkpoints;
   private volatile @Nullable Backups backups;
   private volatile @Nullable Membership membership;
+  private volatile @Nullable Volumes volumes;
 
-  /// An API over a service.
+  /// What each process answers for itself, without credentials.
   ///
   /// @param readiness answers `GET /health/ready`
   /// @param metrics answers `GET /metrics`
+  /// @param console answers browsers at `/`, and `GET /console/{file...}`
+  public record Front(Readiness readiness, Metrics metrics, Handler console) {}
+
+  /// An API over services.
+  ///
   /// @param importOwner owner of the pins of an import that names none, created if necessary; null
   ///     if imports must name one
+  /// @param highest the priority above which owners may not ask for any
   public AdminApi(
-      PinService service,
-      Owners owners,
-      Departures departures,
-      Peers peers,
-      PeerWork work,
-      GarbageCollections collections,
-      Sweeps sweeps,
-      Readiness readiness,
-      Metrics metrics,
+      Services services,
+      Jobs jobs,
       Mover mover,
-      AuditLog log,
+      Front front,
       @Nullable String importOwner,
-      Clock clock) {
-    PinStore store = service.store();
-    Audit audit = new Audit(log);
+      Priority highest) {
+    PinService service = services.pins();
+    PinStore store = services.store();
+    Owners owners = services.owners();
+    Peers peers = services.peers();
+    Clock clock = services.clock();
+    Audit audit = new Audit(services.audit());
+    EditJson edits = new EditJson(clock, highest);
     this.routes = Router.builder(RouteRights.ADMIN);
-    health(routes, new HealthResource(readiness, metrics));
+    front(routes, front);
+    session(new SessionResource(services.sessions()));
+    requests(new RequestsResource(services, edits));
+    jobs(new JobsResource(jobs, owners, edits, audit));
+    overview(
+        new OverviewResource(services),
+        new AlertsResource(
+            services, front.readiness(), mover, () -> backups, () -> membership, () -> volumes));
     owners(
-        new OwnersResource(owners, departures, store, audit),
+        new OwnersResource(owners, services.departures(), store, audit),
         new TokensResource(owners, clock, audit));
     peers(
-        new PeersResource(peers, sweeps, store, audit),
-        new AgentResource(work, collections, peers, store, clock));
-    pins(new PinsResource(service, owners), new OwnedPinsResource(service, owners, clock));
+        new PeersResource(peers, services.sweeps(), store, audit),
+        new AgentResource(services.work(), services.collections(), peers, store, clock));
+    pins(new PinsResource(services), new OwnedPinsResource(service, owners, clock));
     bulk(new BulkResource(service, owners, clock));
     whole(
         new ImportResource(service, owners, importOwner, clock, audit),
@@ -78,14 +90,19 @@ public final class AdminApi {
     routes.get("/v1/state", new StateResource(mover.serving(), clock)::export);
     move(new MoveResource(mover, audit));
     checkpoints(new CheckpointsResource(() -> checkpoints, audit));
-    backup(new BackupResource(() -> backups, work.restoreMark(), store, audit));
+    backup(new BackupResource(() -> backups, services.work().restoreMark(), store, audit));
     cluster(new ClusterResource(() -> membership, audit));
-    routes.get("/v1/events", new EventsResource(log)::list);
+    routes.get("/v1/events", new EventsResource(services.audit())::list);
   }
 
-  private static void health(Router.Builder routes, HealthResource health) {
+  private static void front(Router.Builder routes, Front front) {
+    HealthResource health = new HealthResource(front.readiness(), front.metrics());
     routes
-        .openGet("/", GREETING)
+        .openGet(
+            "/",
+            exchange ->
+                (Greeting.isForBrowser(exchange) ? front.console() : GREETING).handle(exchange))
+        .openGet("/console/{file...}", front.console())
         .openGet("/health/live", health::live)
         .openGet("/health/ready", health::ready)
         .openGet("/metrics", health::metrics)
@@ -122,6 +139,7 @@ public final class AdminApi {
   private void pins(PinsResource pins, OwnedPinsResource owned) {
     routes
         .get("/v1/pins", pins::list)
+        .get("/v1/placements", pins::unsettled)
         .get("/v1/pins/count", pins::count)
         .get("/v1/pins/{cid}", pins::get)
         .get("/v1/pins/{cid}/events", pins::events)
@@ -129,6 +147,36 @@ public final class AdminApi {
         .get("/v1/owners/{owner}/pins/{cid}", owned::get)
         .put("/v1/owners/{owner}/pins/{cid}", owned::put)
         .delete("/v1/owners/{owner}/pins/{cid}", owned::delete);
+  }
+
+  private void session(SessionResource session) {
+    routes
+        .get("/v1/session", session::get)
+        .post("/v1/session", session::begin)
+        .delete("/v1/session", session::end);
+  }
+
+  private void requests(RequestsResource requests) {
+    routes
+        .post("/v1/requests", requests::add)
+        .patch("/v1/requests/{id}", requests::change)
+        .delete("/v1/requests/{id}", requests::remove);
+  }
+
+  private void jobs(JobsResource jobs) {
+    routes
+        .get("/v1/jobs", jobs::list)
+        .post("/v1/jobs", jobs::begin)
+        .get("/v1/jobs/{id}", jobs::get)
+        .post("/v1/jobs/{id}/stop", jobs::stop);
+  }
+
+  private void overview(OverviewResource overview, AlertsResource alerts) {
+    routes
+        .get("/v1/overview", overview::counts)
+        .get("/v1/history", overview::history)
+        .get("/v1/alerts", alerts::list)
+        .get("/v1/volumes", new VolumesResource(() -> volumes)::status);
   }
 
   private void bulk(BulkResource bulk) {
@@ -180,9 +228,9 @@ public final class AdminApi {
   }
 
   /// The routes that each member of a cluster answers for itself, also without a leader.
-  public static Router ofMember(Readiness readiness, Metrics metrics, Membership membership) {
+  public static Router ofMember(Front front, Membership membership) {
     Router.Builder own = Router.builder(RouteRights.ADMIN);
-    health(own, new HealthResource(readiness, metrics));
+    front(own, front);
     return own.get("/v1/cluster", exchange -> ClusterResource.status(exchange, membership)).build();
   }
 
@@ -195,6 +243,12 @@ public final class AdminApi {
   /// Lets the API tell of the backup. Without one, it answers that there is none.
   public AdminApi withBackups(@Nullable Backups given) {
     backups = given;
+    return this;
+  }
+
+  /// Lets the API tell of volumes. Without them, it answers that there is none.
+  public AdminApi withVolumes(@Nullable Volumes given) {
+    volumes = given;
     return this;
   }
 

@@ -1,7 +1,5 @@
 package dev.pinfold.http.admin;
 
-import dev.pinfold.base.Problem;
-import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonWriter;
@@ -23,16 +21,7 @@ final class CheckpointsResource {
   }
 
   private Checkpoints required() {
-    Checkpoints there = checkpoints.get();
-    if (there == null) {
-      throw new ProblemException(
-          Problem.of(
-              Problem.Kind.NOT_FOUND,
-              "no_volume",
-              "the server's database lies in a plain directory; set volumes.file and volumes.shard"
-                  + " for one on ZFS"));
-    }
-    return there;
+    return VolumesResource.require(checkpoints.get());
   }
 
   void make(Exchange exchange) {

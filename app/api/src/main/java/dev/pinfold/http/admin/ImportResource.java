@@ -4,12 +4,14 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.Failure;
+import dev.pinfold.http.ItemSource;
 import dev.pinfold.http.WhenEmpty;
 import dev.pinfold.http.exchange.ClusterLine;
 import dev.pinfold.http.exchange.PinLists;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.PinService;
+import java.io.InputStream;
 import java.time.Clock;
 import java.util.Locale;
 import java.util.Set;
@@ -51,7 +53,9 @@ final class ImportResource {
             "allocations",
             "skip",
             "name-from",
-            "dry-run");
+            "dry-run",
+            "summary");
+    boolean summary = parameters.flag("summary");
     boolean dryRun = parameters.flag("dry-run");
     Owner owner = owner(parameters, dryRun);
     if (owner != null) {
@@ -71,17 +75,19 @@ final class ImportResource {
               .with("allowed", AT_ONCE_MAX));
     }
     try {
-      PinLists lists =
-          new PinLists(exchange.body(), new ClusterLine(overrides, clock.instant()), nameFrom);
+      InputStream body = exchange.body();
+      PinLists lists = new PinLists(body, new ClusterLine(overrides, clock), nameFrom);
       ImportStep step =
           new ImportStep(
               service, () -> owner == null ? null : owners.require(owner.name()), dryRun, clock);
+      ItemSource lines =
+          sink ->
+              new Importing(step, skip, sink, told(exchange, owner, dryRun), exchange::principalNow)
+                  .run(lists);
       exchange.stream(
           Ndjson.CONTENT_TYPE,
           WhenEmpty.EMPTY_BODY,
-          sink ->
-              new Importing(step, skip, sink, told(exchange, owner, dryRun), exchange::principalNow)
-                  .run(lists));
+          summary ? new ImportSummary(lines, body) : lines);
     } finally {
       running.release();
     }

@@ -5,6 +5,7 @@ import dev.pinfold.http.Exchange;
 import dev.pinfold.http.Failure;
 import dev.pinfold.http.FailureException;
 import dev.pinfold.http.json.Json;
+import dev.pinfold.http.json.JsonLimits;
 import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.http.json.JsonValue.JsonObject;
 import dev.pinfold.model.GoDuration;
@@ -31,7 +32,12 @@ final class Members {
 
   /// The body, which must be an object.
   static Members body(Exchange exchange, int bytesMax) {
-    return new Members(Json.parse(exchange.bytes(bytesMax)).asObject());
+    JsonLimits usual = JsonLimits.DEFAULT;
+    JsonLimits limits =
+        bytesMax <= usual.bytesMax()
+            ? usual
+            : new JsonLimits(bytesMax, usual.depthMax(), usual.textCharsMax());
+    return new Members(Json.parse(exchange.bytes(bytesMax), limits).asObject());
   }
 
   /// The body, or an empty object if there is none.
@@ -133,7 +139,7 @@ final class Members {
     }
   }
 
-  private static Instant time(JsonValue value) {
+  static Instant time(JsonValue value) {
     try {
       return Rfc3339.parse(value.asText());
     } catch (ProblemException _) {

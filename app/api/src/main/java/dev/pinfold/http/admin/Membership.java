@@ -1,12 +1,16 @@
 package dev.pinfold.http.admin;
 
 import dev.pinfold.http.json.JsonWriter;
+import java.util.Map;
 
 /// The members of a replicated store. Changes are asked of its leader, and throw problems.
 public interface Membership {
 
   /// Writes how they are, as this one sees it.
   void status(JsonWriter json);
+
+  /// What needs somebody, by names that are never changed.
+  Map<String, String> alerts();
 
   void add(String name, String address);
 

@@ -20,7 +20,7 @@ import java.util.Map;
 final class OwnersResource {
 
   private static final int BODY_BYTES_MAX = 16 << 10;
-  private static final int NAME_CHARS_MAX = 64;
+  static final int NAME_CHARS_MAX = 64;
   private static final long PINS_MAX = 1_000_000_000_000L;
   private static final int REQUESTS_MAX = 1_000_000;
   private static final int PAGE = 100;
@@ -56,7 +56,8 @@ final class OwnersResource {
   }
 
   void list(Exchange exchange) {
-    Parameters parameters = Parameters.of(exchange, "after", "limit");
+    Parameters parameters = Parameters.of(exchange, "after", "limit", "counts");
+    boolean counts = parameters.flag("counts");
     String after = parameters.text("after");
     int limit = (int) parameters.number("limit", PAGE, 1, PAGE_MAX);
     List<Owner> found = owners.list(after == null ? "" : after, limit + 1);
@@ -66,7 +67,11 @@ final class OwnersResource {
             json -> {
               json.beginObject().beginArray("owners");
               for (Owner owner : page) {
-                print(owner, json.beginObject()).endObject();
+                if (counts) {
+                  whole(owner, json);
+                } else {
+                  print(owner, json.beginObject()).endObject();
+                }
               }
               json.endArray()
                   .text("next", found.size() > limit ? page.getLast().name() : null)
@@ -76,7 +81,7 @@ final class OwnersResource {
 
   void get(Exchange exchange) {
     Parameters.of(exchange);
-    Owner owner = owners.require(exchange.path("name"));
+    Owner owner = Scope.of(exchange, owners).owner(exchange.path("name"));
     exchange.json(Json.document(json -> whole(owner, json)));
   }
 
@@ -174,7 +179,10 @@ final class OwnersResource {
 
   /// Writes the number of the owner's requests, by status and in total.
   static void counts(PinStore store, Owner owner, JsonWriter json) {
-    Map<PinStatus, Long> counts = store.requestCounts(owner.number());
+    counts(store.requestCounts(owner.number()), json);
+  }
+
+  static void counts(Map<PinStatus, Long> counts, JsonWriter json) {
     json.beginObject();
     long total = 0;
     for (PinStatus status : PinStatus.values()) {

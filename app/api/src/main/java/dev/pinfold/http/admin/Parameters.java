@@ -26,7 +26,10 @@ final class Parameters {
   /// @param known all names of the route; one that ends in a point is a prefix
   /// @throws FailureException 400 if the query has others
   static Parameters of(Exchange exchange, String... known) {
-    Query query = exchange.query();
+    return of(exchange.query(), known);
+  }
+
+  static Parameters of(Query query, String... known) {
     List<String> allowed = List.of(known);
     for (String name : query.names()) {
       boolean isKnown =

@@ -12,7 +12,9 @@ import dev.pinfold.pins.service.AuditEvent;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.Sweeps;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /// The IPFS peers: their state, and their removal.
 final class PeersResource {
@@ -50,13 +52,20 @@ final class PeersResource {
   }
 
   void list(Exchange exchange) {
-    Parameters.of(exchange);
+    Parameters parameters = Parameters.of(exchange, "after", "limit");
+    int limit = (int) parameters.number("limit", Peers.PEERS_MAX, 1, Peers.PEERS_MAX);
+    List<Peer> found =
+        peers.after(Objects.requireNonNullElse(parameters.text("after"), ""), limit + 1);
     exchange.json(
         Json.document(
             json -> {
               json.beginObject().beginArray("peers");
-              peers.all().forEach(peer -> print(peer, json));
-              json.endArray().endObject();
+              found.stream().limit(limit).forEach(peer -> print(peer, json));
+              json.endArray();
+              if (found.size() > limit) {
+                json.text("next", found.get(limit - 1).id());
+              }
+              json.endObject();
             }));
   }
 

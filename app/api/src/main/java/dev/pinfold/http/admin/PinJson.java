@@ -11,6 +11,7 @@ import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.service.Owners;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -27,6 +28,11 @@ final class PinJson {
 
   /// Writes a request with all members.
   void request(PinRequest request, JsonWriter json) {
+    request(request, "", json);
+  }
+
+  /// @param error why a peer has failed at its pin; empty to leave that out
+  void request(PinRequest request, String error, JsonWriter json) {
     json.beginObject()
         .text("id", request.id().toString())
         .text("owner", owners.nameOf(request.owner()))
@@ -36,6 +42,9 @@ final class PinJson {
         .number("version", request.version())
         .bool("keyed", request.keyed());
     spec(request.spec(), json);
+    if (!error.isEmpty()) {
+      json.text("error", error);
+    }
     json.endObject();
   }
 
@@ -82,22 +91,35 @@ final class PinJson {
     json.endArray().endObject();
   }
 
+  /// Writes a pin with one of its placements, and how many are like it.
+  static void unsettled(Pin pin, List<Map.Entry<String, Placement>> matching, JsonWriter json) {
+    json.beginObject()
+        .text("cid", pin.cid().toString())
+        .text("name", pin.spec().name())
+        .number("matching", matching.size())
+        .text("peer", matching.getFirst().getKey())
+        .name("placement");
+    placement(matching.getFirst().getValue(), json);
+    json.endObject();
+  }
+
   private static void placements(Pin pin, JsonWriter json) {
     json.beginObject("placements");
-    for (Map.Entry<String, Placement> entry : pin.placements().entrySet()) {
-      Placement placement = entry.getValue();
-      Instant due = placement.due();
-      json.beginObject(entry.getKey())
-          .text("status", placement.status().word())
-          .number("epoch", placement.epoch())
-          .number("attempts", placement.attempts())
-          .text("error", placement.error())
-          .text("assigned", Rfc3339.format(placement.assigned()))
-          .text("observed", Rfc3339.format(placement.observed()))
-          .text("due", due == null ? null : Rfc3339.format(due))
-          .endObject();
-    }
+    pin.placements().forEach((peer, placement) -> placement(placement, json.name(peer)));
     json.endObject();
+  }
+
+  private static void placement(Placement placement, JsonWriter json) {
+    Instant due = placement.due();
+    json.beginObject()
+        .text("status", placement.status().word())
+        .number("epoch", placement.epoch())
+        .number("attempts", placement.attempts())
+        .text("error", placement.error())
+        .text("assigned", Rfc3339.format(placement.assigned()))
+        .text("observed", Rfc3339.format(placement.observed()))
+        .text("due", due == null ? null : Rfc3339.format(due))
+        .endObject();
   }
 
   /// Writes the statuses of a pin's placements by peer.

@@ -7,16 +7,30 @@ import dev.pinfold.http.exchange.PinStreams;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinRequest;
+import dev.pinfold.model.PinStatus;
+import dev.pinfold.model.Placement;
+import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.PinStore.RequestPage;
 import dev.pinfold.pins.PinStore.Tally;
 import dev.pinfold.pins.RequestQuery;
-import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.PinService;
+import dev.pinfold.pins.service.RequestSearch;
+import dev.pinfold.pins.service.Services;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Gatherers;
+import org.jspecify.annotations.Nullable;
 
 /// Shows pins and the requests on them, and recovers them.
 final class PinsResource {
@@ -29,14 +43,16 @@ final class PinsResource {
   private static final int REQUESTS_TOLD = 100;
 
   private final PinService service;
+  private final RequestSearch search;
   private final PinStore store;
   private final Owners owners;
   private final PinJson pins;
 
-  PinsResource(PinService service, Owners owners) {
-    this.service = service;
+  PinsResource(Services services) {
+    this.service = services.pins();
+    this.search = services.search();
     this.store = service.store();
-    this.owners = owners;
+    this.owners = services.owners();
     this.pins = new PinJson(owners);
   }
 
@@ -51,22 +67,98 @@ final class PinsResource {
   }
 
   void list(Exchange exchange) {
-    Parameters parameters = Parameters.of(exchange, RequestFilter.parameters("limit", "cursor"));
-    RequestQuery query = query(parameters);
+    Parameters parameters =
+        Parameters.of(exchange, RequestFilter.parameters("limit", "cursor", "errors"));
+    RequestQuery query = RequestFilter.read(Scope.of(exchange, owners), parameters);
     exchange.hold(PinStreams.HELD_BYTES);
     int limit = (int) parameters.number("limit", PAGE, 1, PAGE_MAX);
-    RequestPage page = store.requests(query, limit, parameters.text("cursor"));
+    RequestPage page = page(query, limit, parameters.text("cursor"));
+    Map<Cid, String> errors = parameters.flag("errors") ? errors(page.requests()) : Map.of();
     exchange.json(
         json -> {
           json.beginObject().beginArray("pins");
-          page.requests().forEach(request -> pins.request(request, json));
+          page.requests()
+              .forEach(
+                  request -> pins.request(request, errors.getOrDefault(request.cid(), ""), json));
           json.endArray().text("next", page.next()).endObject();
         });
   }
 
+  private RequestPage page(RequestQuery query, int limit, @Nullable String cursor) {
+    if (query.owner() != RequestSearch.EVERYBODY) {
+      return store.requests(query, limit, cursor);
+    }
+    RequestId behind =
+        cursor == null
+            ? null
+            : RequestId.parse(cursor)
+                .orElseThrow(
+                    () -> Parameters.invalid("cursor", cursor, "the next of the page before"));
+    RequestSearch.Page page = search.list(query, limit, behind);
+    return new RequestPage(page.requests(), page.next() == null ? null : page.next().toString());
+  }
+
+  /// An error of a peer for each request that is not pinned, and has one.
+  private Map<Cid, String> errors(List<PinRequest> requests) {
+    Map<Cid, String> errors = new HashMap<>();
+    requests.stream()
+        .filter(request -> request.status() != PinStatus.PINNED)
+        .map(PinRequest::cid)
+        .gather(Gatherers.windowFixed(PinStreams.PINS))
+        .flatMap(cids -> store.pins(cids).stream())
+        .filter(Objects::nonNull)
+        .forEach(
+            pin ->
+                pin.placements().values().stream()
+                    .filter(placement -> placement.status() == PlacementStatus.FAILED)
+                    .forEach(placement -> errors.putIfAbsent(pin.cid(), placement.error())));
+    return errors;
+  }
+
+  /// Lists pins at which peers have work left.
+  void unsettled(Exchange exchange) {
+    Parameters parameters = Parameters.of(exchange, "status", "peer", "limit", "cursor");
+    Set<PlacementStatus> statuses = unsettled(parameters);
+    String peer = parameters.text("peer");
+    int limit = (int) parameters.number("limit", PAGE, 1, PAGE_MAX);
+    exchange.hold(PinStreams.HELD_BYTES);
+    PinStore.PinPage page =
+        peer == null
+            ? store.unsettled(statuses, limit, parameters.text("cursor"))
+            : store.unsettled(
+                PeerIdRule.check("peer", peer), statuses, limit, parameters.text("cursor"));
+    Predicate<Map.Entry<String, Placement>> matches =
+        one ->
+            statuses.contains(one.getValue().status())
+                && (peer == null || peer.equals(one.getKey()));
+    exchange.json(
+        json -> {
+          json.beginObject().beginArray("pins");
+          for (Pin pin : page.pins()) {
+            PinJson.unsettled(
+                pin, pin.placements().entrySet().stream().filter(matches).toList(), json);
+          }
+          json.endArray().text("next", page.next()).endObject();
+        });
+  }
+
+  private static Set<PlacementStatus> unsettled(Parameters parameters) {
+    Map<String, PlacementStatus> known = new LinkedHashMap<>();
+    EnumSet.complementOf(EnumSet.of(PlacementStatus.PINNED))
+        .forEach(status -> known.put(status.word(), status));
+    List<String> words = parameters.list("status", known.size());
+    if (!known.keySet().containsAll(words)) {
+      throw Parameters.invalid(
+          "status", String.join(",", words), String.join(", ", known.keySet()));
+    }
+    known.keySet().removeIf(word -> !words.isEmpty() && !words.contains(word));
+    return Set.copyOf(known.values());
+  }
+
   void count(Exchange exchange) {
     Parameters parameters = Parameters.of(exchange, RequestFilter.parameters());
-    Tally tally = store.count(query(parameters), COUNT_MAX);
+    Tally tally =
+        search.count(RequestFilter.read(Scope.of(exchange, owners), parameters), COUNT_MAX);
     exchange.json(
         Json.document(
             json ->
@@ -76,19 +168,10 @@ final class PinsResource {
                     .endObject()));
   }
 
-  private RequestQuery query(Parameters parameters) {
-    Owner owner = owners.require(parameters.required("owner"));
-    return RequestFilter.read(owner, parameters);
-  }
-
   void get(Exchange exchange) {
     Parameters.of(exchange);
     Cid cid = cid(exchange);
-    Pin pin = store.pin(cid);
-    if (pin == null) {
-      throw notPinned(cid);
-    }
-    answer(exchange, pin);
+    answer(exchange, Scope.of(exchange, owners).view(cid, store.pin(cid)));
   }
 
   private void answer(Exchange exchange, Pin pin) {
@@ -107,7 +190,9 @@ final class PinsResource {
   void events(Exchange exchange) {
     Parameters parameters = Parameters.of(exchange, "limit");
     int limit = (int) parameters.number("limit", PAGE, 1, PAGE_MAX);
-    List<PinEvent> events = store.events(cid(exchange), limit);
+    Cid cid = cid(exchange);
+    List<PinEvent> events =
+        Scope.of(exchange, owners).view(store.events(cid, limit), () -> store.pin(cid));
     exchange.json(
         Json.document(
             json -> {
@@ -121,6 +206,12 @@ final class PinsResource {
     Parameters parameters = Parameters.of(exchange, "peer");
     String peer = parameters.text("peer");
     Cid cid = cid(exchange);
-    answer(exchange, service.recover(cid, peer == null ? null : PeerIdRule.check("peer", peer)));
+    Scope scope = Scope.of(exchange, owners);
+    if (scope.only() != null) {
+      scope.only().checkMayWrite();
+      scope.view(cid, store.pin(cid));
+    }
+    Pin recovered = service.recover(cid, peer == null ? null : PeerIdRule.check("peer", peer));
+    answer(exchange, scope.view(cid, recovered));
   }
 }

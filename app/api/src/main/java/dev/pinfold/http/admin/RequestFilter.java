@@ -7,7 +7,6 @@ import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Priority;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.RequestQuery.NameMatch;
-import dev.pinfold.pins.service.Owner;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -48,9 +47,9 @@ final class RequestFilter {
     return names.toArray(String[]::new);
   }
 
-  static RequestQuery read(Owner owner, Parameters parameters) {
+  static RequestQuery read(Scope scope, Parameters parameters) {
     RequestQuery query =
-        RequestQuery.of(owner.number())
+        RequestQuery.of(scope.number(parameters.required("owner")))
             .withStatuses(statuses(parameters))
             .withCids(cids(parameters))
             .withTimes(parameters.time("after"), parameters.time("before"))

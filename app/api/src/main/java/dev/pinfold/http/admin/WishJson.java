@@ -8,6 +8,7 @@ import dev.pinfold.model.Multiaddr;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.Priority;
+import dev.pinfold.pins.service.SpecEdit;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +33,7 @@ final class WishJson {
           "priority");
 
   private static final int CID_CHARS_MAX = 2_048;
-  private static final int NAME_CHARS_MAX = 1_024;
+  static final int NAME_CHARS_MAX = 1_024;
   private static final int REPLICATION_MAX = 10_000;
 
   private final Clock clock;
@@ -46,13 +47,12 @@ final class WishJson {
     List<String> known = new ArrayList<>(MEMBERS);
     known.addAll(List.of(more));
     wish.only(known.toArray(String[]::new));
-    int min = (int) wish.number("replication_min", 0, -1, REPLICATION_MAX);
-    int max = (int) wish.number("replication_max", min, -1, REPLICATION_MAX);
+    SpecEdit.Replication factors = replication(wish);
     PinSpec.Builder spec =
         new PinSpec.Builder()
             .name(wish.text("name", "", NAME_CHARS_MAX))
             .mode(mode(wish))
-            .replication(wish.has("replication_min") ? min : max, max)
+            .replication(factors.min(), factors.max())
             .expireAt(wish.end("expire_at", "expire_in", clock))
             .priority(priority(wish));
     JsonValue metadata = wish.object().optional("metadata");
@@ -70,17 +70,25 @@ final class WishJson {
     return spec.userAllocations(peers).origins(origins).tags(texts(wish, "tags")).build();
   }
 
+  /// Both factors; one that is left out is the other.
+  static SpecEdit.Replication replication(Members wish) {
+    int min = (int) wish.number("replication_min", 0, -1, REPLICATION_MAX);
+    int max = (int) wish.number("replication_max", min, -1, REPLICATION_MAX);
+    return new SpecEdit.Replication(wish.has("replication_min") ? min : max, max);
+  }
+
   /// The CID in a member.
   static Cid cid(Members members, String name) {
     String text = members.required(name, CID_CHARS_MAX);
     try {
       return Cid.parse(text);
     } catch (ProblemException e) {
-      throw Members.invalid("$." + name, text, "a CID: " + e.problem().message());
+      throw Members.invalid(
+          members.object().place() + "." + name, text, "a CID: " + e.problem().message());
     }
   }
 
-  private static List<String> texts(Members wish, String name) {
+  static List<String> texts(Members wish, String name) {
     JsonValue value = wish.object().optional(name);
     return value == null ? List.of() : value.asTexts();
   }
@@ -95,13 +103,13 @@ final class WishJson {
     throw Members.invalid("$.mode", word, "recursive or direct");
   }
 
-  private static Priority priority(Members wish) {
+  static Priority priority(Members wish) {
     String word = wish.text("priority", Priority.NORMAL.word(), 64);
     return Priority.of(word)
         .orElseThrow(() -> Members.invalid("$.priority", word, "critical, high, normal or low"));
   }
 
-  private static String origin(String text) {
+  static String origin(String text) {
     try {
       Multiaddr address = Multiaddr.parse(text);
       if (address.hasPeerId()) {

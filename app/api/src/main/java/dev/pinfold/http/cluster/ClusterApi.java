@@ -28,6 +28,7 @@ import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.Sweeps;
 import dev.pinfold.pins.service.Withdrawal;
+import java.net.URI;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -96,9 +97,11 @@ public final class ClusterApi {
   }
 
   /// Its routes; `POST /token` is the authenticator's.
-  public Router.Builder routes() {
+  ///
+  /// @param console that `GET /` links to; null for none
+  public Router.Builder routes(@Nullable URI console) {
     return Router.builder(RouteRights.CLUSTER)
-        .openGet("/", GREETING)
+        .openGet("/", GREETING.linking(console))
         .openGet("/health", exchange -> exchange.empty(204))
         // Distinguishes Pinfold from IPFS Cluster.
         .openGet("/health/live", exchange -> exchange.empty(204))

@@ -15,6 +15,7 @@ import dev.pinfold.model.Priority;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.service.PinService.Imported;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -26,8 +27,9 @@ import org.jspecify.annotations.Nullable;
 /// accept without being able to use them are refused.
 ///
 /// @param overrides values that replace those of the lines
-/// @param undated creation time of pins that have none
-public record ClusterLine(Overrides overrides, Instant undated) {
+/// @param undated gives a pin without a time that of its reading: a page of a list reads all
+///     requests of a millisecond, so a whole file must not share one
+public record ClusterLine(Overrides overrides, InstantSource undated) {
 
   private static final int REPLICATION_MAX = 10_000;
   private static final int ALLOCATIONS_MAX = 1_000;
@@ -100,7 +102,7 @@ public record ClusterLine(Overrides overrides, Instant undated) {
       int min = overrides.replicationMin();
       int max = overrides.replicationMax();
       spec.replication(min == 0 ? max : min, max == 0 ? min : max);
-      return new Imported(cid, spec.build(), undated, List.of());
+      return new Imported(cid, spec.build(), undated.instant(), List.of());
     }
     return pin(cid, spec, null, 0, 0, List.of());
   }
@@ -121,7 +123,7 @@ public record ClusterLine(Overrides overrides, Instant undated) {
             ? peers("allocations", allocations)
             : overrides.allocations();
     replication(min, max, peers, spec);
-    return new Imported(cid, spec.build(), made == null ? undated : made, peers);
+    return new Imported(cid, spec.build(), made == null ? undated.instant() : made, peers);
   }
 
   /// Reads tags and priority, which only Pinfold exports.
@@ -248,7 +250,7 @@ public record ClusterLine(Overrides overrides, Instant undated) {
 
   private Instant made(JsonObject pin) {
     Instant time = time(pin, "timestamp");
-    return time == null || time.equals(Rfc3339.ZERO) ? undated : time;
+    return time == null || time.equals(Rfc3339.ZERO) ? undated.instant() : time;
   }
 
   // ---- members that may be missing

@@ -21,6 +21,7 @@ import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.Wish;
+import java.net.URI;
 import java.time.Clock;
 import java.util.List;
 import java.util.function.Supplier;
@@ -75,7 +76,7 @@ public final class PinningApi {
     this.highest = highest;
   }
 
-  List<Route> routes() {
+  List<Route> routes(@Nullable URI console) {
     return List.of(
         new Route("GET", "/pins", false, this::list),
         new Route("POST", "/pins", false, this::add),
@@ -86,7 +87,7 @@ public final class PinningApi {
         new Route("POST", "/bulk/unpins", false, e -> bulk.unpin(e, writing(e))),
         new Route(
             "POST", "/bulk/statuses", false, e -> bulk.tell(e, () -> owner(e.principalNow()))),
-        new Route("GET", "/", true, GREETING),
+        new Route("GET", "/", true, GREETING.linking(console)),
         new Route("GET", "/health", true, e -> e.empty(204)),
         new Route("GET", "/health/live", true, e -> e.empty(204)),
         new Route("GET", "/openapi.yaml", true, ApiDescription.of("pinning")));
@@ -94,9 +95,11 @@ public final class PinningApi {
 
   /// The routes of this API, for [dev.pinfold.http.Api] with
   /// [dev.pinfold.http.ErrorShape#pinningService].
-  public Router router() {
+  ///
+  /// @param console that `GET /` links to; null for none
+  public Router router(@Nullable URI console) {
     Router.Builder router = Router.builder(RouteRights.PINNING);
-    for (Route route : routes()) {
+    for (Route route : routes(console)) {
       Handler handler = Refusals.refusing(route.handler());
       switch (route.method()) {
         case "GET" -> {

@@ -3,6 +3,7 @@ package dev.pinfold.http.rights;
 import dev.pinfold.http.auth.Right;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 
 /// Which route needs which right: all of them, or their API does not start.
 public final class RouteRights {
@@ -66,6 +67,7 @@ public final class RouteRights {
           none        GET     /health/live
           none        GET     /health/ready
           none        GET     /metrics
+          none        GET     /console/{file...}
           none        GET     /openapi.yaml
           read        GET     /v1/owners
           read        GET     /v1/owners/{name}
@@ -88,6 +90,21 @@ public final class RouteRights {
           read        GET     /v1/checkpoints
           read        GET     /v1/backup
           read        GET     /v1/cluster
+          read        GET     /v1/volumes
+          read        GET     /v1/alerts
+          read        GET     /v1/overview
+          read        GET     /v1/history
+          read        GET     /v1/placements
+          read        GET     /v1/jobs
+          read        GET     /v1/jobs/{id}
+          read        GET     /v1/session
+          read        POST    /v1/session
+          read        DELETE  /v1/session
+          pin         POST    /v1/requests
+          pin         PATCH   /v1/requests/{id}
+          pin         DELETE  /v1/requests/{id}
+          pin         POST    /v1/jobs
+          pin         POST    /v1/jobs/{id}/stop
           pin         PUT     /v1/owners/{owner}/pins/{cid}
           pin         DELETE  /v1/owners/{owner}/pins/{cid}
           pin         POST    /v1/owners/{owner}/bulk/pin
@@ -123,6 +140,26 @@ public final class RouteRights {
           administer  POST    /v1/move/finalise
           administer  POST    /v1/move/abort
           """);
+
+  /// The routes of Pinfold's own API that take an owner's token, too, for what is hers.
+  public static final Set<String> OF_OWNERS =
+      Set.of(
+          "GET /v1/session",
+          "POST /v1/session",
+          "DELETE /v1/session",
+          "GET /v1/owners/{name}",
+          "GET /v1/pins",
+          "GET /v1/pins/count",
+          "GET /v1/pins/{cid}",
+          "GET /v1/pins/{cid}/events",
+          "POST /v1/pins/{cid}/recover",
+          "POST /v1/requests",
+          "PATCH /v1/requests/{id}",
+          "DELETE /v1/requests/{id}",
+          "GET /v1/jobs",
+          "POST /v1/jobs",
+          "GET /v1/jobs/{id}",
+          "POST /v1/jobs/{id}/stop");
 
   private RouteRights() {}
 

@@ -3,6 +3,7 @@ package dev.pinfold.http.admin;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -18,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,7 +33,7 @@ class ClusterLineTest {
   private static final Instant UNDATED = Instant.parse("2026-01-31T08:00:00Z");
 
   private static Imported parse(String line, Overrides overrides) {
-    return new ClusterLine(overrides, UNDATED).parse(line.getBytes(StandardCharsets.UTF_8));
+    return new ClusterLine(overrides, () -> UNDATED).parse(line.getBytes(StandardCharsets.UTF_8));
   }
 
   private static Imported parse(String line) {
@@ -218,5 +220,20 @@ class ClusterLineTest {
       assertEquals("$.cid", e.problem().details().get("place"));
     }
     assertThrows(ProblemException.class, () -> parse("[]"));
+  }
+
+  @Test
+  void pinsWithoutATimeHaveThatOfTheirReading() {
+    AtomicLong millis = new AtomicLong();
+    ClusterLine lines =
+        new ClusterLine(
+            ClusterLine.Overrides.NONE, () -> UNDATED.plusMillis(millis.incrementAndGet()));
+    byte[] line =
+        ("{\"cid\":\""
+                + TestServer.cid("a")
+                + "\",\"type\":\"pin\",\"replication_factor_min\":-1,\"replication_factor_max\":-1}")
+            .getBytes(StandardCharsets.UTF_8);
+    Instant first = lines.parse(line).created();
+    assertTrue(lines.parse(line).created().isAfter(first));
   }
 }

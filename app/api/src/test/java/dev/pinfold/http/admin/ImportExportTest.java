@@ -477,4 +477,14 @@ class ImportExportTest {
     checkEnd(server.post(IMPORT + "&skip=5", "{}\n"), 5, 0, 0);
     assertEquals("", server.get("/v1/export").body());
   }
+
+  @Test
+  void aSummaryHasTheFirstRefusalsAndTheEnd() {
+    String list = TestServer.cid("a") + "\n" + "bafkreinothing\n".repeat(150) + TestServer.cid("b");
+    List<JsonNode> lines = server.post("/v1/import?summary=true", list).lines();
+    assertEquals(101, lines.size());
+    assertEquals(2, lines.getFirst().at("/refused/line").asInt());
+    assertEquals(150, lines.getLast().path("refused").asInt());
+    assertEquals(2, lines.getLast().path("imported").asInt());
+  }
 }

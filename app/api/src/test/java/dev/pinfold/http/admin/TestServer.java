@@ -10,25 +10,25 @@ import dev.pinfold.http.ErrorShape;
 import dev.pinfold.http.MemoryTransport;
 import dev.pinfold.http.auth.OpenAccess;
 import dev.pinfold.http.auth.Principal;
+import dev.pinfold.http.rights.RouteRights;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
+import dev.pinfold.model.Priority;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.documents.DocumentPinStore;
 import dev.pinfold.pins.documents.DocumentRegistry;
+import dev.pinfold.pins.jobs.Jobs;
 import dev.pinfold.pins.move.Backend;
 import dev.pinfold.pins.move.Mover;
 import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.RetryPolicy;
-import dev.pinfold.pins.service.AuditLog;
 import dev.pinfold.pins.service.Departures;
 import dev.pinfold.pins.service.GarbageCollections;
 import dev.pinfold.pins.service.Owners;
-import dev.pinfold.pins.service.PeerWork;
 import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.PinService;
-import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.pins.service.ServiceSettings;
-import dev.pinfold.pins.service.Sweeps;
+import dev.pinfold.pins.service.Services;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -51,13 +51,15 @@ final class TestServer implements AutoCloseable {
   private @Nullable Database second;
 
   final DocumentPinStore store;
+  final Services services;
+  final Jobs jobs;
   final PinService service;
   final Owners owners;
   final Departures departures;
   final Peers peers;
   final GarbageCollections collections;
   final AdminApi admin;
-  final Api api;
+  Api api;
 
   List<String> notReady = List.of();
 
@@ -71,35 +73,39 @@ final class TestServer implements AutoCloseable {
     SecureRandom random = new SecureRandom();
     this.store = new DocumentPinStore(database, new PinRules(RetryPolicy.DEFAULT), clock);
     this.mover = Mover.start(new Backend("embedded", store, first), this::other, clock);
-    Registry registry = mover.serving().registry();
-    this.peers = new Peers(registry, settings, clock);
-    this.service = new PinService(mover.serving().pins(), peers, settings, clock, random);
-    Sweeps sweeps = new Sweeps(service, peers, registry);
-    this.owners = new Owners(registry, clock, random);
-    this.departures = new Departures(service, owners, registry, clock);
-    this.collections = new GarbageCollections(registry, clock);
-    this.admin =
-        new AdminApi(
-            service,
-            owners,
-            departures,
-            peers,
-            new PeerWork(service, peers, sweeps, new RestoreMark(registry), settings, clock),
-            collections,
-            sweeps,
+    this.services =
+        Services.over(
+            mover.serving().pins(),
+            mover.serving().registry(),
+            settings,
+            Duration.ofDays(30),
+            clock,
+            random);
+    this.peers = services.peers();
+    this.service = services.pins();
+    this.owners = services.owners();
+    this.departures = services.departures();
+    this.collections = services.collections();
+    this.jobs = new Jobs(services);
+    AdminApi.Front front =
+        new AdminApi.Front(
             () -> notReady,
             accept ->
                 new Metrics.Scrape(
                     ("accept " + accept).getBytes(StandardCharsets.UTF_8), "text/plain"),
-            mover,
-            new AuditLog(registry, Duration.ofDays(30), clock, random),
-            "cluster",
-            clock);
-    this.api =
+            exchange -> exchange.empty(204));
+    this.admin = new AdminApi(services, jobs, mover, front, "cluster", Priority.NORMAL);
+    askAs(new Principal("admin"));
+  }
+
+  /// Says who asks from now on.
+  void askAs(Principal principal) {
+    api =
         Api.named("admin")
             .router(admin.router())
             .errors(ErrorShape.problemDetails())
-            .authenticator(new OpenAccess(new Principal("admin")))
+            .authenticator(new OpenAccess(principal))
+            .ofConfined(RouteRights.OF_OWNERS)
             .build();
   }
 

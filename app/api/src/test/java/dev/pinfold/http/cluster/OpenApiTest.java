@@ -84,7 +84,7 @@ class OpenApiTest {
   @Test
   void describesTheApi() {
     description.checkDescribes(
-        api.routes().post("/token", new TokenHandler(null)).build().routes());
+        api.routes(null).post("/token", new TokenHandler(null)).build().routes());
     description.checkNames();
     description.checkReferences();
   }

@@ -80,7 +80,7 @@ public final class TestCluster implements AutoCloseable {
             clock);
     api =
         Api.named("cluster")
-            .router(cluster.routes().build())
+            .router(cluster.routes(null).build())
             .errors(ErrorShape.cluster())
             .authenticator(new OpenAccess(new Principal("cluster")))
             .build();

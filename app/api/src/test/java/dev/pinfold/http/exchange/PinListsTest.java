@@ -43,7 +43,9 @@ class PinListsTest {
   private static List<Listed> read(byte[] file, String nameFrom) {
     PinLists lists =
         new PinLists(
-            new ByteArrayInputStream(file), new ClusterLine(Overrides.NONE, UNDATED), nameFrom);
+            new ByteArrayInputStream(file),
+            new ClusterLine(Overrides.NONE, () -> UNDATED),
+            nameFrom);
     List<Listed> entries = new ArrayList<>();
     for (Listed entry = lists.next(); entry != null; entry = lists.next()) {
       entries.add(entry);

@@ -21,7 +21,7 @@ final class DescriptionTest {
       Map<String, Boolean> routes = new TreeMap<>();
       pinning
           .pinning
-          .routes()
+          .routes(null)
           .forEach(route -> routes.put(route.method() + " " + route.pattern(), route.open()));
       assertEquals(routes, new TreeMap<>(Description.read().operations()));
     }

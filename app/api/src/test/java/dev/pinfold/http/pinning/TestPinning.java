@@ -127,7 +127,7 @@ final class TestPinning implements AutoCloseable {
     pinning = new PinningApi(service, owners, peers, delegates, Priority.HIGH, clock);
     api =
         Api.named("pinning")
-            .router(pinning.router())
+            .router(pinning.router(null))
             .errors(ErrorShape.pinningService())
             .authenticator(new NameAuthenticator())
             .observer(handled::add)

@@ -34,7 +34,8 @@ import picocli.CommandLine.Parameters;
       "  pinfold events c8f684019fae",
       "Kinds: owner_created, owner_changed, owner_removed, owner_handed_over,",
       "token_created, token_revoked, import_begun, import_ended, settings_changed,",
-      "peer_removed, store_moved, checkpoint_made, unpins_released, cluster_changed."
+      "peer_removed, store_moved, checkpoint_made, unpins_released, cluster_changed,",
+      "job_begun, job_stopped."
     })
 public final class EventsCommand implements Callable<Integer> {
 

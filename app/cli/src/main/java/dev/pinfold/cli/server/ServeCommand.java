@@ -125,6 +125,7 @@ public final class ServeCommand implements Callable<Integer> {
       output.line("  IPFS Cluster API      " + server.clusterUri());
       output.line("  Pinning Service API   " + server.pinningUri());
       output.line("  Pinfold's own API     " + server.adminUri());
+      output.line("  Console in a browser  " + server.adminUri());
       if (proxy != null) {
         output.line("  IPFS proxy            " + proxy);
       }

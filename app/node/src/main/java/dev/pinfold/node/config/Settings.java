@@ -149,6 +149,13 @@ final class Settings {
           "null",
           "A file with the token that its users must bring. With null, everyone may use it.");
 
+  static final Setting<@Nullable URI> ADMIN_URL =
+      define(
+          "admin.url",
+          ValueTypes.optional(ValueTypes.httpUri()),
+          "null",
+          "Where browsers reach it behind a proxy: the other APIs link to its console.");
+
   static final Setting<Duration> ADMIN_EVENTS_KEPT =
       define(
           "admin.events-kept",

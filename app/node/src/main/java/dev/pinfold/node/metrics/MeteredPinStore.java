@@ -153,6 +153,11 @@ public final class MeteredPinStore implements PinStore {
   }
 
   @Override
+  public String tokenBehind(RequestId id) {
+    return store.tokenBehind(id);
+  }
+
+  @Override
   public Tally count(RequestQuery query, int max) {
     return timed("count", () -> store.count(query, max));
   }

@@ -39,6 +39,8 @@ enum Manner {
           admin POST /v1/owners/[^/]+/bulk/status
           admin PUT /v1/peers/[^/]+
           admin POST /v1/peers/[^/]+/(acks|drift)
+          admin \\w+ /v1/session
+          admin POST /v1/jobs/\\w+/stop
           admin \\w+ /v1/cluster/.*
           ipfs-proxy POST /api/v0/pin/ls(/\\w+)?
           """);

@@ -51,7 +51,8 @@ class ApiConfigTest {
         new AdminConfig(
             new Endpoint("admin", true, new ListenAddress("127.0.0.1", 9096), null),
             null,
-            Duration.ofDays(90)),
+            Duration.ofDays(90),
+            null),
         DEFAULTS.admin());
     assertEquals(
         new Endpoint("ipfs-proxy", false, new ListenAddress("127.0.0.1", 9095), null),
@@ -135,7 +136,8 @@ class ApiConfigTest {
         new AdminConfig(
             new Endpoint("admin", false, new ListenAddress("10.1.2.3", 3), both),
             new Secret("a-token-of-somebody"),
-            Duration.ofHours(1)),
+            Duration.ofHours(1),
+            null),
         config.admin());
     assertFalse(config.admin().isOpen());
     assertEquals(

@@ -86,13 +86,15 @@ class PeerCheckTest {
           List.of("WARNING peers: there is none, so nothing is pinned"),
           lines(
               new RunningServer(
-                      probe, new AdminConfig(endpoint, new Secret("a-token"), Duration.ofDays(1)))
+                      probe,
+                      new AdminConfig(endpoint, new Secret("a-token"), Duration.ofDays(1), null))
                   .examine(false)));
       assertEquals(
           List.of("WARNING peers: the running Pinfold does not take the token of admin.token-file"),
           lines(
               new RunningServer(
-                      probe, new AdminConfig(endpoint, new Secret("another"), Duration.ofDays(1)))
+                      probe,
+                      new AdminConfig(endpoint, new Secret("another"), Duration.ofDays(1), null))
                   .examine(false)));
     }
   }

@@ -44,11 +44,13 @@ class NodeMetricsTest {
       NodeParts parts = node.parts();
       Peer peer =
           new Peer("p1", "", "i", List.of(), "", 7, 0, Map.of(), "", Instant.EPOCH, Instant.EPOCH);
-      parts.work().heartbeat(peer, "s");
+      parts.services().work().heartbeat(peer, "s");
       long epoch =
           parts
-              .service()
-              .want(parts.owners().require("cluster"), Wish.of(CID, PinSpec.DEFAULT, true))
+              .services()
+              .pins()
+              .want(
+                  parts.services().owners().require("cluster"), Wish.of(CID, PinSpec.DEFAULT, true))
               .pin()
               .placements()
               .get("p1")
@@ -69,6 +71,7 @@ class NodeMetricsTest {
               Command.Observation.PINNING,
               Command.Observation.PINNED)) {
         parts
+            .services()
             .work()
             .acknowledge(List.of(new Command.Acknowledge(CID, "p1", epoch, observation, "x", 1)));
       }

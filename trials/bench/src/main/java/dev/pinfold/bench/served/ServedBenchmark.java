@@ -69,6 +69,7 @@ public final class ServedBenchmark {
       case DISK -> new DiskPart(plan, sets, report).run();
       case BACKUP -> new BackupPart(plan, sets, report).run();
       case CLUSTER -> new ClusterPart(plan, sets, report).run();
+      case CONSOLE -> new ConsolePart(plan, sets, report).run();
       case POST -> post(part, plan, sets.empty("post"), report);
       case POST_LOADED ->
           post(part, plan, sets.copy(sets.settled(plan.pins(), false), "post"), report);

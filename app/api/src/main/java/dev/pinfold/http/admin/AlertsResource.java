@@ -1,0 +1,91 @@
+package dev.pinfold.http.admin;
+
+import dev.pinfold.base.Problem;
+import dev.pinfold.http.Exchange;
+import dev.pinfold.http.json.Json;
+import dev.pinfold.pins.move.MoveStatus;
+import dev.pinfold.pins.move.Mover;
+import dev.pinfold.pins.service.Peer;
+import dev.pinfold.pins.service.Services;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Gathers what needs somebody from all parts of the server.
+record AlertsResource(
+    Services services,
+    Readiness readiness,
+    Mover mover,
+    Supplier<@Nullable Backups> backups,
+    Supplier<@Nullable Membership> membership,
+    Supplier<@Nullable Volumes> volumes) {
+
+  private static final int TOLD_MAX = 50;
+
+  /// A peer is nearly full with less than one part in so many free.
+  private static final int FULL = 20;
+
+  private record Alert(String source, String name, String subject, String message) {}
+
+  void list(Exchange exchange) {
+    Parameters.of(exchange);
+    List<Alert> alerts = new ArrayList<>();
+    readiness.reasons().forEach(reason -> alerts.add(new Alert("server", "not_ready", "", reason)));
+    ofStore(alerts);
+    ofPeers(alerts);
+    exchange.json(
+        Json.document(
+            json -> {
+              json.beginObject().number("count", alerts.size()).beginArray("alerts");
+              for (Alert alert : alerts.subList(0, Math.min(TOLD_MAX, alerts.size()))) {
+                json.beginObject()
+                    .text("source", alert.source)
+                    .text("name", alert.name)
+                    .text("subject", alert.subject)
+                    .text("message", alert.message)
+                    .endObject();
+              }
+              json.endArray().endObject();
+            }));
+  }
+
+  private void ofStore(List<Alert> alerts) {
+    if (membership.get() instanceof Membership members) {
+      members
+          .alerts()
+          .forEach((name, message) -> alerts.add(new Alert("members", name, "", message)));
+    }
+    if (backups.get() instanceof Backups backup) {
+      backup
+          .status()
+          .alerts()
+          .forEach((name, message) -> alerts.add(new Alert("backup", name, "", message)));
+    }
+    if (services.work().restoreMark().holdsUnpins()) {
+      alerts.add(new Alert("backup", "unpins_held", "", ""));
+    }
+    if (volumes.get() instanceof Volumes watched) {
+      watched.alerts((rule, subject) -> alerts.add(new Alert("volumes", rule, subject, "")));
+    }
+    if (mover.status() instanceof MoveStatus move && move.failure() instanceof Problem failure) {
+      alerts.add(new Alert("move", failure.code(), "", failure.message()));
+    }
+  }
+
+  private void ofPeers(List<Alert> alerts) {
+    List<Peer> all = services.peers().all();
+    if (all.isEmpty()) {
+      alerts.add(new Alert("peers", "no_peers", "", ""));
+    }
+    for (Peer peer : all) {
+      if (!peer.error().isEmpty()) {
+        alerts.add(new Alert("peers", "daemon_down", peer.id(), peer.error()));
+      } else if (!services.peers().isAlive(peer)) {
+        alerts.add(new Alert("peers", "peer_silent", peer.id(), ""));
+      } else if (peer.freeBytes() >= 0 && peer.freeBytes() < peer.repoBytes() / (FULL - 1)) {
+        alerts.add(new Alert("peers", "peer_full", peer.id(), ""));
+      }
+    }
+  }
+}

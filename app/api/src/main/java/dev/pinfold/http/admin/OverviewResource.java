@@ -1,0 +1,61 @@
+package dev.pinfold.http.admin;
+
+import dev.pinfold.http.Exchange;
+import dev.pinfold.http.json.Json;
+import dev.pinfold.model.PinStatus;
+import dev.pinfold.pins.service.History;
+import dev.pinfold.pins.service.Peer;
+import dev.pinfold.pins.service.Services;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
+/// The figures of the whole, now and lately. All come from counts that are kept.
+record OverviewResource(Services services) {
+
+  void counts(Exchange exchange) {
+    Parameters.of(exchange);
+    Map<PinStatus, Long> requests = services.search().totals();
+    List<Peer> peers = services.peers().all();
+    List<Peer> alive = peers.stream().filter(services.peers()::isAlive).toList();
+    exchange.json(
+        Json.document(
+            json -> {
+              json.beginObject().number("pins", services.store().pinCount());
+              if (requests != null) {
+                OwnersResource.counts(requests, json.name("requests"));
+              }
+              PinJson.counts(services.store().placementCounts(null), json);
+              json.name("pinned_per_second")
+                  .fraction(services.history().pinnedPerSecond())
+                  .number("peers", peers.size())
+                  .number("peers_alive", alive.size())
+                  .endObject();
+            }));
+  }
+
+  void history(Exchange exchange) {
+    String word = Parameters.of(exchange, "span").required("span");
+    History.Span span =
+        switch (word) {
+          case "hour" -> History.Span.HOUR;
+          case "day" -> History.Span.DAY;
+          default -> throw Parameters.invalid("span", word, "hour or day");
+        };
+    List<History.Sample> samples = services.history().of(span);
+    exchange.json(
+        Json.document(
+            json -> {
+              BiConsumer<String, Function<History.Sample, Long>> column =
+                  (name, figure) -> json.name(name).value(samples.stream().map(figure).toList());
+              json.beginObject();
+              column.accept("at_ms", sample -> sample.at().toEpochMilli());
+              column.accept("pins", History.Sample::pins);
+              column.accept("waiting", History.Sample::waiting);
+              column.accept("failed", History.Sample::failed);
+              column.accept("pinned", History.Sample::pinned);
+              json.endObject();
+            }));
+  }
+}

@@ -1,0 +1,71 @@
+package dev.pinfold.http.admin;
+
+import dev.pinfold.base.Problem;
+import dev.pinfold.http.Exchange;
+import dev.pinfold.http.Failure;
+import dev.pinfold.http.json.Json;
+import dev.pinfold.model.PinRequest;
+import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.RequestId;
+import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.service.Owner;
+import dev.pinfold.pins.service.Services;
+import dev.pinfold.pins.service.SpecEdit;
+import dev.pinfold.pins.service.Wish;
+import dev.pinfold.pins.service.Withdrawal;
+import java.util.List;
+import java.util.Objects;
+
+/// Single requests by their ids, through whichever API they came.
+record RequestsResource(Services services, EditJson edits) {
+
+  private static final int BODY_BYTES_MAX = 256 << 10;
+
+  /// Makes the owner's keyed request, unless there is one.
+  void add(Exchange exchange) {
+    Scope scope = scope(exchange);
+    Members body = Members.body(exchange, BODY_BYTES_MAX).only("owner", "cid", "change");
+    Owner owner = scope.owner(body.required("owner", OwnersResource.NAME_CHARS_MAX));
+    PinSpec spec = edits.within(body, scope).apply(PinSpec.DEFAULT);
+    Wish wish = new Wish(WishJson.cid(body, "cid"), spec, true, null, 0L);
+    Outcome outcome = services.pins().want(owner, List.of(wish)).getFirst();
+    if (outcome instanceof Outcome.Refused(Problem problem)
+        && problem.code().equals("version_conflict")) {
+      throw Failure.of(409, "pinned_already", "The owner has pinned this CID already.").raise();
+    }
+    answer(exchange, outcome);
+  }
+
+  void change(Exchange exchange) {
+    Scope scope = scope(exchange);
+    SpecEdit edit = edits.read(Members.body(exchange, BODY_BYTES_MAX), scope);
+    PinRequest request = find(exchange, scope);
+    Owner owner = services.owners().require(request.owner());
+    answer(exchange, services.pins().change(owner, List.of(request), edit).getFirst());
+  }
+
+  void remove(Exchange exchange) {
+    PinRequest request = find(exchange, scope(exchange));
+    Owner owner = services.owners().require(request.owner());
+    Withdrawal withdrawal = Withdrawal.of(request.cid(), request.id());
+    answer(exchange, services.pins().release(owner, List.of(withdrawal)).getFirst());
+  }
+
+  private Scope scope(Exchange exchange) {
+    Parameters.of(exchange);
+    return Scope.of(exchange, services.owners());
+  }
+
+  private PinRequest find(Exchange exchange, Scope scope) {
+    return RequestId.parse(exchange.path("id"))
+        .filter(id -> scope.has(id.owner()))
+        .map(services.store()::request)
+        .orElseThrow(
+            () -> Failure.of(404, "request_not_found", "There is no request of that id.").raise());
+  }
+
+  private void answer(Exchange exchange, Outcome outcome) {
+    PinRequest request = Objects.requireNonNull(outcome.orThrow().request());
+    exchange.json(Json.document(json -> new PinJson(services.owners()).request(request, json)));
+  }
+}

@@ -1,0 +1,230 @@
+package dev.pinfold.http.admin;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.PinSpec;
+import dev.pinfold.pins.Command;
+import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.jobs.Jobs;
+import dev.pinfold.pins.service.Quota;
+import dev.pinfold.pins.service.RestoreMark;
+import dev.pinfold.pins.service.Services;
+import dev.pinfold.pins.service.Wish;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class JobsTest {
+
+  @TempDir Path directory;
+  private TestServer server;
+
+  @BeforeEach
+  void start() {
+    server = new TestServer(directory);
+    server.beat("a", "s");
+    pin("alice", 0, 300);
+    pin("bob", 300, 500);
+  }
+
+  @AfterEach
+  void close() {
+    server.close();
+  }
+
+  private void pin(String owner, int from, int to) {
+    PinSpec spec = new PinSpec.Builder().name("n").tags(List.of("old")).build();
+    server
+        .service
+        .want(
+            server.owners.ensure(owner),
+            IntStream.range(from, to)
+                .mapToObj(n -> Wish.of(Cid.parse(TestServer.cid("" + n)), spec, n % 2 == 0))
+                .toList())
+        .forEach(Outcome::orThrow);
+  }
+
+  private Answer order(String json) {
+    return server.post("/v1/jobs", json.replace('\'', '"'));
+  }
+
+  private String begin(String json) {
+    Answer begun = order(json);
+    assertEquals(202, begun.status(), begun::body);
+    return "/v1/jobs/" + begun.json().path("id").asText();
+  }
+
+  /// Returns the job's state, and how many are done, skipped and refused.
+  private String finish(Jobs runner, String job) {
+    while (runner.round()) {
+      // A page each.
+    }
+    JsonNode json = server.get(job).json();
+    return Stream.of("state", "done", "skipped", "refused")
+        .map(name -> json.path(name).asText())
+        .collect(Collectors.joining(" "));
+  }
+
+  private String run(String json) {
+    return finish(server.jobs, begin(json));
+  }
+
+  private int count(String filter) {
+    return server.get("/v1/pins/count?" + filter).json().path("count").asInt(-1);
+  }
+
+  @Test
+  void whatCameAfterTheCountIsLeftAlone() {
+    JsonNode counted = order("{'action':'remove','filter':'owner=*','dry_run':true}").json();
+    assertEquals(500, counted.path("total").asInt());
+    server.pass(Duration.ofMillis(2));
+    // The ids of a burst run ahead of the clock, and these are older than the newest of those.
+    pin("carol", 500, 503);
+    pin("alice", 503, 504);
+    assertEquals(
+        "done 500 4 0",
+        run("{'action':'remove','filter':'owner=*','as_of':" + counted.path("as_of") + "}"));
+    assertEquals(4, count("owner=*"));
+    assertEquals("job_begun", server.get("/v1/events").json().at("/events/0/kind").asText());
+    assertEquals(Map.of(), server.services.registry().list("job-orders", "", 1));
+  }
+
+  @Test
+  void aChangeKeepsIdsTimesAndAllThatItDoesNotName() {
+    JsonNode before = server.get("/v1/pins?owner=*&limit=1000").json();
+    assertEquals(
+        "done 500 0 0",
+        run(
+            "{'action':'change','filter':'owner=*&tag=old&name=N&match=ipartial&after=2020-01-01T00:00:00Z',"
+                + "'change':{'add_tags':['new'],'remove_tags':['old'],'metadata':{'k':'v'},'expire_in':'1h'}}"));
+    JsonNode after = server.get("/v1/pins?owner=*&limit=1000&tag=new&meta.k=v").json();
+    for (String kept : List.of("id", "created", "name", "keyed")) {
+      assertEquals(before.findValues(kept), after.findValues(kept));
+    }
+    assertEquals(0, count("owner=*&tag=old"));
+    assertTrue(after.at("/pins/0/expire_at").isTextual());
+  }
+
+  @Test
+  void addingLeavesWhatIsThereAndKeepsTheQuota() {
+    server.owners.change("alice", new Quota(301, 0), false);
+    String pins =
+        Stream.of("0", "x", "y")
+            .map(text -> "{'name':'added','cid':'" + TestServer.cid(text) + "'}")
+            .collect(Collectors.joining(","));
+    assertEquals("done 1 1 1", run("{'action':'add','owner':'alice','pins':[" + pins + "]}"));
+    assertEquals(1, count("owner=alice&name=added"));
+    assertEquals(
+        "quota_exceeded", server.get("/v1/jobs").json().at("/jobs/0/refusals/0/code").asText());
+  }
+
+  @Test
+  void refusalsLeaveTheOthersAlone() {
+    assertEquals(
+        "done 0 0 200",
+        run("{'action':'change','filter':'owner=bob','change':{'replication_min':9}}"));
+    server.owners.change("bob", Quota.UNLIMITED, true);
+    assertEquals("done 300 0 200", run("{'action':'remove','filter':'owner=*'}"));
+  }
+
+  @Test
+  void whatHasFailedIsListedWithItsReasonAndTriedAgain() {
+    server
+        .services
+        .work()
+        .acknowledge(
+            server.store.page(null, 450).stream()
+                .map(
+                    pin ->
+                        new Command.Acknowledge(
+                            pin.cid(),
+                            "a",
+                            pin.version(),
+                            Command.Observation.FAILED,
+                            "no route",
+                            0))
+                .toList());
+    assertEquals(
+        "no route",
+        server
+            .get("/v1/placements?status=pin_error")
+            .json()
+            .at("/pins/0/placement/error")
+            .asText());
+    assertEquals(
+        450,
+        server.get("/v1/pins?owner=*&limit=1000&errors=true").json().findValues("error").size());
+    assertEquals("done 450 0 0", run("{'action':'retry','failing':true}"));
+    assertEquals(500, server.get("/v1/overview").json().at("/placements/pin_queued").asInt());
+  }
+
+  @Test
+  void aJobStopsBehindAPage() {
+    String job = begin("{'action':'remove','filter':'owner=*'}");
+    server.jobs.round();
+    server.post(job + "/stop", "");
+    assertEquals("stopped 200 0 0", finish(server.jobs, job));
+    assertEquals(300, count("owner=*"));
+  }
+
+  @Test
+  void anotherServerGoesOnWhenTheLeaseHasRunOut() {
+    String job = begin("{'action':'change','filter':'owner=*','change':{'name':'other'}}");
+    server.jobs.round();
+    Jobs next = new Jobs(server.services);
+    assertEquals("running 200 0 0", finish(next, job));
+    server.pass(Duration.ofSeconds(16));
+    assertEquals("done 500 0 0", finish(next, job));
+  }
+
+  @Test
+  void aRestoredStoreDoesNotGoOn() {
+    String job = begin("{'action':'remove','filter':'owner=*'}");
+    Services old = server.services;
+    RestoreMark.set(old.registry(), server.now());
+    server.pass(Duration.ofMinutes(1));
+    Services restored =
+        Services.over(
+            old.store(),
+            old.registry(),
+            old.settings(),
+            Duration.ofDays(1),
+            old.clock(),
+            new SecureRandom());
+    assertEquals("failed 0 0 0", finish(new Jobs(restored), job));
+    assertEquals(500, count("owner=*"));
+  }
+
+  @Test
+  void anOrderThatCouldBeMistakenIsRefused() {
+    for (String order :
+        List.of(
+            "{'action':'remove'}",
+            "{'action':'remove','filter':''}",
+            "{'action':'remove','filter':'owner=*&tags=old'}",
+            "{'action':'remove','filter':'owner=*&status='}",
+            "{'action':'remove','filter':'owner=*&cid=,'}",
+            "{'action':'remove','filter':'owner=*','owner':'bob'}",
+            "{'action':'remove','filter':'owner=*','failing':true}",
+            "{'action':'remove','filter':'owner=*','requests':[]}",
+            "{'action':'remove','filter':'owner=*','change':{'remove_tags':['old']}}",
+            "{'action':'change','filter':'owner=*'}")) {
+      assertEquals(400, order(order).status(), order);
+    }
+    String retry = "{'action':'retry','filter':'owner=*'}";
+    IntStream.range(0, 4).forEach(_ -> begin(retry));
+    assertEquals("too_many_jobs", order(retry).code());
+  }
+}

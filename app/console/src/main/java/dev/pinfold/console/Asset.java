@@ -1,0 +1,65 @@
+package dev.pinfold.console;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.util.Map;
+import java.util.Properties;
+import java.util.zip.CRC32C;
+import java.util.zip.GZIPOutputStream;
+import org.jspecify.annotations.Nullable;
+
+/// A file of the console: a resource of this package, or below `lit-html/` one of that library.
+///
+/// @param packed by gzip
+/// @param tag for `ETag`; weak, as it is of both forms
+record Asset(String type, byte[] bytes, byte[] packed, String tag) {
+
+  private static final String LIBRARY = "lit-html/";
+
+  private static final Map<String, String> TYPES =
+      Map.of(
+          "html", "text/html", "js", "text/javascript", "css", "text/css", "svg", "image/svg+xml");
+
+  /// The file of that name, or null.
+  static @Nullable Asset read(String name) {
+    try (InputStream in = Asset.class.getResourceAsStream(resource(name))) {
+      if (in == null) {
+        return null;
+      }
+      byte[] bytes = in.readAllBytes();
+      ByteArrayOutputStream packed = new ByteArrayOutputStream();
+      try (OutputStream out = new GZIPOutputStream(packed)) {
+        out.write(bytes);
+      }
+      CRC32C sum = new CRC32C();
+      sum.update(bytes);
+      return new Asset(
+          TYPES.get(name.substring(name.indexOf('.') + 1)) + "; charset=utf-8",
+          bytes,
+          packed.toByteArray(),
+          "W/\"%x-%x\"".formatted(bytes.length, sum.getValue()));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static String resource(String name) throws IOException {
+    if (!name.startsWith(LIBRARY)) {
+      return name;
+    }
+    Properties library = new Properties();
+    try (InputStream in =
+        Asset.class.getResourceAsStream(
+            "/META-INF/maven/org.webjars.npm/lit-html/pom.properties")) {
+      library.load(in);
+    }
+    return "/META-INF/resources/webjars/"
+        + LIBRARY
+        + library.getProperty("version")
+        + "/"
+        + name.substring(LIBRARY.length());
+  }
+}

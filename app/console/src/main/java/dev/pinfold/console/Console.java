@@ -1,0 +1,61 @@
+package dev.pinfold.console;
+
+import dev.pinfold.http.Exchange;
+import dev.pinfold.http.Failure;
+import dev.pinfold.http.Handler;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Answers `/` with the page of the console, and `/console/{file...}` with what that loads.
+///
+/// Safe for use by many threads.
+public final class Console implements Handler {
+
+  /// Nothing from elsewhere, nothing inline, no frame around it, and no text turned into markup.
+  private static final String POLICY =
+      "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self';"
+          + " base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
+          + " require-trusted-types-for 'script'; trusted-types lit-html";
+
+  private static final Pattern NAME = Pattern.compile("([a-z-]+/){0,2}[a-z-]+\\.(js|css|svg)");
+
+  private final Map<String, Asset> assets = new ConcurrentHashMap<>();
+
+  @Override
+  public void handle(Exchange exchange) {
+    Asset asset = find(exchange);
+    if (asset == null) {
+      throw Failure.of(404, "not_found", "not found").raise();
+    }
+    exchange.setHeader("Content-Security-Policy", POLICY);
+    exchange.setHeader("X-Content-Type-Options", "nosniff");
+    exchange.setHeader("Referrer-Policy", "same-origin");
+    exchange.setHeader("Cache-Control", "no-cache");
+    exchange.setHeader("Vary", "Accept, Accept-Encoding");
+    exchange.setHeader("ETag", asset.tag());
+    if (lists(exchange, "If-None-Match", asset.tag())) {
+      exchange.empty(304);
+    } else if (lists(exchange, "Accept-Encoding", "gzip")) {
+      exchange.setHeader("Content-Encoding", "gzip");
+      exchange.answer(200, asset.type(), asset.packed());
+    } else {
+      exchange.answer(200, asset.type(), asset.bytes());
+    }
+  }
+
+  private @Nullable Asset find(Exchange exchange) {
+    boolean isPage = exchange.route().equals("/");
+    String name = isPage ? "index.html" : String.join("/", exchange.pathRest("file"));
+    return isPage || NAME.matcher(name).matches()
+        ? assets.computeIfAbsent(name, Asset::read)
+        : null;
+  }
+
+  private static boolean lists(Exchange exchange, String header, String element) {
+    String value = exchange.header(header);
+    return value != null && List.of(value.split(" *, *")).contains(element);
+  }
+}

@@ -1,0 +1,112 @@
+// Asks Pinfold's own API, by addresses relative to the page: it may stand behind any prefix.
+
+const READ_LIMIT_MS = 60_000
+
+/** A refusal as the API tells it; status 0 if there was no answer. */
+export class Problem extends Error {
+  constructor (status, { code = 'no_answer', title = '', details = {} } = {}) {
+    super(title)
+    Object.assign(this, { status, code, details })
+  }
+}
+
+/** What the browser keeps for this console, apart from others of its origin. */
+export const kept = {
+  get: name => JSON.parse(localStorage.getItem(location.pathname + name)),
+  set: (name, value) => localStorage.setItem(location.pathname + name, JSON.stringify(value))
+}
+
+/** Who asks, as the server last said. It decides what is drawn; the server decides what is allowed. */
+export const session = () => kept.get('session')
+
+export const isOperator = () => session()?.owner === null
+
+const RIGHTS = ['read', 'pin', 'administer']
+export const may = right => RIGHTS.indexOf(session()?.right) >= RIGHTS.indexOf(right)
+
+function remember (who) {
+  if (JSON.stringify(who) === JSON.stringify(session())) return
+  kept.set('session', who)
+  dispatchEvent(new Event('session'))
+}
+
+/** Asks the server who this is. */
+export async function identify () {
+  const key = session()?.key
+  try {
+    const who = await ask('GET', 'session')
+    if (key === session()?.key) remember({ ...who, key })
+  } catch (problem) {
+    if (problem.status !== 401) throw problem
+    if (key === session()?.key) remember(null)
+  }
+}
+
+export async function signIn (token) {
+  if (!/^[ -~]+$/.test(token)) throw new Problem(401, { code: 'unauthorized' })
+  remember(await ask('POST', 'session', { headers: { Authorization: `Bearer ${token}` } }))
+}
+
+export async function signOut () {
+  await ask('DELETE', 'session')
+  remember(null)
+}
+
+/** A query of the values that are not empty; a list gives its name several times. */
+export function query (values) {
+  const pairs = Object.entries(values).flatMap(([name, all]) => [all].flat().map(one => [name, one]))
+  return new URLSearchParams(pairs.filter(([, value]) => (value ?? '') !== '')).toString()
+}
+
+/** Tags a template of a path, whose values stay one segment each. */
+export const path = (strings, ...values) => String.raw(strings, ...values.map(encodeURIComponent))
+
+// XMLHttpRequest, as fetch tells nothing of an upload's progress.
+function exchange (method, target, { body, headers, signal, progress }) {
+  return new Promise(resolve => {
+    const request = new XMLHttpRequest()
+    request.open(method, `v1/${target}`)
+    request.timeout = method === 'GET' ? READ_LIMIT_MS : 0
+    const key = session()?.key
+    const all = { 'Cache-Control': 'no-store', ...(key && { 'Session-Key': key }), ...headers }
+    for (const header of Object.entries(all)) request.setRequestHeader(...header)
+    if (progress) request.upload.onprogress = sent => progress(sent.loaded / sent.total)
+    signal?.addEventListener('abort', () => request.abort())
+    request.onloadend = () => resolve(request)
+    request.send(body)
+  })
+}
+
+/** Returns a document, the documents of a stream, or nothing; throws a Problem. */
+export async function ask (method, target, options = {}) {
+  const answer = await exchange(method, target, options)
+  const { status, responseText: text } = answer
+  const type = answer.getResponseHeader('Content-Type') ?? ''
+  if (status === 204) return undefined
+  if (type.includes('problem+json')) {
+    const problem = new Problem(status, JSON.parse(text))
+    if (problem.code === 'too_many_requests') {
+      // The owner's rate: nothing was done, and the parts of a page take turns.
+      await new Promise(resolve => setTimeout(resolve, 1000 + 1000 * Math.random()))
+      const tries = (options.tries ?? 0) + 1
+      if (tries < 5 && !options.signal?.aborted) return ask(method, target, { ...options, tries })
+    }
+    // A member of a cluster may not know a new session yet: the leader is asked.
+    if (status === 401 && (target !== 'session' || method === 'DELETE')) await identify()
+    throw problem
+  }
+  if (status >= 300 || !type.includes('json')) {
+    const code = status === 413 ? 'proxy_limit' : method === 'GET' ? 'no_answer' : 'outcome_unknown'
+    throw new Problem(status, { code, details: status ? { HTTP: status } : {} })
+  }
+  return type.includes('ndjson') ? text.trim().split('\n').map(line => JSON.parse(line)) : JSON.parse(text)
+}
+
+/** Makes a change; all that is shown is read again. */
+export async function change (method, target, json) {
+  try {
+    return await ask(method, target, { body: JSON.stringify(json), headers: { 'Content-Type': 'application/json' } })
+  } finally {
+    dispatchEvent(new Event('changed'))
+  }
+}

@@ -1,0 +1,14 @@
+// Where the reader is: a page and its parameters, behind the # of the address, so that each view has a link.
+
+import { query } from './api.js'
+
+export function here () {
+  const [, page, parameters] = location.hash.match(/^#?\/?([^?]*)(.*)/)
+  return { page: page || 'overview', values: Object.fromEntries(new URLSearchParams(parameters)) }
+}
+
+export const link = (page, values = {}) => `#/${page}?${query(values)}`.replace(/\?$/, '')
+
+export function go (page, values) {
+  location.hash = link(page, values)
+}

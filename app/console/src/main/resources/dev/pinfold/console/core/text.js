@@ -1,0 +1,44 @@
+// Words, numbers and times in the reader's language.
+
+import { kept } from './api.js'
+
+export const LANGUAGES = { en: 'English', ru: 'Русский' }
+
+const preferred = [kept.get('language'), ...navigator.languages.map(tag => tag.slice(0, 2))]
+export const language = preferred.find(tag => Object.hasOwn(LANGUAGES, tag)) ?? 'en'
+
+const { default: texts } = await import(`../texts/${language}.js`)
+const numbers = new Intl.NumberFormat(language, { maximumFractionDigits: 1 })
+let dates
+
+export const number = value => numbers.format(value)
+
+/** The text of a key, with each `{name}` filled in. One with several forms goes by `count`. */
+export function t (key, values = {}) {
+  const forms = texts[key]
+  const text = typeof forms === 'string' ? forms : forms[new Intl.PluralRules(language).select(values.count)]
+  return text.replace(/\{(\w+)\}/g, (_, name) => typeof values[name] === 'number' ? number(values[name]) : values[name])
+}
+
+/** A word of the server's; as it is if it is not known here. */
+export const word = (group, name, otherwise = name) => texts[`${group}.${name}`] ?? otherwise
+
+export function size (bytes) {
+  if (!(bytes >= 0)) return '–'
+  const units = t('units').split(' ')
+  const power = Math.min(units.length - 1, Math.floor(Math.log2(bytes || 1) / 10))
+  return `${number(bytes / 1024 ** power)}\u00a0${units[power]}`
+}
+
+export function date (time) {
+  dates ??= new Intl.DateTimeFormat(language, { dateStyle: 'medium', timeStyle: 'short' })
+  return dates.format(new Date(time))
+}
+
+/** Such as "5 minutes ago". */
+export function distance (time) {
+  const seconds = (new Date(time) - Date.now()) / 1000
+  const [unit, length] = [['day', 86_400], ['hour', 3_600], ['minute', 60]]
+    .find(([, length]) => Math.abs(seconds) >= 2 * length) ?? ['second', 1]
+  return new Intl.RelativeTimeFormat(language, { numeric: 'auto' }).format(Math.trunc(seconds / length), unit)
+}

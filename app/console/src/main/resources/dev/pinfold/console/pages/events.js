@@ -1,0 +1,19 @@
+import { html } from '../lit-html/lit-html.js'
+import { query } from '../core/api.js'
+import { t, word } from '../core/text.js'
+import { heading, ownerLink, text, time } from '../parts/bits.js'
+import { live } from '../parts/live.js'
+import { PAGE, pager, table } from '../parts/table.js'
+
+/** Who changed what, by a filter of the API. */
+export const eventList = filter => live(`events?${query({ ...filter, limit: PAGE })}`, page => [table(page.events, [
+  [t('when'), event => time(event.at)],
+  [t('what'), event => word('audit', event.kind)],
+  [t('who'), event => event.caller],
+  [t('owner'), event => ownerLink(event.owner) ?? '–'],
+  [t('details'), event => text(event.details), 'wide']
+]), pager(page.next)], { seconds: 10 })
+
+export default ({ owner, cursor }) => html`
+  ${heading(t('events'), ownerLink(owner))}
+  <section class="card">${eventList({ owner, cursor })}</section>`

@@ -1,0 +1,31 @@
+import { html } from '../lit-html/lit-html.js'
+import { query, session } from '../core/api.js'
+import { link } from '../core/place.js'
+import { number, t } from '../core/text.js'
+import { address, ago, card, command, heading, peerLink, peerStatus, reason, room } from '../parts/bits.js'
+import { live } from '../parts/live.js'
+import { FAILING, failures, WAITING } from '../parts/summaries.js'
+import { PAGE, pager, table } from '../parts/table.js'
+
+const work = (peer, status, count) => html`<a href=${link('work', { status, peer: peer.id })}>${number(count)}</a>`
+
+/** Names and views of the figures of a peer. */
+export const figures = () => [
+  [t('status'), peer => [peerStatus(peer), reason(peer.ipfs.error)]],
+  [t('room'), ({ ipfs }) => room(ipfs.repo_bytes, ipfs.free_bytes)],
+  [t('status.pinned'), peer => number(peer.placements.pinned)],
+  [t('status.queued'), peer => work(peer, WAITING, peer.placements.pin_queued + peer.placements.pinning)],
+  [t('failures'), peer => work(peer, FAILING, failures(peer.placements))],
+  [t('observed'), peer => ago(peer.seen)]
+]
+
+const view = page => [table(page.peers, [[t('peer'), peer => peerLink(peer.id, peer.name)], ...figures()]), pager(page.next)]
+
+export default ({ cursor }) => html`
+  ${heading(t('peers'))}
+  <section class="card">${live(`peers?${query({ after: cursor, limit: PAGE })}`, view)}</section>
+  ${card(t('peer.add'), html`
+    <p>${t('peer.how')}</p>
+    ${session().key
+      ? [command`pinfold token create --right pin --label agents --to agent.token`, command`pinfold agent --server ${address()} --token-file agent.token`]
+      : command`pinfold agent --server ${address()}`}`)}`

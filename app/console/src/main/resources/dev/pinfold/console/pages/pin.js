@@ -1,0 +1,77 @@
+import { html } from '../lit-html/lit-html.js'
+import { repeat } from '../lit-html/directives/repeat.js'
+import { path } from '../core/api.js'
+import { link } from '../core/place.js'
+import { number, size, t, word } from '../core/text.js'
+import { ago, badge, button, card, chips, copyable, facts, heading, ownerLink, pairs, peerLink, quiet, text, time } from '../parts/bits.js'
+import { live } from '../parts/live.js'
+import { changeRequest, removeRequest } from '../parts/pin-forms.js'
+import { hasFailed, retryButton } from '../parts/summaries.js'
+import { actions, PAGE, table } from '../parts/table.js'
+
+const PLACEMENTS_MAX = 200
+
+const copies = ({ replication_min: min, replication_max: max }) =>
+  min < 0 ? t('copies.everywhere') : min === max ? number(min) : `${min}–${max}`
+
+const requestView = request => html`
+  <article>
+    <div class="bar">
+      <h3>${text(request.name.trim() || t('unnamed'))}</h3>
+      ${button(t('action.change'), () => changeRequest(request), { right: 'pin' })}
+      ${button(t('action.remove'), () => removeRequest(request), { right: 'pin' })}
+    </div>
+    ${facts([
+      [t('owner'), ownerLink(request.owner)],
+      [t('created'), time(request.created)],
+      [t('expires'), request.expire_at && time(request.expire_at)],
+      [t('copies'), copies(request)],
+      [t('priority'), word('priority', request.priority)],
+      [t('tags'), chips(request.tags)],
+      [t('metadata'), pairs(request.metadata)],
+      [t('origins'), chips(request.origins)],
+      ['ID', html`<code>${request.id}</code>`]
+    ])}
+  </article>`
+
+const placementTable = (cid, placements) => [table(placements.slice(0, PLACEMENTS_MAX), [
+  [t('peer'), ({ id }) => peerLink(id)],
+  [t('status'), ({ status, error }) => html`${badge(status)} <bdi class="reason">${error}</bdi>`, 'wide'],
+  [t('attempts'), ({ attempts }) => number(attempts)],
+  [t('observed'), ({ observed }) => ago(observed)],
+  [t('due'), one => hasFailed(one) ? one.due ? ago(one.due) : t('due.never') : '–'],
+  actions(one => hasFailed(one) ? retryButton(cid, { peer: one.id }) : '')
+], t('placements.none')), placements[PLACEMENTS_MAX] && quiet(t('more', { count: placements.length - PLACEMENTS_MAX }))]
+
+function view (pin) {
+  const placements = Object.entries(pin.placements).map(([id, one]) => ({ id, ...one })).sort((a, b) => hasFailed(b) - hasFailed(a))
+  const failed = placements.find(hasFailed)
+  return html`
+    ${failed && html`<div class="notice bar">
+      <span><b>${t('pin.failed')}</b> ${text(failed.error)}</span>${retryButton(pin.cid, { kind: 'primary' })}
+    </div>`}
+    <section class="card">
+      ${facts([
+        [t('status'), badge(pin.released ? 'unpinning' : pin.status)],
+        [t('size'), pin.size_bytes > 0 && size(pin.size_bytes)],
+        [t('mode'), !pin.released && word('mode', pin.mode)],
+        [t('updated'), ago(pin.updated)]
+      ])}
+    </section>
+    ${card(t('requests'), repeat(pin.requests.slice(0, PAGE), request => request.id, requestView),
+      pin.request_count > PAGE ? html`<a href=${link('pins', { q: pin.cid, match: 'cid' })}>${t('show.all')}</a>` : '')}
+    ${card(t('placements'), placementTable(pin.cid, placements))}`
+}
+
+const eventTable = ({ events }) => table(events, [
+  [t('when'), event => time(event.at)],
+  [t('what'), event => word('event', event.kind)],
+  [t('who'), event => ownerLink(event.owner) ?? peerLink(event.peer)],
+  [t('details'), event => text(event.details), 'wide']
+])
+
+export default ({ cid }) => html`
+  ${heading(t('pin'))}
+  ${copyable(cid)}
+  ${live(path`pins/${cid}`, view, { absent: quiet(t('problem.not_pinned')) })}
+  ${card(t('events'), live(path`pins/${cid}/events`, eventTable, { seconds: 5 }))}`

@@ -1,0 +1,75 @@
+// What is seen here and changed by commands.
+
+import { html } from '../lit-html/lit-html.js'
+import { number, size, t, word } from '../core/text.js'
+import { ago, badge, card, command, facts, heading, quiet, reason, room, text, time } from '../parts/bits.js'
+import { live } from '../parts/live.js'
+import { alertList } from '../parts/summaries.js'
+import { table } from '../parts/table.js'
+
+const backupView = ({ backup, restored }) => html`
+  ${backup ? [
+    facts([
+      [t('backup.to'), text(backup.to)],
+      [t('backup.encrypted'), backup.encrypted ? t('yes') : t('no')],
+      [t('backup.lag'), t('seconds', { count: backup.lag_ms / 1000 })],
+      [t('backup.base'), ago(backup.base)],
+      [t('backup.verified'), ago(backup.verified?.at)]
+    ]),
+    command`pinfold backup verify`
+  ] : [quiet(t('backup.none')), command`pinfold serve --set backup.to=DIRECTORY`]}
+  ${restored && facts([[t('backup.restored'), time(restored.moment)], [t('backup.unpins'), restored.unpins_held && number(restored.unpins_waiting)]])}
+  ${restored?.unpins_held ? command`pinfold backup release-unpins` : ''}`
+
+const membersView = ({ members }) => [
+  table(members, [
+    [t('name'), member => member.name],
+    [t('status'), member => [badge(member.state), reason(member.reason)], 'wide'],
+    [t('addresses'), member => member.address],
+    [t('members.lag'), member => 'lag' in member ? number(member.lag) : '–']
+  ]),
+  command`pinfold cluster add NAME=HOST:PORT`,
+  command`pinfold cluster transfer NAME`,
+  command`pinfold cluster remove NAME`
+]
+
+function nextSteps ({ phase, paused }) {
+  const steps = { ready: ['switch', 'abort'], soaking: ['finalise', 'back'], finalised: [], aborted: [] }
+  return paused ? ['resume'] : steps[phase] ?? ['pause', 'abort']
+}
+
+const moveView = move => [
+  facts([
+    [t('what'), `${move.from} → ${move.to}`],
+    [t('status'), [word('phase', move.phase), move.paused ? [' ', badge('stopped')] : '', reason(move.failure)]],
+    [t('move.serving'), move.serving],
+    [t('move.copied'), `${number(move.copied)} / ${number(move.pins)}`],
+    [t('move.compared'), number(move.compared)],
+    [t('move.differing'), number(move.differing)]
+  ]),
+  nextSteps(move).map(step => command`pinfold migrate ${step}`)
+]
+
+const volumesView = ({ pools = [], datasets = [], replicas }) => [
+  table([...pools, ...datasets].map((volume, id) => ({ ...volume, id })), [
+    [t('name'), volume => [text(volume.name), ' ', volume.health && badge(volume.health)], 'wide'],
+    [t('used'), volume => size(volume.used_bytes)],
+    [t('room'), volume => room(volume.used_bytes, volume.free_bytes)]
+  ], t('volumes.unwatched')),
+  replicas.length ? table(replicas, [[t('volumes.replica'), one => [one.name, reason(one.failure)], 'wide'], [t('updated'), one => ago(one.as_of)]]) : '',
+  command`pinfold zfs checkpoint`,
+  command`pinfold zfs alerts`,
+  command`pinfold zfs heal`
+]
+
+const part = (title, target, view, none, how) => card(title, live(target, view, { seconds: 5, absent: [quiet(none), how] }))
+
+export default () => html`
+  ${heading(t('system'))}
+  ${card(t('alerts'), [live('alerts', alerts => alertList(alerts)), command`pinfold doctor`])}
+  <div class="halves">
+    ${card(t('backup'), live('backup', backupView, { seconds: 5 }))}
+    ${part(t('members'), 'cluster', membersView, t('members.none'), command`pinfold cluster --help`)}
+    ${part(t('move'), 'move', moveView, t('move.none'), command`pinfold migrate --to cql --dry-run`)}
+    ${part(t('volumes'), 'volumes', volumesView, t('volumes.none'), command`pinfold zfs plan`)}
+  </div>`

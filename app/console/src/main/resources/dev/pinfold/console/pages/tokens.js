@@ -1,0 +1,11 @@
+import { html } from '../lit-html/lit-html.js'
+import { session } from '../core/api.js'
+import { link } from '../core/place.js'
+import { t } from '../core/text.js'
+import { heading } from '../parts/bits.js'
+import { tokenCard } from '../parts/tokens.js'
+
+export default () => html`
+  ${heading(t('tokens'), html`<a href=${link('owners')}>${t('tokens.owners')}</a>`)}
+  ${session().key ? '' : html`<p class="notice">${t('tokens.open')}</p>`}
+  ${tokenCard(t('tokens.operators'))}`

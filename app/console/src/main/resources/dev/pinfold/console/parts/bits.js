@@ -1,0 +1,115 @@
+// Small pieces that many pages have. Values in templates are always text.
+
+import { html, render } from '../lit-html/lit-html.js'
+import { ask, isOperator, may, path } from '../core/api.js'
+import { link } from '../core/place.js'
+import { date, distance, size, t, word } from '../core/text.js'
+
+const SAID_MS = 8_000
+
+/** Text of users, whose direction does not reach what is around it. */
+export const text = value => html`<bdi>${value}</bdi>`
+
+export const quiet = words => html`<p class="quiet">${words}</p>`
+
+export const time = value => value ? html`<time datetime=${value} title=${value}>${date(value)}</time>` : '–'
+
+export const ago = value => value ? html`<time datetime=${value} title=${date(value)}>${distance(value)}</time>` : '–'
+
+export const badge = status => html`<span class="badge" data-status=${status}>${word('status', status)}</span>`
+
+export const reason = error => error ? html`<bdi class="reason clamp" title=${error}>${error}</bdi>` : ''
+
+export const short = id => id.length > 20 ? `${id.slice(0, 10)}…${id.slice(-7)}` : id
+
+export const pinLink = ({ cid, name }) => html`
+  <a href=${link('pin', { cid })}>${name?.trim() ? html`<bdi class="clamp">${name}</bdi>` : ''}<code>${short(cid)}</code></a>`
+
+export const ownerLink = name => name && isOperator() ? html`<a href=${link('owner', { name })}>${name}</a>` : name
+
+const peerNames = new Map()
+
+/** <pf-peer>: the name of a peer, and its id until that is known. */
+customElements.define('pf-peer', class extends HTMLElement {
+  set peer (id) {
+    const draw = name => this.title === id && render(text(name || short(id)), this)
+    this.title = id
+    draw()
+    if (!peerNames.has(id)) peerNames.set(id, ask('GET', path`peers/${id}`))
+    peerNames.get(id).then(peer => draw(peer.name), () => peerNames.delete(id))
+  }
+})
+
+export function peerLink (id, name) {
+  if (!id || !isOperator()) return id && short(id)
+  return html`<a href=${link('peer', { id })}>${name ? text(name) : html`<pf-peer .peer=${id}></pf-peer>`}</a>`
+}
+
+export const peerStatus = peer => badge(!peer.alive ? 'silent' : peer.ipfs.up ? 'up' : 'daemon_down')
+
+export const room = (used, free) => used >= 0 && free >= 0
+  ? html`<progress aria-label=${t('used')} max=${used + free} value=${used}></progress> ${t('free', { size: size(free) })}`
+  : t('free', { size: size(free) })
+
+export const heading = (title, ...actions) =>
+  html`<div class="bar"><h1 tabindex="-1">${title}</h1>${actions}</div>`
+
+export const card = (title, content, ...actions) =>
+  html`<section class="card"><div class="bar"><h2>${title}</h2>${actions}</div>${content}</section>`
+
+/** Names and values; those without a value are left out. */
+export const facts = pairs => html`<dl>${pairs.filter(([, value]) => value || value === 0)
+  .map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>`
+
+export const chips = values => values.length ? values.map(value => html`<bdi class="chip">${value}</bdi> `) : ''
+
+export const pairs = map => chips(Object.entries(map).map(([key, value]) => `${key}=${value}`))
+
+/** A problem in words: the server's own, which are English, unless there is a text for its code. */
+export function trouble ({ code, message, details = {} }) {
+  const more = Object.entries(details).map(([name, value]) => `${name}: ${value}`).join('; ')
+  return html`${word('problem', code, html`<span lang="en">${message}</span>`)} ${more && text(`(${more})`)}`
+}
+
+let saying
+
+/** Tells what came of an action, screen readers too. */
+export function say (words) {
+  const place = document.querySelector('#said')
+  render(html`<p>${words}</p>`, place)
+  clearTimeout(saying)
+  saying = setTimeout(() => render('', place), SAID_MS)
+}
+
+/** A button for who has the right. It does one thing at a time, and tells if that fails. */
+export function button (label, act, { right = 'read', kind = '' } = {}) {
+  async function press ({ currentTarget: pressed }) {
+    if (pressed.ariaDisabled) return
+    pressed.ariaDisabled = true
+    try {
+      await act(pressed)
+    } catch (problem) {
+      say(trouble(problem))
+    } finally {
+      pressed.ariaDisabled = null
+    }
+  }
+  return may(right) ? html`<button type="button" class=${kind} @click=${press}>${label}</button>` : ''
+}
+
+export function copyable (value) {
+  // The newer way to the clipboard is not there on a page without TLS.
+  function copy (pressed) {
+    getSelection().selectAllChildren(pressed.previousElementSibling)
+    if (document.execCommand('copy')) say(t('copied'))
+  }
+  return html`<div class="copyable"><code>${value}</code>${button(t('copy'), copy)}</div>`
+}
+
+/** The address of this API, for commands. */
+export const address = () => new URL('.', location).href.replace(/\/$/, '')
+
+const quoted = value => /^[\w@:/.,=-]+$/.test(value) ? value : `'${value.replaceAll("'", "'\\''")}'`
+
+/** Tags a template of a command to copy, whose values stay one word each in a shell. */
+export const command = (strings, ...values) => copyable(String.raw(strings, ...values.map(quoted)))

@@ -1,0 +1,78 @@
+// Forms, on a page or in a dialog.
+
+import { html, nothing, render } from '../lit-html/lit-html.js'
+import { t } from '../core/text.js'
+import { trouble } from './bits.js'
+
+const labelled = (label, control, hint) => html`<label>${label} ${control} ${hint && html`<small>${hint}</small>`}</label>`
+
+export const field = (name, label, value = '', { type = 'text', required, hint, min = nothing, list = nothing } = {}) =>
+  labelled(label, html`<input name=${name} type=${type} value=${value} min=${min} list=${list} ?required=${required}
+    dir="auto" autocomplete=${type === 'password' ? 'current-password' : 'off'} autocapitalize="off" spellcheck="false">`, hint)
+
+export const area = (name, label, value = '', { required, hint, rows = 2 } = {}) =>
+  labelled(label, html`<textarea name=${name} rows=${rows} .defaultValue=${value} ?required=${required} spellcheck="false"></textarea>`, hint)
+
+/** @param {Array<[value: string, words: string]>} options */
+export const choice = (name, label, value, options) => labelled(label, html`<select name=${name}>
+  ${options.map(([one, words]) => html`<option value=${one} ?selected=${one === value}>${words}</option>`)}</select>`)
+
+export const tick = (name, label, checked) =>
+  html`<label class="tick"><input type="checkbox" name=${name} ?checked=${checked}> ${label}</label>`
+
+export const submit = (label, kind = 'primary') => html`<button class=${kind}>${label}</button>`
+
+/** The lines of an area that are not empty. */
+export const lines = (typed = '') => typed.split(/\r?\n/).filter(line => line.trim())
+
+/** A line such as `album=2024` as key and value. */
+export const pair = line => line.match(/^([^=]*)=?(.*)$/s).slice(1)
+
+/** A time as a field of dates has it, and back. */
+export function localTime (time) {
+  const at = new Date(time ?? NaN)
+  return isNaN(at) ? '' : new Date(at - at.getTimezoneOffset() * 60_000).toISOString().slice(0, 16)
+}
+export const instant = typed => typed ? new Date(typed).toISOString() : undefined
+
+/** A form that acts once at a time. If that fails, it tells why, and what was typed stays. */
+export function form (content, act, kind = '') {
+  async function send (event) {
+    event.preventDefault()
+    const sent = event.currentTarget
+    if (sent.ariaBusy) return
+    sent.ariaBusy = true
+    render('', sent.lastElementChild)
+    try {
+      await act(Object.fromEntries(new FormData(sent, event.submitter)), sent)
+    } catch (problem) {
+      render(html`<p class="notice">${trouble(problem)}</p>`, sent.lastElementChild)
+      sent.lastElementChild.scrollIntoView({ block: 'nearest' })
+    } finally {
+      sent.ariaBusy = null
+    }
+  }
+  return html`<form class=${kind} @submit=${send}>${content}<div role="alert"></div></form>`
+}
+
+/**
+ * Asks in a dialog; without `act` it only tells. It stays if `act` returns false.
+ *
+ * @returns {Promise<boolean>} whether it was acted on
+ */
+export function dialog (title, content, { label, act, kind } = {}) {
+  const shown = document.body.appendChild(document.createElement('dialog'))
+  shown.ariaLabel = title
+  render(form(html`
+    <h2>${title}</h2>
+    ${content}
+    <div class="bar">
+      <button type="button" @click=${() => shown.close()}>${act ? t('cancel') : t('close')}</button>
+      ${act && submit(label, kind)}
+    </div>`, async (...typed) => await act(...typed) === false || shown.close('done')), shown)
+  shown.showModal()
+  return new Promise(resolve => shown.addEventListener('close', () => {
+    shown.remove()
+    resolve(shown.returnValue === 'done')
+  }))
+}

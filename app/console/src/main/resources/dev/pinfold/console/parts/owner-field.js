@@ -1,0 +1,19 @@
+import { html, render } from '../lit-html/lit-html.js'
+import { ask, isOperator, query } from '../core/api.js'
+import { t } from '../core/text.js'
+import { field } from './form.js'
+
+let made = 0
+
+/** A field for an operator that suggests owners as she types. An owner has nobody to choose. */
+export function ownerField (value, { name = 'owner', label = t('owner'), ...options } = {}) {
+  const list = `owners-${made++}`
+  function suggest ({ target: input }) {
+    const show = owners => input.list && render(owners.map(owner => html`<option value=${owner.name}></option>`), input.list)
+    // Without suggestions a name can still be typed.
+    ask('GET', `owners?${query({ after: input.value, limit: 10 })}`).then(page => show(page.owners), () => show([]))
+  }
+  return isOperator()
+    ? html`<div @focusin=${suggest} @input=${suggest}>${field(name, label, value, { ...options, list })}<datalist id=${list}></datalist></div>`
+    : ''
+}

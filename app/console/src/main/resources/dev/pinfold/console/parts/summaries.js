@@ -1,0 +1,51 @@
+// What the overview shows in short, and another page at length.
+
+import { html } from '../lit-html/lit-html.js'
+import { change, path, query } from '../core/api.js'
+import { link } from '../core/place.js'
+import { number, t, word } from '../core/text.js'
+import { badge, button, peerLink, pinLink, quiet, reason, say, text } from './bits.js'
+import { actions, table } from './table.js'
+
+export const STATUSES = ['pinned', 'pinning', 'queued', 'failed']
+export const FAILING = 'pin_error,unpin_error'
+export const WAITING = 'pin_queued,pinning'
+
+export const tile = (label, count, href, status) => html`
+  <a class="tile" href=${href} data-status=${count ? status : ''}><span>${label}</span> <b>${number(count)}</b></a>`
+
+/** Requests by status, of one owner or of all. */
+export const statusTiles = (counts, owner) =>
+  STATUSES.map(status => tile(word('status', status), counts[status], link('pins', { owner, status }), status))
+
+export const failures = counts => counts.pin_error + counts.unpin_error
+
+export const hasFailed = placement => placement.status.endsWith('_error')
+
+export const retryButton = (cid, { peer, kind } = {}) => button(t('action.retry'), async () => {
+  await change('POST', path`pins/${cid}/recover?` + query({ peer }))
+  say(t('retried'))
+}, { right: 'pin', kind })
+
+/** Pins at which peers have work left. */
+export const workTable = (pins, empty) => table(pins, [
+  [t('pin'), pinLink, 'wide'],
+  [t('status'), ({ placement }) => [badge(placement.status), reason(placement.error)], 'wide'],
+  [t('peer'), pin => [peerLink(pin.peer), pin.matching > 1 ? ` +${pin.matching - 1}` : '']],
+  actions(pin => hasFailed(pin.placement) ? retryButton(pin.cid) : '')
+], empty)
+
+function alertItem ({ source, name, subject, message }) {
+  const ofPeers = source === 'peers'
+  return html`<li>
+    ${ofPeers && subject ? peerLink(subject) : html`<a href=${link(ofPeers ? 'peers' : 'system')}>${t(source)}</a>`}:
+    ${word('alert', name, message ? '' : name)} ${ofPeers ? '' : text(subject)} ${text(message)}
+  </li>`
+}
+
+export function alertList ({ alerts, count }, most = alerts.length) {
+  if (!count) return quiet(t('alerts.none'))
+  return html`
+    <ul class="alerts">${alerts.slice(0, most).map(alertItem)}</ul>
+    ${count > most ? html`<a href=${link(most < alerts.length ? 'system' : 'peers')}>${t('more', { count: count - most })}</a>` : ''}`
+}

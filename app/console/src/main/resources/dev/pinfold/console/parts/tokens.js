@@ -1,0 +1,47 @@
+// Tokens of an owner, or without one those of operators.
+
+import { html } from '../lit-html/lit-html.js'
+import { change, path } from '../core/api.js'
+import { here } from '../core/place.js'
+import { t, word } from '../core/text.js'
+import { button, card, copyable, text, time } from './bits.js'
+import { choice, dialog, field, instant } from './form.js'
+import { live } from './live.js'
+import { actions, PAGE, pager, table } from './table.js'
+
+async function create (target, owner) {
+  const rights = owner ? ['pin', 'read'] : ['read', 'pin', 'administer']
+  let made
+  await dialog(t('token.create'), [
+    field('label', t('token.label'), '', { required: !owner }),
+    choice('right', t('token.right'), rights[0], rights.map(right => [right, word('right', right)])),
+    field('expires', t('expires'), '', { type: 'datetime-local' })
+  ], {
+    label: t('create'),
+    async act ({ label, right, expires }) {
+      made = await change('POST', target, { label, right, expires_at: instant(expires) })
+    }
+  })
+  if (made) await dialog(t('token'), html`<p>${t('token.once')}</p>${copyable(made.token)}`)
+}
+
+const revoke = token => dialog(t('token.revoke'), html`<p><b>${text(token.label || token.id)}</b></p><p>${t('token.warning')}</p>`, {
+  label: t('token.revoke'), kind: 'danger', act: () => change('DELETE', path`tokens/${token.id}`)
+})
+
+function list ({ tokens }) {
+  const left = tokens.filter(token => token.id > (here().values.cursor ?? ''))
+  return [table(left.slice(0, PAGE), [
+    [t('token.label'), token => html`${text(token.label)} <code class="quiet">${token.id}</code>`, 'wide'],
+    [t('token.right'), token => word('right', token.right)],
+    [t('created'), token => time(token.created)],
+    [t('expires'), token => time(token.expires_at)],
+    actions(token => button(t('token.revoke'), () => revoke(token), { right: 'administer' }))
+  ]), pager(left[PAGE] && left[PAGE - 1].id)]
+}
+
+export function tokenCard (title, owner) {
+  const target = owner ? path`owners/${owner}/tokens` : 'tokens'
+  return card(title, live(target, list, { seconds: 30, absent: '' }),
+    button(t('token.create'), () => create(target, owner), { right: 'administer' }))
+}

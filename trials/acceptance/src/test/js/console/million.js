@@ -1,0 +1,55 @@
+// A million pins behind the lists, and a job that outlives its tab and its server.
+
+import { writeFileSync } from 'node:fs'
+import { check, cidOf, equal, eventually, ok, same } from '../shared/checks.mjs'
+import { end, Tab } from './browser.js'
+import { directory, Server, TOKEN } from './server.js'
+
+const server = await Server.start()
+let tab = await Tab.open(server.url, TOKEN)
+const job = async () => (await server.ask('GET', 'jobs')).jobs[0]
+
+await check('a table of a million is imported while other pages are used', async () => {
+  const file = `${directory}/pins.csv`
+  writeFileSync(file, `cid,name\n${Array.from({ length: 1e6 }, (_, n) => `${cidOf(`${n}`)},file-${n}.bin\n`).join('')}`)
+  await tab.follow('Import')
+  await tab.field('Drop or choose').setInputFiles(file)
+  await tab.press('Import')
+  await tab.follow('Overview')
+  await tab.page.getByRole('link', { name: 'Queued 1,000,000' }).waitFor({ timeout: 0 })
+  await tab.page.screenshot({ path: 'pictures/million.png', fullPage: true })
+  await tab.follow('Import')
+  await tab.sees('1,000,000', tab.card('Result'))
+})
+
+await check('a page of them is drawn, and one is found', async () => {
+  equal((await tab.search({})).length, 25)
+  await tab.sees('1,000,000 pins')
+  await tab.follow('Next')
+  ok(await tab.page.locator('*').count() < 600)
+  same(await tab.search({ 'Name or CID': '-123456.' }), ['file-123456.bin'])
+})
+
+await check('a job begins', async () => {
+  await tab.visit('pins')
+  await tab.press('Remove')
+  await tab.confirm('Remove: 1,000,000 pins', 'Remove')
+  await tab.sees('Running')
+  await tab.context.close()
+  await server.kill()
+  await server.restart()
+})
+const before = await job()
+await eventually('it goes on', job, now => now.done > before.done + 1000)
+
+await check('it is stopped', async () => {
+  tab = await Tab.open(server.url, TOKEN)
+  await tab.follow('Jobs')
+  await tab.press('Stop')
+  await tab.sees('Stopped')
+  const left = await server.count('owner=*')
+  // A page may have been done and not counted when the server was killed, and one may be under way.
+  ok(left > 0 && Math.abs(1e6 - left - (await job()).done) <= 400, `${left} are left`)
+})
+
+await end()
