@@ -2,7 +2,7 @@
 # Sourced by ./pinfold and by the installed command: how Java is started. Plain sh, as that is quicker than bash.
 #
 # launch JAVA_HOME FOLDER [ARGUMENTS]     runs the pinfold.jar in the folder, in the place of the shell
-# archive_classes JAVA_HOME FOLDER        makes short commands quick: see there
+# archive_classes JAVA_HOME FOLDER [WORDS]  makes short commands quick: see there
 
 # Prints where the archive of a jar's classes is for that Java, or would be.
 classes_of() {
@@ -13,14 +13,14 @@ classes_of() {
 }
 
 # Most of the time of a short command is the loading of its classes. This stores them as Java has them in memory. Java
-# itself refuses the archive if a jar has changed.
+# itself refuses the archive if a jar has changed. WORDS are a command whose classes are stored in the place of those of --help.
 archive_classes() {
   archive=$(classes_of "$1" "$2")
   (
     # Of two commands in a pipe one makes it, and the other does without.
     if command -v flock >/dev/null && ! flock -n 9; then exit; fi
     # What most commands load; nothing listens on port 0.
-    for words in 'pin ls --host http://127.0.0.1:0' 'plan --pins 1k --json' --help; do
+    for words in 'pin ls --host http://127.0.0.1:0' 'plan --pins 1k --json' "${3:---help}"; do
       # shellcheck disable=SC2086
       "$1/bin/java" -Xshare:auto -XX:DumpLoadedClassList="$archive.list" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
         --enable-native-access=ALL-UNNAMED -jar "$2/pinfold.jar" $words

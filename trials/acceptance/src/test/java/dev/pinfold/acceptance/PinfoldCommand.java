@@ -33,10 +33,9 @@ final class PinfoldCommand {
                 "-Xmx512m",
                 // As the program has it for servers.
                 "-Djdk.virtualThreadScheduler.parallelism=16",
-                "--enable-native-access=ALL-UNNAMED",
-                "-cp",
-                classPath(),
-                MAIN_CLASS));
+                "--enable-native-access=ALL-UNNAMED"));
+    command.addAll(classes());
+    command.add(MAIN_CLASS);
     command.addAll(arguments);
     ProcessBuilder program = new ProcessBuilder(command);
     // What somebody has set for a server of their own is not for these.
@@ -49,6 +48,19 @@ final class PinfoldCommand {
     List<String> shown = new ArrayList<>(List.of("pinfold"));
     shown.addAll(List.of(arguments));
     return Programs.run(of(List.of(arguments)), shown);
+  }
+
+  /// The jar with the archive of its classes if the build has made one; else the class path.
+  private static List<String> classes() {
+    String archive = System.getProperty("pinfold.classes");
+    return archive == null
+        ? List.of("-cp", classPath())
+        : List.of(
+            "-XX:SharedArchiveFile=" + archive,
+            "-Xlog:disable",
+            "-Xlog:all=warning,aot*=off,cds*=off:stderr",
+            "-cp",
+            Path.of(archive).resolveSibling("pinfold.jar").toString());
   }
 
   /// Without the classes of the tests and what only they need to run.

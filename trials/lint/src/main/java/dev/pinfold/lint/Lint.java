@@ -60,9 +60,14 @@ public final class Lint {
   /// Checks modules that are compiled, and have their `target/classpath`.
   public static void main(String[] modules) throws IOException {
     boolean passed = true;
+    boolean all = !Boolean.getBoolean("lint.productOnly");
     for (String module : modules) {
-      passed &= check(Path.of(module), "main", module.endsWith("/bench") ? BENCHMARKS : PRODUCT);
-      passed &= check(Path.of(module), "test", TESTS);
+      if (all || !module.matches("(trials|testbeds)/.*|.*/(verify|testkit)")) {
+        passed &= check(Path.of(module), "main", module.endsWith("/bench") ? BENCHMARKS : PRODUCT);
+      }
+      if (all) {
+        passed &= check(Path.of(module), "test", TESTS);
+      }
     }
     System.exit(passed ? 0 : 1);
   }

@@ -14,6 +14,7 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.Tuple;
 import org.jspecify.annotations.Nullable;
 
@@ -141,7 +142,8 @@ class LockPlanPropertyTest {
 
   // ---- who conflicts with whom
 
-  @Property(tries = 20_000)
+  @Property
+  @Tag("lengths")
   void whoInfluencesEachOtherConflicts(
       @ForAll("request") LockRequest one,
       @ForAll("request") LockRequest other,
@@ -152,7 +154,8 @@ class LockPlanPropertyTest {
     }
   }
 
-  @Property(tries = 20_000)
+  @Property
+  @Tag("lengths")
   void whoDoesNotInfluenceEachOtherDoesNotConflict(
       @ForAll("request") LockRequest one, @ForAll("request") LockRequest other) {
     if (!isInfluenced(one, other)) {
