@@ -1,6 +1,7 @@
 package dev.pinfold.replication;
 
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.Threads;
 import dev.pinfold.documents.Replica;
 import dev.pinfold.replication.log.Group;
 import dev.pinfold.replication.log.JournalMachine;
