@@ -1,5 +1,6 @@
 package dev.pinfold.node;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -10,14 +11,24 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cassandra.Ring;
+import dev.pinfold.http.auth.TokenAuthenticator;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.pins.RequestQuery;
+import dev.pinfold.pins.jobs.Action;
+import dev.pinfold.pins.jobs.Job;
+import dev.pinfold.pins.jobs.Jobs;
+import dev.pinfold.pins.jobs.Order;
 import dev.pinfold.pins.service.Owner;
+import dev.pinfold.pins.service.RequestSearch;
+import dev.pinfold.pins.service.Services;
+import dev.pinfold.pins.service.SpecEdit;
 import dev.pinfold.pins.service.Wish;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -66,6 +77,29 @@ class NodeOnCqlTest {
     }
     try (Node node = Node.start(config, Listeners.none())) {
       assertNotNull(node.parts().services().store().pin(CID));
+    }
+  }
+
+  @Test
+  void hasSessionsAndJobsOverAllOwners() throws InterruptedException {
+    try (Node node = Node.start(development("node_pins"), Listeners.none())) {
+      Services services = node.parts().services();
+      byte[] token = TokenAuthenticator.sha256("a token");
+      assertArrayEquals(token, services.sessions().token(services.sessions().begin(token)));
+      Wish draft = Wish.of(CID, new PinSpec.Builder().tags(List.of("draft")).build(), false);
+      List.of("alice", "bob")
+          .forEach(name -> services.pins().want(services.owners().ensure(name), draft));
+      RequestQuery drafts = RequestQuery.of(RequestSearch.EVERYBODY).withTags(Set.of("draft"));
+
+      Jobs jobs = node.parts().jobs();
+      jobs.begin(
+          new Order(Action.REMOVE, new Order.Matching(drafts, Instant.now()), SpecEdit.NONE),
+          new Job.Origin("operator", 0, ""));
+      while (jobs.all().getFirst().state() == Job.State.RUNNING) {
+        Thread.sleep(100);
+      }
+      assertEquals(2, jobs.all().getFirst().progress().done());
+      assertEquals(List.of(), services.search().list(drafts, 9, null).requests());
     }
   }
 

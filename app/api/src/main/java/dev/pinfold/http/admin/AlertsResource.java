@@ -51,12 +51,14 @@ record AlertsResource(
   }
 
   private void ofStore(List<Alert> alerts) {
-    if (membership.get() instanceof Membership members) {
+    Membership members = membership.get();
+    if (members != null) {
       members
           .alerts()
           .forEach((name, message) -> alerts.add(new Alert("members", name, "", message)));
     }
-    if (backups.get() instanceof Backups backup) {
+    Backups backup = backups.get();
+    if (backup != null) {
       backup
           .status()
           .alerts()
@@ -65,10 +67,13 @@ record AlertsResource(
     if (services.work().restoreMark().holdsUnpins()) {
       alerts.add(new Alert("backup", "unpins_held", "", ""));
     }
-    if (volumes.get() instanceof Volumes watched) {
+    Volumes watched = volumes.get();
+    if (watched != null) {
       watched.alerts((rule, subject) -> alerts.add(new Alert("volumes", rule, subject, "")));
     }
-    if (mover.status() instanceof MoveStatus move && move.failure() instanceof Problem failure) {
+    MoveStatus move = mover.status();
+    Problem failure = move == null ? null : move.failure();
+    if (failure != null) {
       alerts.add(new Alert("move", failure.code(), "", failure.message()));
     }
   }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Lists and counts the requests of one owner, or of all. Stores have lists by owner, so a page of
@@ -125,6 +126,11 @@ public final class RequestSearch {
   }
 
   private List<Integer> everybody() {
+    // A list of owners asks hundreds of partitions on CQL. One who is gone has no requests.
+    int last = owners.lastNumber();
+    if (last <= OWNERS_MAX) {
+      return IntStream.rangeClosed(1, last).boxed().toList();
+    }
     return owners.list("", OWNERS_MAX + 1).stream().map(Owner::number).toList();
   }
 
