@@ -67,7 +67,7 @@ customElements.define('pf-live', class extends HTMLElement {
   #draw = () => {
     const last = this.#last
     const why = this.#problem ? trouble(this.#problem) : this.#isSlow() && t('live.slow')
-    this.ariaBusy = !last && !why
+    this.ariaBusy = !last && !this.#problem
     render(html`
       ${why ? html`<p class="notice"><span role="status">${why}</span> ${last && t('live.age', { age: distance(last.at) })}</p>` : ''}
       ${last || why ? '' : html`<p class="quiet">${t('live.loading')}</p>`}
