@@ -35,6 +35,7 @@
     <module>testbeds/cassandra-ring/server</module>
     <module>testbeds/cassandra-ring</module>
     <module>testbeds/zfs-bed</module>
+    <module>testbeds/systems</module>
     <module>engine/documents</module>
     <module>engine/replication</module>
     <module>engine/bom</module>
@@ -47,6 +48,12 @@
     <module>pins/embedded</module>
     <module>pins/testkit</module>
     <module>pins/cql</module>
+    <module>feeds/core</module>
+    <module>feeds/search</module>
+    <module>feeds/analytics</module>
+    <module>feeds/databases</module>
+    <module>feeds/caches</module>
+    <module>feeds/verify</module>
     <module>app/files</module>
     <module>app/http</module>
     <module>app/api</module>
@@ -90,6 +97,13 @@
     <re2j.version>1.8</re2j.version>
     <zstd.version>1.5.7-9</zstd.version>
     <aws.version>2.59.7</aws.version>
+    <lucene.version>10.5.1</lucene.version>
+    <algolia.version>4.36.2</algolia.version>
+    <duckdb.version>2.0.0.1</duckdb.version>
+    <mongodb.version>5.15.0</mongodb.version>
+    <!-- These two: the last lines on the Netty that the driver of CQL takes. -->
+    <neo4j-driver.version>5.28.10</neo4j-driver.version>
+    <lettuce.version>6.8.1.RELEASE</lettuce.version>
     <xz.version>1.12</xz.version>
     <caffeine.version>3.2.4</caffeine.version>
     <archunit.version>1.5.0</archunit.version>
@@ -106,7 +120,7 @@
     <!-- A tag names the part of the tests that a class or method belongs to; those without one run in every build:
          docs/testing.md. -->
     <tests.groups />
-    <tests.excludedGroups>backups,console,contracts,daemons,histories,kills,long,members,models,nodes,packages</tests.excludedGroups>
+    <tests.excludedGroups>backups,console,contracts,daemons,feeds,histories,kills,long,members,models,nodes,packages</tests.excludedGroups>
     <surefire.excludeJUnit5Engines>zfs-guest</surefire.excludeJUnit5Engines>
 
     <!-- A fuzz test replays its stored inputs in the build. Without hooks it leaves the classes of other tests alone. -->
@@ -226,6 +240,36 @@
       </dependency>
       <dependency>
         <groupId>dev.pinfold</groupId>
+        <artifactId>pinfold-feeds</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pinfold</groupId>
+        <artifactId>pinfold-feeds-search</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pinfold</groupId>
+        <artifactId>pinfold-feeds-analytics</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pinfold</groupId>
+        <artifactId>pinfold-feeds-databases</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pinfold</groupId>
+        <artifactId>pinfold-systems</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pinfold</groupId>
+        <artifactId>pinfold-caches</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pinfold</groupId>
         <artifactId>pinfold-files</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -339,6 +383,36 @@
         <groupId>software.amazon.awssdk</groupId>
         <artifactId>url-connection-client</artifactId>
         <version>${aws.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.lucene</groupId>
+        <artifactId>lucene-core</artifactId>
+        <version>${lucene.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.algolia</groupId>
+        <artifactId>algoliasearch</artifactId>
+        <version>${algolia.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.duckdb</groupId>
+        <artifactId>duckdb_jdbc</artifactId>
+        <version>${duckdb.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mongodb</groupId>
+        <artifactId>mongodb-driver-sync</artifactId>
+        <version>${mongodb.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.neo4j.driver</groupId>
+        <artifactId>neo4j-java-driver</artifactId>
+        <version>${neo4j-driver.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.lettuce</groupId>
+        <artifactId>lettuce-core</artifactId>
+        <version>${lettuce.version}</version>
       </dependency>
       <dependency>
         <groupId>org.tukaani</groupId>

@@ -60,5 +60,9 @@
       <artifactId>archunit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.pinfold</groupId>
+      <artifactId>pinfold-feeds</artifactId>
+    </dependency>
   </dependencies>
 </project>

@@ -27,7 +27,7 @@ class HouseTest {
 
   /// The folders at the top, from the bottom of the house to its roof.
   private static final List<String> WINGS =
-      List.of("base", "testbeds", "engine", "storage", "pins", "app", "trials");
+      List.of("base", "testbeds", "engine", "storage", "pins", "feeds", "app", "trials");
 
   @Test
   @DisplayName("a module depends on its own wing and on those below")

@@ -50,6 +50,8 @@ tags:
     description: All pins move to another store, while they are used.
   - name: checkpoints
     description: Moments of the database that can be opened and restored, where it lies on ZFS.
+  - name: feeds
+    description: Pins that are carried to other systems.
   - name: backup
     description: The continuous backup of the embedded store, and what follows a restore.
 paths:
@@ -1990,7 +1992,7 @@ paths:
                     items:
                       type: object
                       properties:
-                        source: {enum: [server, members, backup, volumes, move, peers]}
+                        source: {enum: [server, members, backup, volumes, move, feeds, peers]}
                         name: {type: string}
                         subject: {type: string}
                         message: {type: string}
@@ -2037,6 +2039,185 @@ paths:
                         failure: {type: [string, "null"]}
         default:
           $ref: "#/components/responses/Problem"
+  /v1/search:
+    get:
+      operationId: search
+      tags: [pins]
+      summary: Requests by words of their names, the newest first
+      description: With `search.feed` it lacks the changes of the last seconds, and a page may be short without being the last.
+      parameters:
+        - name: q
+          in: query
+          description: Up to 32 words that are all parts of the name, in any case; or a CID.
+          schema: {type: string, maxLength: 1024}
+        - name: owner
+          in: query
+          description: Only this owner's; else those of all whom the caller may see.
+          schema: {type: string}
+        - $ref: "#/components/parameters/filterStatus"
+        - $ref: "#/components/parameters/filterAfter"
+        - $ref: "#/components/parameters/filterBefore"
+        - $ref: "#/components/parameters/filterMeta"
+        - $ref: "#/components/parameters/filterMetaKey"
+        - $ref: "#/components/parameters/filterTag"
+        - $ref: "#/components/parameters/filterPriority"
+        - name: limit
+          in: query
+          schema: {type: integer, minimum: 1, maximum: 1000, default: 20}
+        - name: cursor
+          in: query
+          description: The `next` of the page before.
+          schema: {type: string}
+      responses:
+        "200":
+          description: Some requests.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [pins, next]
+                properties:
+                  pins:
+                    type: array
+                    items:
+                      $ref: "#/components/schemas/Request"
+                  next:
+                    type: [string, "null"]
+                    description: What to send as `cursor` for the next page; null if there is none.
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/feeds:
+    get:
+      operationId: listFeeds
+      tags: [feeds]
+      summary: All feeds
+      responses:
+        "200":
+          description: The feeds.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [feeds]
+                properties:
+                  feeds:
+                    type: array
+                    items:
+                      $ref: "#/components/schemas/Feed"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/feeds/{name}:
+    get:
+      operationId: getFeed
+      tags: [feeds]
+      summary: How a feed is
+      parameters:
+        - $ref: "#/components/parameters/feed"
+      responses:
+        "200":
+          description: The feed.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Feed"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/feeds/{name}/refused:
+    get:
+      operationId: listRefused
+      tags: [feeds]
+      summary: The rows that its sink refuses for good
+      parameters:
+        - $ref: "#/components/parameters/feed"
+        - $ref: "#/components/parameters/limit"
+      responses:
+        "200":
+          description: The oldest first.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [refused]
+                properties:
+                  refused:
+                    type: array
+                    items:
+                      type: object
+                      required: [key, reason]
+                      properties:
+                        key: {type: string}
+                        reason: {type: string}
+                        row: {type: object}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/feeds/{name}/pause:
+    post:
+      operationId: pauseFeed
+      tags: [feeds]
+      summary: Leave its sink alone
+      parameters:
+        - $ref: "#/components/parameters/feed"
+      responses:
+        "202":
+          description: The order is stored; `state` tells when it is fulfilled.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Feed"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/feeds/{name}/resume:
+    post:
+      operationId: resumeFeed
+      tags: [feeds]
+      summary: Go on
+      parameters:
+        - $ref: "#/components/parameters/feed"
+        - name: "yes"
+          in: query
+          description: Lets a feed that is held remove all that its sink has.
+          schema: {type: boolean, default: false}
+      responses:
+        "202":
+          description: The order is stored; `state` tells when it is fulfilled.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Feed"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/feeds/{name}/check:
+    post:
+      operationId: checkFeed
+      tags: [feeds]
+      summary: Compare all rows, and mend those that differ
+      parameters:
+        - $ref: "#/components/parameters/feed"
+      responses:
+        "202":
+          description: The order is stored; `state` tells when it is fulfilled.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Feed"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/feeds/{name}/rebuild:
+    post:
+      operationId: rebuildFeed
+      tags: [feeds]
+      summary: Make a new copy beside the old one, and switch to it
+      parameters:
+        - $ref: "#/components/parameters/feed"
+      responses:
+        "202":
+          description: The order is stored; `state` tells when it is fulfilled.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Feed"
+        default:
+          $ref: "#/components/responses/Problem"
 components:
   securitySchemes:
     token:
@@ -2047,6 +2228,11 @@ components:
         `/v1/tokens`. An owner's token is good for her own things at `/v1/session`, `/v1/pins`,
         `/v1/requests`, `/v1/jobs` and `GET /v1/owners/{name}`.
   parameters:
+    feed:
+      name: name
+      in: path
+      required: true
+      schema: {type: string}
     name:
       name: name
       in: path
@@ -2339,6 +2525,25 @@ components:
               error:
                 $ref: "#/components/schemas/LineError"
   schemas:
+    Feed:
+      type: object
+      required: [name, to, state, position, lag_ms, rows, walked, carried, refused, differences, alerts]
+      properties:
+        name: {type: string}
+        to: {type: string}
+        state: {enum: [starting, copying, following, checking, rebuilding, paused, held]}
+        position: {type: integer, description: The last change that was carried.}
+        lag_ms: {type: integer, description: For how long the sink may have lacked a change.}
+        rows: {type: integer, description: Pins in the store.}
+        walked: {type: integer, description: Rows that the copy or check under way has passed.}
+        carried: {type: integer, description: Rows written or removed since the server began.}
+        refused: {type: integer}
+        differences: {type: integer, description: Rows that the last check has mended.}
+        checked: {type: string, format: date-time}
+        failure: {type: string, description: Why the last step failed.}
+        alerts:
+          type: object
+          additionalProperties: {type: string}
     Session:
       type: object
       properties:
@@ -2885,6 +3090,7 @@ components:
         - cluster_changed
         - job_begun
         - job_stopped
+        - feed_changed
     ClusterPin:
       type: object
       description: |

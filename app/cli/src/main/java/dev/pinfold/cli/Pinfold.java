@@ -12,6 +12,7 @@ import dev.pinfold.cli.client.MigrateCommand;
 import dev.pinfold.cli.client.OwnerCommand;
 import dev.pinfold.cli.client.PeerCommand;
 import dev.pinfold.cli.client.PinCommand;
+import dev.pinfold.cli.client.SearchCommand;
 import dev.pinfold.cli.client.TokenCommand;
 import dev.pinfold.cli.client.VersionCommand;
 import dev.pinfold.cli.client.WaitCommand;
@@ -26,6 +27,8 @@ import dev.pinfold.cli.command.StandardOutput;
 import dev.pinfold.cli.command.Subcommands;
 import dev.pinfold.cli.command.Version;
 import dev.pinfold.cli.db.DatabaseCommand;
+import dev.pinfold.cli.feed.FeedCommand;
+import dev.pinfold.cli.feed.ReportCommand;
 import dev.pinfold.cli.server.AgentCommand;
 import dev.pinfold.cli.server.CqlCommand;
 import dev.pinfold.cli.server.DemoCommand;
@@ -168,6 +171,9 @@ public final class Pinfold implements RootCommand, Runnable {
             .withGroup(PinCommand.NAME, PinCommand::commandLine)
             .with("import", ImportCommand::new)
             .with("export", ExportCommand::new)
+            .with("search", SearchCommand::new)
+            .with("report", ReportCommand::new)
+            .withGroup(FeedCommand.NAME, FeedCommand::commandLine)
             .withGroup(BackupCommand.NAME, BackupCommand::commandLine)
             .with("restore", RestoreCommand::new)
             .withGroup(ClusterCommand.NAME, ClusterCommand::commandLine)

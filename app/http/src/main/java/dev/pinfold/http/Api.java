@@ -38,6 +38,7 @@ public final class Api {
   private final RequestMemory memory;
   private final @Nullable String sharer;
   private final @Nullable OwnerRateLimit rateLimit;
+  private final Duration sharedFor;
   private final RequestObserver observer;
   private final @Nullable BiConsumer<Api, Transport> relay;
   private final RequestIds requestIds = new RequestIds();
@@ -54,6 +55,7 @@ public final class Api {
     this.memory = from.memory;
     this.sharer = from.sharer;
     this.rateLimit = from.rateLimit;
+    this.sharedFor = from.sharedFor;
     this.observer = from.observer;
     this.relay = from.relay;
   }
@@ -143,6 +145,10 @@ public final class Api {
         segments == null ? new Router.Found.Nothing() : router.find(transport.method(), segments);
     Principal principal = null;
     if (!isOpen(transport, found)) {
+      if (!router.takesAll()
+          && (transport.method().equals("GET") || transport.method().equals("HEAD"))) {
+        transport.setHeader("Cache-Control", "no-store");
+      }
       // An API that passes all on leaves that to the one behind it, as preflights.
       Failure refusal = router.takesAll() ? null : pages.refusal(transport, authenticator.open());
       if (refusal != null) {
@@ -212,6 +218,7 @@ public final class Api {
     Exchange exchange =
         new Exchange(transport, progress.requestId, Query.parse(transport.rawQuery()), stay);
     exchange.matched(route.match());
+    exchange.sharedFor(sharedFor);
     try (TimeLimit limit = TimeLimit.of(transport.header(TimeLimit.HEADER))) {
       try {
         if (principal != null) {
@@ -377,6 +384,7 @@ public final class Api {
     private RequestMemory memory = RequestMemory.ofHeap();
     private @Nullable String sharer;
     private @Nullable OwnerRateLimit rateLimit;
+    private Duration sharedFor = Duration.ZERO;
     private @Nullable BiConsumer<Api, Transport> relay;
     private RequestObserver observer = request -> {};
 
@@ -444,6 +452,12 @@ public final class Api {
     /// How often an owner may ask; without end, unless this is called.
     public Builder rateLimit(OwnerRateLimit value) {
       rateLimit = value;
+      return this;
+    }
+
+    /// How long shared caches may keep the answers that [Exchange#mayBeKept].
+    public Builder sharedFor(Duration time) {
+      sharedFor = time;
       return this;
     }
 

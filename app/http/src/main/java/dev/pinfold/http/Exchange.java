@@ -6,6 +6,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -35,6 +36,8 @@ public final class Exchange {
   private Supplier<Principal> authentication = this::principal;
   private PathMatch match = PathMatch.NONE;
   private int status;
+  private Duration sharedFor = Duration.ZERO;
+  private @Nullable Keeping keeping;
   private @Nullable BodyStream body;
 
   Exchange(Transport transport, String requestId, Query query, Stay stay) {
@@ -257,11 +260,26 @@ public final class Exchange {
     transport.addHeader(header.name(), header.value());
   }
 
+  void sharedFor(Duration time) {
+    sharedFor = time;
+  }
+
+  /// Lets caches keep the answer of a `GET`, if it is a success and sent as a whole.
+  ///
+  /// @param tag by which it is purged
+  public void mayBeKept(String tag) {
+    keeping = new Keeping(sharedFor, tag);
+  }
+
   /// Answers with a body.
   public void answer(int status, String contentType, byte[] body) {
     this.status = status;
     transport.setHeader("Content-Type", contentType);
-    transport.answer(status, body);
+    if (keeping != null && status == 200) {
+      this.status = keeping.answer(transport, body);
+    } else {
+      transport.answer(status, body);
+    }
   }
 
   /// Answers 200 with JSON, which [dev.pinfold.http.json.Json#document] makes.
@@ -279,7 +297,7 @@ public final class Exchange {
     try {
       content.accept(out);
       out.endDocument();
-      document.end(out.take());
+      document.end(out.take(), this::json);
     } finally {
       status = document.begun() ? 200 : status;
     }

@@ -1,6 +1,7 @@
 package dev.pinfold.http;
 
 import dev.pinfold.http.json.JsonWriter;
+import java.util.function.Consumer;
 
 /// An answer of 200 that is sent while it is written. One that is short is sent as a whole, with
 /// its length.
@@ -48,14 +49,12 @@ final class LongDocument implements JsonWriter.Parts {
   }
 
   /// Sends what is left.
-  void end(byte[] rest) {
+  void end(byte[] rest, Consumer<byte[]> whole) {
     stay.endTurn();
     if (begun) {
       transport.end(rest, 0, rest.length, "");
     } else if (left == 0) {
-      begun = true;
-      transport.setHeader("Content-Type", "application/json");
-      transport.answer(200, rest);
+      whole.accept(rest);
     } else {
       transport.setHeader("Content-Length", Long.toString(left + rest.length));
       begin();

@@ -2,7 +2,7 @@ package dev.pinfold.http;
 
 import dev.pinfold.http.auth.Principal;
 import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.function.LongSupplier;
 import java.util.function.ToDoubleFunction;
 
@@ -14,72 +14,75 @@ import java.util.function.ToDoubleFunction;
 /// within one filling time.
 public final class OwnerRateLimit {
 
-  private static final long SECOND_NANOS = 1_000_000_000L;
   private static final double BURST_SECONDS = 2;
 
-  private static final class Bucket {
-    double tokens;
-    long filledNanos;
+  /// Where the buckets are.
+  @FunctionalInterface
+  public interface Buckets {
+    /// Takes a request from a bucket and returns 0, or the seconds until there is one.
+    double take(String owner, double perSecond, double burst);
   }
 
   private final ToDoubleFunction<Principal> perSecond;
-  private final LongSupplier nanoClock;
-  private final Map<String, Bucket> buckets;
+  private final Buckets buckets;
 
+  /// A limit of this process.
+  ///
   /// @param perSecond how often an owner may ask in the long run; 0 for any number
   /// @param nanoClock a clock such as [System#nanoTime]
   public OwnerRateLimit(
       ToDoubleFunction<Principal> perSecond, int ownersMax, LongSupplier nanoClock) {
-    if (ownersMax < 1) {
-      throw new IllegalArgumentException("A rate limit remembers somebody");
-    }
-    this.perSecond = perSecond;
-    this.nanoClock = nanoClock;
-    this.buckets =
-        new LinkedHashMap<>(16, 0.75f, true) {
-          @Override
-          protected boolean removeEldestEntry(Map.Entry<String, Bucket> eldest) {
-            return size() > ownersMax;
-          }
-        };
+    this(perSecond, new Own(ownersMax, nanoClock));
   }
 
-  private OwnerRateLimit(ToDoubleFunction<Principal> perSecond, OwnerRateLimit shared) {
+  public OwnerRateLimit(ToDoubleFunction<Principal> perSecond, Buckets buckets) {
     this.perSecond = perSecond;
-    this.nanoClock = shared.nanoClock;
-    this.buckets = shared.buckets;
+    this.buckets = buckets;
   }
 
   /// A limit on the same buckets that finds the rates in another way.
   public OwnerRateLimit at(ToDoubleFunction<Principal> rates) {
-    return new OwnerRateLimit(rates, this);
+    return new OwnerRateLimit(rates, buckets);
   }
 
   /// Takes one request from the bucket of `principal` and returns 0, or the seconds after which
   /// there will be one, rounded up.
   long secondsUntilAllowed(Principal principal) {
     double rate = perSecond.applyAsDouble(principal);
-    if (rate <= 0) {
-      return 0;
+    return rate <= 0
+        ? 0
+        : (long)
+            Math.ceil(buckets.take(principal.owner(), rate, Math.max(1, rate * BURST_SECONDS)));
+  }
+
+  private static final class Own implements Buckets {
+    private record Level(double tokens, long nanos) {}
+
+    private final SequencedMap<String, Level> levels = new LinkedHashMap<>();
+    private final int ownersMax;
+    private final LongSupplier nanoClock;
+
+    Own(int ownersMax, LongSupplier nanoClock) {
+      if (ownersMax < 1) {
+        throw new IllegalArgumentException("A rate limit remembers somebody");
+      }
+      this.ownersMax = ownersMax;
+      this.nanoClock = nanoClock;
     }
-    double burst = Math.max(1, rate * BURST_SECONDS);
-    long now = nanoClock.getAsLong();
-    synchronized (buckets) {
-      Bucket bucket = buckets.get(principal.owner());
-      if (bucket == null) {
-        bucket = new Bucket();
-        bucket.tokens = burst;
-        bucket.filledNanos = now;
-        buckets.put(principal.owner(), bucket);
+
+    @Override
+    public synchronized double take(String owner, double perSecond, double burst) {
+      long now = nanoClock.getAsLong();
+      Level last = levels.get(owner);
+      double tokens =
+          last == null
+              ? burst
+              : Math.min(burst, last.tokens + (now - last.nanos) / 1e9 * perSecond);
+      levels.putLast(owner, new Level(tokens >= 1 ? tokens - 1 : tokens, now));
+      if (levels.size() > ownersMax) {
+        levels.pollFirstEntry();
       }
-      double gained = (double) (now - bucket.filledNanos) / SECOND_NANOS * rate;
-      bucket.tokens = Math.min(burst, bucket.tokens + gained);
-      bucket.filledNanos = now;
-      if (bucket.tokens >= 1) {
-        bucket.tokens -= 1;
-        return 0;
-      }
-      return Math.max(1, (long) Math.ceil((1 - bucket.tokens) / rate));
+      return tokens >= 1 ? 0 : (1 - tokens) / perSecond;
     }
   }
 }

@@ -3,6 +3,7 @@ package dev.pinfold.node;
 import dev.pinfold.console.Console;
 import dev.pinfold.http.AccessLog;
 import dev.pinfold.http.Api;
+import dev.pinfold.http.OwnerRateLimit;
 import dev.pinfold.http.RequestObserver;
 import dev.pinfold.http.admin.AdminApi;
 import dev.pinfold.http.admin.Membership;
@@ -107,7 +108,9 @@ final class ApiListeners implements Listeners {
                 services.owners()::find,
                 services.owners().tokens()::holding,
                 services.sessions()::token),
-            budgets,
+            parts.buckets() == null
+                ? budgets
+                : new Apis.Budgets(budgets.memory(), new OwnerRateLimit(_ -> 0, parts.buckets())),
             observer(parts.metrics(), access, services.clock()),
             services.clock());
     this.apis = apis;
@@ -152,6 +155,7 @@ final class ApiListeners implements Listeners {
                       config.pinning().highestPriority())
                   .with(parts.volume() == null ? null : parts.volume().checkpointing())
                   .withVolumes(parts.volume() == null ? null : new VolumesPort(parts.volume()))
+                  .withFeeds(parts.feeds())
                   .withBackups(parts.backups())
                   .withMembership(membership)
                   .router());

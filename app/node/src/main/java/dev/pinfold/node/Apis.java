@@ -237,6 +237,7 @@ final class Apis {
         .authenticator(authenticator)
         .inFlight(new RequestsInFlight(config.limits().requestsInFlight()))
         .memory(memory)
+        .sharedFor(config.caches().sharedFor())
         .observer(observer);
   }
 }

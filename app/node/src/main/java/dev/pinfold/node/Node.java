@@ -11,6 +11,7 @@ import dev.pinfold.node.config.BackupConfig;
 import dev.pinfold.node.config.ClusterConfig;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.StoreKind;
+import dev.pinfold.node.feeds.FeedWork;
 import dev.pinfold.node.metrics.MeteredPinStore;
 import dev.pinfold.node.metrics.NodeMetrics;
 import dev.pinfold.node.volume.Volume;
@@ -142,17 +143,23 @@ public final class Node implements AutoCloseable {
     MeteredPinStore store =
         new MeteredPinStore(serving.pins(), metrics.store(), config.log().slowFrom());
     readiness.check("store", () -> storeFailure(backends, serving, store));
+    Caches caches = Caches.start(config.caches(), serving, metrics, clock, closing);
     Services services =
         Services.over(
             store,
             serving.registry(),
+            caches.owners(),
             config.service(),
             config.admin().eventsKept(),
             clock,
             random);
     Jobs jobs = new Jobs(services);
     Uploads uploads = null;
+    FeedWork feeds = new FeedWork(config, serving, services);
     if (writes) {
+      closing.add("feeds", feeds::close);
+      feeds.start();
+      closing.add("metrics of feeds", metrics.feeds(feeds, clock));
       closing.add("metrics of restores", metrics.restores(services.work().restoreMark()));
       closing.add("metrics", metrics.watch(store, services.peers(), services.owners(), mover));
       SettingsWatch.look(config.given(), member, services.registry(), services.audit());
@@ -167,7 +174,17 @@ public final class Node implements AutoCloseable {
     }
     NodeParts parts =
         new NodeParts(
-            config, services, jobs, mover, metrics, readiness, uploads, volumeWork, backup);
+            config,
+            services,
+            jobs,
+            mover,
+            feeds,
+            metrics,
+            readiness,
+            uploads,
+            volumeWork,
+            backup,
+            caches.buckets());
     List<Listener> made = List.copyOf(listeners.of(parts));
     for (Listener listener : made) {
       // Before its start: one that began to listen and then failed has something to close.

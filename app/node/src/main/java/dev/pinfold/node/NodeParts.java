@@ -1,6 +1,8 @@
 package dev.pinfold.node;
 
+import dev.pinfold.http.OwnerRateLimit;
 import dev.pinfold.http.admin.Backups;
+import dev.pinfold.http.admin.Feeds;
 import dev.pinfold.http.cluster.Uploads;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.metrics.NodeMetrics;
@@ -16,14 +18,17 @@ import org.jspecify.annotations.Nullable;
 /// @param uploads what an IPFS daemon takes for the APIs; null without one
 /// @param volume null if the data lies in a plain directory
 /// @param backups null if the server makes none
+/// @param buckets of the rate limits; null unless they are shared with other servers
 /// @param mover which store serves, and what moves all pins to another one
 public record NodeParts(
     NodeConfig config,
     Services services,
     Jobs jobs,
     Mover mover,
+    Feeds feeds,
     NodeMetrics metrics,
     Readiness readiness,
     @Nullable Uploads uploads,
     @Nullable VolumeWork volume,
-    @Nullable Backups backups) {}
+    @Nullable Backups backups,
+    OwnerRateLimit.@Nullable Buckets buckets) {}

@@ -310,6 +310,19 @@ public final class Database implements AutoCloseable {
     return engine.identity();
   }
 
+  /// Names the database and its branch, for who keeps a position in the change feed.
+  public String history() {
+    Envelope end = journalEnd();
+    return end == null ? identity() : identity() + "-" + Long.toHexString(end.branch());
+  }
+
+  /// The number of a collection, which tells it from a dropped one of the same name; -1 if there is
+  /// none.
+  public int collectionNumber(String name) {
+    CollectionState state = engine.find(name);
+    return state == null ? -1 : state.id();
+  }
+
   /// Checks the database for consistency, while others write; see [Check].
   ///
   /// @param files whether to read every file from the disk too, as a later start will

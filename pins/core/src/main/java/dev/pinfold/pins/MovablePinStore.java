@@ -1,7 +1,10 @@
 package dev.pinfold.pins;
 
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinRequest;
+import dev.pinfold.model.RequestId;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -40,4 +43,24 @@ public interface MovablePinStore extends PinStore {
   ///
   /// @throws dev.pinfold.base.ProblemException `store_moment_unclear` if that takes too long
   void awaitSettled();
+
+  /// Names the store and its branch. Numbers of changes mean something only under the same name.
+  default String history() {
+    return getClass().getSimpleName();
+  }
+
+  /// Requests in the order of `ids`, with null where there is none.
+  default List<@Nullable PinRequest> requests(List<RequestId> ids) {
+    List<@Nullable PinRequest> found = new ArrayList<>(ids.size());
+    ids.forEach(id -> found.add(request(id)));
+    return found;
+  }
+
+  /// The id that a token of [#requests(RequestQuery, int, String)] goes on behind; null if it has
+  /// none.
+  ///
+  /// @throws dev.pinfold.base.ProblemException `invalid_page_token`
+  default @Nullable RequestId idIn(String token) {
+    return null;
+  }
 }

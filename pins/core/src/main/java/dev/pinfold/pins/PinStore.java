@@ -66,6 +66,16 @@ public interface PinStore extends AutoCloseable {
   /// A request, or null.
   @Nullable PinRequest request(RequestId id);
 
+  /// A pin to be shown: it may lack what another server has changed within the last second.
+  default @Nullable Pin cachedPin(Cid cid) {
+    return pin(cid);
+  }
+
+  /// A request to be shown, likewise.
+  default @Nullable PinRequest cachedRequest(RequestId id) {
+    return request(id);
+  }
+
   /// How much text a page of requests or pins has, about, before it ends early.
   int PAGE_BYTES = 1 << 20;
 

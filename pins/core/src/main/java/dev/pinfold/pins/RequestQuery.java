@@ -6,8 +6,11 @@ import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Priority;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Selects requests of an owner. All conditions must hold.
@@ -41,23 +44,50 @@ public record RequestQuery(
     public enum Kind {
       WHOLE,
       PREFIX,
-      PART
+      PART,
+      /// Each word of the text is a part of the name.
+      WORDS
     }
 
     /// True if a name matches.
     public boolean matches(String name) {
-      String found = ignoreCase ? lowerCase(name) : name;
+      return matcher().test(name);
+    }
+
+    /// The same for many names.
+    public Predicate<String> matcher() {
       String wanted = ignoreCase ? lowerCase(text) : text;
-      return switch (kind) {
-        case WHOLE -> found.equals(wanted);
-        case PREFIX -> found.startsWith(wanted);
-        case PART -> found.contains(wanted);
-      };
+      Predicate<String> test =
+          switch (kind) {
+            case WHOLE -> wanted::equals;
+            case PREFIX -> name -> name.startsWith(wanted);
+            case PART -> name -> name.contains(wanted);
+            case WORDS -> {
+              List<String> words = words(wanted);
+              yield name -> words.stream().allMatch(name::contains);
+            }
+          };
+      return ignoreCase ? name -> test.test(lowerCase(name)) : test;
+    }
+
+    /// Texts that a matching name has when it is in lower case; none is empty.
+    public List<String> parts() {
+      return kind == Kind.WORDS || text.isEmpty()
+          ? words(lowerCase(text))
+          : List.of(lowerCase(text));
+    }
+
+    private static List<String> words(String text) {
+      return Stream.of(text.split(" ", -1)).filter(word -> !word.isEmpty()).toList();
     }
 
     /// A name in lower case for searches. Each character is converted by itself, so that a part of
     /// a name is a part of the result.
     public static String lowerCase(String name) {
+      // The only two characters that Java converts otherwise within a text.
+      if (name.indexOf('İ') < 0 && name.indexOf('Σ') < 0) {
+        return name.toLowerCase(Locale.ROOT);
+      }
       int[] lower = name.codePoints().map(Character::toLowerCase).toArray();
       return new String(lower, 0, lower.length);
     }

@@ -70,6 +70,18 @@ class PinningApiTest {
     api = server.pinning(server.newOwner("owner" + OWNERS.incrementAndGet()));
   }
 
+  @Test
+  void whoHasAnAnswerIsToldThatItStillHolds() throws Exception {
+    String list = "/pins?" + EVERY_STATUS;
+    Http.Answer first = api.get(list);
+    assertEquals("private, no-cache", first.header("Cache-Control"));
+    Http again = api.with("If-None-Match", "\"other\", W/" + first.header("ETag"));
+    assertEquals("", again.get(list).expect(304).body());
+    api.post("/pins", "{\"cid\":\"" + Cids.of("changes") + "\"}").expect(202);
+    again.get(list).expect(200);
+    assertEquals("no-store", api.get("/pins/none").expect(404).header("Cache-Control"));
+  }
+
   // ---- one pin
 
   @Test

@@ -39,6 +39,7 @@ public final class AdminApi {
   private volatile @Nullable Backups backups;
   private volatile @Nullable Membership membership;
   private volatile @Nullable Volumes volumes;
+  private volatile Feeds feeds = List::of;
 
   /// What each process answers for itself, without credentials.
   ///
@@ -74,7 +75,13 @@ public final class AdminApi {
     overview(
         new OverviewResource(services),
         new AlertsResource(
-            services, front.readiness(), mover, () -> backups, () -> membership, () -> volumes));
+            services,
+            front.readiness(),
+            mover,
+            () -> feeds,
+            () -> backups,
+            () -> membership,
+            () -> volumes));
     owners(
         new OwnersResource(owners, services.departures(), store, audit),
         new TokensResource(owners, clock, audit));
@@ -86,12 +93,14 @@ public final class AdminApi {
     whole(
         new ImportResource(service, owners, importOwner, clock, audit),
         new ExportResource(store),
-        new FeedResource(store, owners));
+        new ChangesResource(store, owners));
     routes.get("/v1/state", new StateResource(mover.serving(), clock)::export);
     move(new MoveResource(mover, audit));
     checkpoints(new CheckpointsResource(() -> checkpoints, audit));
     backup(new BackupResource(() -> backups, services.work().restoreMark(), store, audit));
     cluster(new ClusterResource(() -> membership, audit));
+    feeds(new FeedsResource(() -> feeds, clock, audit));
+    routes.get("/v1/search", new SearchResource(services, () -> feeds)::search);
     routes.get("/v1/events", new EventsResource(services.audit())::list);
   }
 
@@ -186,7 +195,7 @@ public final class AdminApi {
         .post("/v1/owners/{owner}/bulk/status", bulk::status);
   }
 
-  private void whole(ImportResource imports, ExportResource exports, FeedResource feed) {
+  private void whole(ImportResource imports, ExportResource exports, ChangesResource feed) {
     routes
         .post("/v1/import", imports::run)
         .get("/v1/export", exports::export)
@@ -218,6 +227,17 @@ public final class AdminApi {
         .post("/v1/backup/release-unpins", backup::releaseUnpins);
   }
 
+  private void feeds(FeedsResource resource) {
+    routes
+        .get("/v1/feeds", resource::list)
+        .get("/v1/feeds/{name}", resource::get)
+        .get("/v1/feeds/{name}/refused", resource::refused)
+        .post("/v1/feeds/{name}/pause", resource::pause)
+        .post("/v1/feeds/{name}/resume", resource::resume)
+        .post("/v1/feeds/{name}/check", resource::check)
+        .post("/v1/feeds/{name}/rebuild", resource::rebuild);
+  }
+
   private void cluster(ClusterResource cluster) {
     routes
         .get("/v1/cluster", cluster::status)
@@ -237,6 +257,12 @@ public final class AdminApi {
   /// Lets the API change the members of a cluster. Without one, it answers that there is none.
   public AdminApi withMembership(@Nullable Membership given) {
     membership = given;
+    return this;
+  }
+
+  /// Lets the API tell of feeds, and search with their help.
+  public AdminApi withFeeds(Feeds given) {
+    feeds = given;
     return this;
   }
 

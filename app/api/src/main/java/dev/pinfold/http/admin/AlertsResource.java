@@ -1,6 +1,7 @@
 package dev.pinfold.http.admin;
 
 import dev.pinfold.base.Problem;
+import dev.pinfold.feeds.carrier.Feed;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.pins.move.MoveStatus;
@@ -17,6 +18,7 @@ record AlertsResource(
     Services services,
     Readiness readiness,
     Mover mover,
+    Supplier<Feeds> feeds,
     Supplier<@Nullable Backups> backups,
     Supplier<@Nullable Membership> membership,
     Supplier<@Nullable Volumes> volumes) {
@@ -33,6 +35,12 @@ record AlertsResource(
     List<Alert> alerts = new ArrayList<>();
     readiness.reasons().forEach(reason -> alerts.add(new Alert("server", "not_ready", "", reason)));
     ofStore(alerts);
+    for (Feed feed : feeds.get().all()) {
+      feed.status()
+          .alerts(feed.plan(), services.clock().millis())
+          .forEach(
+              (name, message) -> alerts.add(new Alert("feeds", name, feed.plan().name(), message)));
+    }
     ofPeers(alerts);
     exchange.json(
         Json.document(

@@ -11,11 +11,11 @@ import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
-import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.PinStore.RequestPage;
 import dev.pinfold.pins.PinStore.Tally;
+import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.PinService;
@@ -88,13 +88,7 @@ final class PinsResource {
     if (query.owner() != RequestSearch.EVERYBODY) {
       return store.requests(query, limit, cursor);
     }
-    RequestId behind =
-        cursor == null
-            ? null
-            : RequestId.parse(cursor)
-                .orElseThrow(
-                    () -> Parameters.invalid("cursor", cursor, "the next of the page before"));
-    RequestSearch.Page page = search.list(query, limit, behind);
+    RequestSearch.Page page = search.list(query, limit, RequestFilter.behind(cursor));
     return new RequestPage(page.requests(), page.next() == null ? null : page.next().toString());
   }
 
@@ -171,6 +165,7 @@ final class PinsResource {
   void get(Exchange exchange) {
     Parameters.of(exchange);
     Cid cid = cid(exchange);
+    exchange.mayBeKept(ReadCache.ofPin(cid));
     answer(exchange, Scope.of(exchange, owners).view(cid, store.pin(cid)));
   }
 

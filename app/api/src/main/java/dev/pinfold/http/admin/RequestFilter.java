@@ -5,6 +5,7 @@ import dev.pinfold.http.json.Json;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Priority;
+import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.RequestQuery.NameMatch;
 import java.nio.charset.StandardCharsets;
@@ -48,8 +49,12 @@ final class RequestFilter {
   }
 
   static RequestQuery read(Scope scope, Parameters parameters) {
+    return read(scope.number(parameters.required("owner")), parameters);
+  }
+
+  static RequestQuery read(int owner, Parameters parameters) {
     RequestQuery query =
-        RequestQuery.of(scope.number(parameters.required("owner")))
+        RequestQuery.of(owner)
             .withStatuses(statuses(parameters))
             .withCids(cids(parameters))
             .withTimes(parameters.time("after"), parameters.time("before"))
@@ -135,5 +140,13 @@ final class RequestFilter {
       throw Parameters.invalid("meta", conditions.size() + " keys", "up to " + CONDITIONS_MAX);
     }
     return conditions;
+  }
+
+  /// The id that a cursor over several owners is.
+  static @Nullable RequestId behind(@Nullable String cursor) {
+    return cursor == null
+        ? null
+        : RequestId.parse(cursor)
+            .orElseThrow(() -> Parameters.invalid("cursor", cursor, "the next of the page before"));
   }
 }

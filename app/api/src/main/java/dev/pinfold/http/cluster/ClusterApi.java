@@ -21,6 +21,7 @@ import dev.pinfold.model.PinType;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.service.GarbageCollections;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Owners;
@@ -256,11 +257,12 @@ public final class ClusterApi {
   }
 
   private void allocation(Exchange exchange) {
-    Pin pin = service.store().pin(cid(exchange));
+    Pin pin = service.store().cachedPin(cid(exchange));
     if (pin == null || pin.isReleased()) {
       throw new ProblemException(
           Problem.of(Problem.Kind.NOT_FOUND, "not_pinned", "pin is not part of the pinset"));
     }
+    exchange.mayBeKept(ReadCache.ofPin(pin.cid()));
     exchange.json(ClusterJson.pin(pin));
   }
 
@@ -268,7 +270,8 @@ public final class ClusterApi {
 
   private void status(Exchange exchange) {
     Cid cid = cid(exchange);
-    exchange.json(info(cid, service.store().pin(cid)));
+    exchange.mayBeKept(ReadCache.ofPin(cid));
+    exchange.json(info(cid, service.store().cachedPin(cid)));
   }
 
   private byte[] info(Cid cid, @Nullable Pin pin) {

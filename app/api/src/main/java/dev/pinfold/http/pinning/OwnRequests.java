@@ -14,6 +14,7 @@ import dev.pinfold.pins.service.Withdrawal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Finds requests of the client's owner. Requests of others are not found, as if they did not
@@ -38,7 +39,12 @@ final class OwnRequests {
   ///
   /// @throws ProblemException `request_not_found`
   PinRequest find(Owner owner, String text) {
-    PinRequest request = service.request(owner, id(text));
+    return find(owner, text, service.store()::request);
+  }
+
+  PinRequest find(Owner owner, String text, Function<RequestId, @Nullable PinRequest> read) {
+    RequestId id = id(text);
+    PinRequest request = id.owner() == owner.number() ? read.apply(id) : null;
     if (request == null) {
       throw Refusals.unknownRequest(text);
     }

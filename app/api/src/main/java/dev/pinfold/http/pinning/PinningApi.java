@@ -12,10 +12,12 @@ import dev.pinfold.http.idempotency.IdempotencyKey;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonLimits;
 import dev.pinfold.http.rights.RouteRights;
+import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.Priority;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.Peers;
@@ -132,6 +134,7 @@ public final class PinningApi {
     if (next != null) {
       exchange.setHeader("X-Next-Cursor", next.toString());
     }
+    exchange.mayBeKept(ReadCache.ofLists(owner.number()));
     exchange.json(out -> json.results(page, out));
   }
 
@@ -146,7 +149,10 @@ public final class PinningApi {
   }
 
   private void get(Exchange exchange) {
-    exchange.json(json.one(requests.find(owner(exchange), exchange.path("requestid"))));
+    PinRequest request =
+        requests.find(owner(exchange), exchange.path("requestid"), service.store()::cachedRequest);
+    exchange.mayBeKept(ReadCache.ofPin(request.cid()));
+    exchange.json(json.one(request));
   }
 
   private void replace(Exchange exchange) {

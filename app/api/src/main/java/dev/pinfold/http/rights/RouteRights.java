@@ -95,6 +95,10 @@ public final class RouteRights {
           read        GET     /v1/overview
           read        GET     /v1/history
           read        GET     /v1/placements
+          read        GET     /v1/search
+          read        GET     /v1/feeds
+          read        GET     /v1/feeds/{name}
+          read        GET     /v1/feeds/{name}/refused
           read        GET     /v1/jobs
           read        GET     /v1/jobs/{id}
           read        GET     /v1/session
@@ -131,6 +135,10 @@ public final class RouteRights {
           administer  DELETE  /v1/cluster/members/{name}
           administer  POST    /v1/cluster/transfer
           administer  POST    /v1/cluster/compare
+          administer  POST    /v1/feeds/{name}/pause
+          administer  POST    /v1/feeds/{name}/resume
+          administer  POST    /v1/feeds/{name}/check
+          administer  POST    /v1/feeds/{name}/rebuild
           administer  POST    /v1/move
           administer  PATCH   /v1/move
           administer  POST    /v1/move/pause
@@ -148,6 +156,7 @@ public final class RouteRights {
           "POST /v1/session",
           "DELETE /v1/session",
           "GET /v1/owners/{name}",
+          "GET /v1/search",
           "GET /v1/pins",
           "GET /v1/pins/count",
           "GET /v1/pins/{cid}",

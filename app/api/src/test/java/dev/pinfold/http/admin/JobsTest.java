@@ -12,6 +12,7 @@ import dev.pinfold.pins.jobs.Jobs;
 import dev.pinfold.pins.service.Quota;
 import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.pins.service.Services;
+import dev.pinfold.pins.service.TimedCache;
 import dev.pinfold.pins.service.Wish;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -199,6 +200,7 @@ class JobsTest {
         Services.over(
             old.store(),
             old.registry(),
+            new TimedCache(),
             old.settings(),
             Duration.ofDays(1),
             old.clock(),

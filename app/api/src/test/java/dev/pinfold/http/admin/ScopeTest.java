@@ -59,6 +59,8 @@ class ScopeTest {
     for (Answer answer :
         List.of(
             server.get("/v1/pins?owner=*"),
+            server.get("/v1/search"),
+            server.get("/v1/search?q=" + SHARED),
             server.get("/v1/pins?owner=*&cid=" + SHARED),
             server.get("/v1/pins/" + SHARED),
             server.get("/v1/pins/" + SHARED + "/events"),
@@ -79,6 +81,7 @@ class ScopeTest {
     for (String target :
         List.of(
             "/v1/pins?owner=bob",
+            "/v1/search?owner=bob",
             "/v1/pins/count?owner=bob",
             "/v1/owners/bob",
             "/v1/owners/nobody")) {

@@ -29,6 +29,7 @@ import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.ServiceSettings;
 import dev.pinfold.pins.service.Services;
+import dev.pinfold.pins.service.TimedCache;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -77,6 +78,7 @@ final class TestServer implements AutoCloseable {
         Services.over(
             mover.serving().pins(),
             mover.serving().registry(),
+            new TimedCache(),
             settings,
             Duration.ofDays(30),
             clock,

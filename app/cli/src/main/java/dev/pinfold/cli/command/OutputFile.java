@@ -65,6 +65,17 @@ public final class OutputFile implements AutoCloseable {
     return new ProblemException(Failures.file(file.toString(), e), e);
   }
 
+  /// Writes all that another file has.
+  ///
+  /// @throws ProblemException `file_failed`
+  public void copy(Path other) {
+    try {
+      Files.copy(other, out);
+    } catch (IOException e) {
+      throw problem(e);
+    }
+  }
+
   /// Writes a line.
   ///
   /// @throws ProblemException `file_failed`

@@ -62,6 +62,15 @@ const volumesView = ({ pools = [], datasets = [], replicas }) => [
   command`pinfold zfs heal`
 ]
 
+const feedsView = ({ feeds }) => [
+  table(feeds, [
+    [t('name'), feed => feed.name],
+    [t('status'), feed => [word('feed', feed.state), reason(feed.failure)], 'wide'],
+    [t('backup.lag'), feed => t('seconds', { count: Math.floor(feed.lag_ms / 1000) })]
+  ], t('feeds.none')),
+  command`pinfold feed --help`
+]
+
 const part = (title, target, view, none, how) => card(title, live(target, view, { seconds: 5, absent: [quiet(none), how] }))
 
 export default () => html`
@@ -69,6 +78,7 @@ export default () => html`
   ${card(t('alerts'), [live('alerts', alerts => alertList(alerts)), command`pinfold doctor`])}
   <div class="halves">
     ${card(t('backup'), live('backup', backupView, { seconds: 5 }))}
+    ${card(t('feeds'), live('feeds', feedsView, { seconds: 5 }))}
     ${part(t('members'), 'cluster', membersView, t('members.none'), command`pinfold cluster --help`)}
     ${part(t('move'), 'move', moveView, t('move.none'), command`pinfold migrate --to cql --dry-run`)}
     ${part(t('volumes'), 'volumes', volumesView, t('volumes.none'), command`pinfold zfs plan`)}

@@ -224,7 +224,7 @@ final class JettyTransport implements Transport {
     if (status != 204) {
       response.getHeaders().put(HttpHeader.CONTENT_LENGTH, length);
     }
-    if (body == null || length == 0 || request.getMethod().equals("HEAD")) {
+    if (body == null || length == 0 || status == 304 || request.getMethod().equals("HEAD")) {
       send(true, new byte[0], 0, 0);
     } else {
       send(true, body, 0, length);

@@ -13,11 +13,18 @@ public record AdminConfig(
     Endpoint endpoint, @Nullable Secret token, Duration eventsKept, @Nullable URI url) {
 
   static AdminConfig read(ConfigReader reader) {
+    URI url = reader.get(Settings.ADMIN_URL);
+    if (url != null && url.getUserInfo() != null) {
+      reader.wrong(
+          Settings.ADMIN_URL,
+          "credentials have no place in it: it is shown to everybody",
+          "the address alone");
+    }
     return new AdminConfig(
         Endpoint.read(reader, Settings.ADMIN),
         reader.load(Settings.ADMIN_TOKEN_FILE, SecretFiles::token),
         reader.get(Settings.ADMIN_EVENTS_KEPT),
-        reader.get(Settings.ADMIN_URL));
+        url);
   }
 
   /// Whether everyone who reaches it may use it.

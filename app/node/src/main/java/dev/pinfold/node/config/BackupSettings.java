@@ -31,7 +31,7 @@ final class BackupSettings {
   }
 
   /// A bucket as it is written, or the absolute path of a directory.
-  private static @Nullable String place(String text, Path base) {
+  static @Nullable String place(String text, Path base) {
     if (S3.matcher(text).matches()) {
       return text;
     }

@@ -5,6 +5,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// The layers of the configuration: the command line counts more than the environment, which counts
@@ -59,11 +61,25 @@ record ConfigLayers(
         : file.fileName();
   }
 
+  /// The keys of each feed that any layer names.
+  List<FeedSettings> feeds() {
+    Set<String> names = new TreeSet<>(file.feeds());
+    overrides.keySet().forEach(path -> FeedSettings.nameIn(path).ifPresent(names::add));
+    environment
+        .keySet()
+        .forEach(variable -> FeedSettings.nameInVariable(variable).ifPresent(names::add));
+    return names.stream().map(FeedSettings::new).toList();
+  }
+
   /// Mistakes in names of keys, in all layers.
   List<ConfigMistake> strangers() {
     List<ConfigMistake> mistakes = new ArrayList<>(file.mistakes());
     for (String path : overrides.keySet()) {
-      if (!Settings.PATHS.contains(path)) {
+      if (path.startsWith(FeedSettings.PREFIX)) {
+        if (!FeedSettings.isKey(path)) {
+          mistakes.add(FeedSettings.stranger(path, COMMAND_LINE));
+        }
+      } else if (!Settings.PATHS.contains(path)) {
         mistakes.add(
             ConfigMistake.unknownKey(path, ClosestName.of(path, Settings.PATHS), COMMAND_LINE));
       }

@@ -1,5 +1,6 @@
 package dev.pinfold.node.config;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -20,7 +21,9 @@ final class EffectiveConfig {
   /// @param layers without mistakes
   static String print(ConfigLayers layers) {
     StringBuilder text = new StringBuilder();
-    for (Setting<?> setting : Settings.ALL) {
+    List<Setting<?>> all = new ArrayList<>(Settings.ALL);
+    layers.feeds().forEach(feed -> all.addAll(feed.all));
+    for (Setting<?> setting : all) {
       text.append(setting.path() + ": " + value(setting, layers) + "\n");
     }
     return text.toString();

@@ -3,8 +3,10 @@ package dev.pinfold.node.config;
 import dev.pinfold.base.ClosestName;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The keys of a configuration file.
@@ -16,6 +18,7 @@ final class FileKeys {
 
   private final String fileName;
   private final Map<String, ConfigValue> values = new HashMap<>();
+  private final Set<String> feeds = new HashSet<>();
   private final List<ConfigMistake> mistakes = new ArrayList<>();
 
   /// @param fileName to tell where a mistake is
@@ -29,15 +32,19 @@ final class FileKeys {
   }
 
   private void gather(String prefix, String path, ConfigValue value) {
-    if (Settings.PATHS.contains(path)) {
+    FeedSettings.nameIn(path).ifPresent(feeds::add);
+    if (Settings.PATHS.contains(path) || FeedSettings.isKey(path)) {
       ConfigValue first = values.putIfAbsent(path, value);
       if (first != null) {
         mistakes.add(
             new ConfigMistake(
                 path, "it is written twice, first in line " + first.line(), "", place(value)));
       }
-    } else if (!Settings.SECTIONS.containsKey(path)) {
-      mistakes.add(ConfigMistake.unknownKey(path, closest(prefix, path), place(value)));
+    } else if (!Settings.SECTIONS.containsKey(path) && !FeedSettings.isGroup(path)) {
+      mistakes.add(
+          path.startsWith(FeedSettings.PREFIX)
+              ? FeedSettings.stranger(path, place(value))
+              : ConfigMistake.unknownKey(path, closest(prefix, path), place(value)));
     } else if (value instanceof ConfigValue.Members members) {
       gather(path + ".", members);
     } else if (!(value instanceof ConfigValue.Nothing)) {
@@ -45,7 +52,9 @@ final class FileKeys {
           new ConfigMistake(
               path,
               value.shown() + " is not a group of keys",
-              "the keys " + String.join(", ", Settings.namesIn(path + ".")),
+              FeedSettings.isGroup(path)
+                  ? FeedSettings.EXAMPLE
+                  : "the keys " + String.join(", ", Settings.namesIn(path + ".")),
               place(value)));
     }
   }
@@ -81,6 +90,11 @@ final class FileKeys {
   /// The file with the line of a value.
   String place(ConfigValue value) {
     return value.line() == 0 ? fileName : fileName + ", line " + value.line();
+  }
+
+  /// The names of the feeds.
+  Set<String> feeds() {
+    return Set.copyOf(feeds);
   }
 
   String fileName() {

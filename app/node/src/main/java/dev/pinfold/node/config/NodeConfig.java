@@ -58,6 +58,8 @@ public record NodeConfig(
     @Nullable BackupConfig backup,
     @Nullable ReplicatedConfig replicated,
     CqlStoreConfig cql,
+    FeedsConfig feeds,
+    CachesConfig caches,
     List<Path> privateFiles,
     Map<String, String> given) {
 
@@ -175,6 +177,8 @@ public record NodeConfig(
             BackupConfig.read(reader, data, store),
             ReplicatedConfig.read(reader, store),
             CqlStoreConfig.read(reader),
+            FeedsConfig.read(reader, layers.feeds()),
+            CachesConfig.read(reader, store),
             reader.privateFiles(),
             reader.given());
     ListenerRules.check(config, reader);

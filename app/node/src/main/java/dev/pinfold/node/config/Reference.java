@@ -37,7 +37,17 @@ final class Reference {
       open = groups;
       reference.key(setting, names[names.length - 1], "  ".repeat(groups.size()));
     }
+    reference.feeds();
     return reference.out.toString();
+  }
+
+  /// The keys of a feed, as a comment: there is none by default.
+  private void feeds() {
+    out.append(
+        "\n# Systems that pins or documents are carried to, each under a name.\n# feeds:\n#   NAME:\n");
+    for (Setting<?> setting : new FeedSettings("NAME").all) {
+      key(setting, setting.path().substring(setting.path().lastIndexOf('.') + 1), "#     ");
+    }
   }
 
   /// Opens the groups that are not open yet.

@@ -20,6 +20,17 @@ final class SecretFiles {
     return new Secret(token);
   }
 
+  /// Reads the one line of a file.
+  ///
+  /// @throws UnsuitableValueException if it has none, or more
+  static Secret password(Path file) {
+    String line = text(file).strip();
+    if (line.isEmpty() || line.chars().anyMatch(Character::isISOControl)) {
+      throw new UnsuitableValueException(file + " does not hold one line");
+    }
+    return new Secret(line);
+  }
+
   /// Reads users and passwords from a file of YAML.
   ///
   /// @throws UnsuitableValueException if it holds none

@@ -363,10 +363,27 @@ final class Settings {
           "From when on an operation of the pin store is logged as slow: of each kind at most a line"
               + " in ten seconds. 0s is never.");
 
+  static final Setting<FeedsConfig.Index> SEARCH_INDEX =
+      define(
+          "search.index",
+          ValueTypes.choice(FeedsConfig.Index.class),
+          "auto",
+          "The index in the data directory for parts of names and several conditions. With auto it is"
+              + " made when such a list is first asked of 10,000 pins or more, unless the store has"
+              + " over 100 million. With never it is deleted.");
+
+  static final Setting<@Nullable String> SEARCH_FEED =
+      define(
+          "search.feed",
+          ValueTypes.optional(FeedSettings.NAME),
+          "null",
+          "The feed to OpenSearch or Elasticsearch that answers /v1/search; null for this server.");
+
   /// The APIs, in the order of the reference.
   static final List<EndpointSettings> ENDPOINTS = List.of(CLUSTER, PINNING, ADMIN, IPFS_PROXY);
 
   static {
+    DEFINED.addAll(CachesConfig.ALL);
     DEFINED.addAll(BackupSettings.ALL);
     DEFINED.addAll(ReplicatedSettings.ALL);
     DEFINED.addAll(CqlSettings.ALL);
@@ -411,6 +428,9 @@ final class Settings {
     sections.put("ipfs", "");
     sections.put("memory", "Memory of the storage, beside the Java heap.");
     sections.put("log", "");
+    sections.put("search", "");
+    sections.put("redis", "Limits and a cache for all servers of a keyspace.");
+    sections.put("http-cache", "A proxy or CDN in front of the APIs.");
     sections.put(
         "backup", "A continuous backup of the embedded store, from which every moment comes back.");
     sections.put("backup.s3", "");

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Tells which environment variables set a key, and which were meant to and miss it.
@@ -39,7 +40,12 @@ final class Variables {
 
   /// The variables that set a key.
   static List<String> found(Map<String, String> environment) {
-    return Settings.VARIABLES.stream().filter(environment::containsKey).toList();
+    return Stream.concat(
+            Settings.VARIABLES.stream().filter(environment::containsKey),
+            environment.keySet().stream()
+                .filter(name -> FeedSettings.nameInVariable(name).isPresent())
+                .sorted())
+        .toList();
   }
 
   static List<ConfigMistake> mistakes(Map<String, String> environment) {
@@ -51,6 +57,7 @@ final class Variables {
               boolean foreign =
                   !Setting.isVariable(plain)
                       || Settings.VARIABLES.contains(name)
+                      || FeedSettings.nameInVariable(name).isPresent()
                       || CLIENT.contains(name)
                       || isOfKubernetes(name, value);
               String meant = foreign ? null : closest(plain);
@@ -78,7 +85,7 @@ final class Variables {
   }
 
   private static boolean isInGroup(String plain) {
-    return Settings.SECTIONS.keySet().stream()
+    return Stream.concat(Settings.SECTIONS.keySet().stream(), Stream.of("feeds"))
         .map(Setting::variable)
         .anyMatch(group -> plain.equals(group) || plain.startsWith(group + "_"));
   }

@@ -143,6 +143,16 @@ public final class MeteredPinStore implements PinStore {
   }
 
   @Override
+  public @Nullable Pin cachedPin(Cid cid) {
+    return timed("pin", () -> store.cachedPin(cid));
+  }
+
+  @Override
+  public @Nullable PinRequest cachedRequest(RequestId id) {
+    return timed("request", () -> store.cachedRequest(id));
+  }
+
+  @Override
   public @Nullable PinRequest request(RequestId id) {
     return timed("request", () -> store.request(id));
   }

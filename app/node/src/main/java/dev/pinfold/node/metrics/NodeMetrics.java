@@ -2,6 +2,10 @@ package dev.pinfold.node.metrics;
 
 import dev.pinfold.backup.Archive;
 import dev.pinfold.cql.session.Health;
+import dev.pinfold.feeds.caches.Channel;
+import dev.pinfold.feeds.caches.Purger;
+import dev.pinfold.feeds.caches.SharedCache;
+import dev.pinfold.http.admin.Feeds;
 import dev.pinfold.node.backup.BackupWork;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.move.Mover;
@@ -22,6 +26,7 @@ import io.prometheus.metrics.model.snapshots.Unit;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Clock;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
@@ -105,6 +110,55 @@ public final class NodeMetrics {
   /// @return what ends that
   public Runnable backup(BackupWork work, Archive archive) {
     return offer("backup", new BackupMetrics(work, archive));
+  }
+
+  /// From now on a scrape tells which levels answer reads.
+  ///
+  /// @return what ends that
+  public Runnable caches(Channel channel, SharedCache owners, SharedCache pins) {
+    return offer(
+        "caches",
+        () -> {
+          Figures figures = new Figures();
+          figures.gauge(
+              "pinfold_cache_usable",
+              "1 while all servers are heard through Redis.",
+              channel.isWhole() ? 1 : 0);
+          figures.counters(
+              "pinfold_cache_owner_reads",
+              "Reads of owners and tokens, by who answered.",
+              "level",
+              owners.reads());
+          figures.counters(
+              "pinfold_cache_pin_reads",
+              "Reads of pins and requests, by who answered.",
+              "level",
+              pins.reads());
+          return figures.build();
+        });
+  }
+
+  /// From now on a scrape tells of purges.
+  ///
+  /// @return what ends that
+  public Runnable purges(Purger purger) {
+    return offer(
+        "purges",
+        () -> {
+          Figures figures = new Figures();
+          figures.counter(
+              "pinfold_cache_purge_failures",
+              "Purges that the HTTP cache did not take.",
+              purger.failures());
+          return figures.build();
+        });
+  }
+
+  /// From now on a scrape tells of the feeds.
+  ///
+  /// @return what ends that
+  public Runnable feeds(Feeds feeds, Clock clock) {
+    return offer("feeds", new FeedMetrics(feeds, clock));
   }
 
   /// From now on a scrape tells whether unpins are held back.

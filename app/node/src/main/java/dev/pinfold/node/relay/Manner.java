@@ -39,6 +39,7 @@ enum Manner {
           admin POST /v1/owners/[^/]+/bulk/status
           admin PUT /v1/peers/[^/]+
           admin POST /v1/peers/[^/]+/(acks|drift)
+          admin POST /v1/feeds/.*
           admin \\w+ /v1/session
           admin POST /v1/jobs/\\w+/stop
           admin \\w+ /v1/cluster/.*

@@ -16,6 +16,8 @@ public record Backend(String name, MovablePinStore pins, Registry registry) {
           "owner-numbers",
           "tokens",
           "departures",
+          "feed-orders",
+          "feed-refusals",
           "job-orders",
           "jobs",
           "peers",

@@ -1,7 +1,9 @@
 package dev.pinfold.pins.move;
 
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.RequestIndex;
 
 /// The one of two stores that serves. Writes pass a gate, which a switch closes.
 ///
@@ -12,6 +14,8 @@ public final class Serving {
   private final PinStore pins = new ServingPinStore(this);
   private final Registry registry = new ServingRegistry(this);
   private volatile Backend backend;
+  private volatile ReadCache cache = ReadCache.NONE;
+  private volatile RequestIndex index = RequestIndex.NONE;
 
   public Serving(Backend backend) {
     this.backend = backend;
@@ -35,6 +39,24 @@ public final class Serving {
   /// The store that serves now; a switch makes it another one.
   public Backend now() {
     return backend;
+  }
+
+  /// Lets an index answer lists, which must answer as the store would.
+  public void use(RequestIndex exact) {
+    index = exact;
+  }
+
+  /// Puts a cache in front of pins that are read to be shown, and tells it of each write.
+  public void use(ReadCache front) {
+    cache = front;
+  }
+
+  ReadCache cache() {
+    return cache;
+  }
+
+  RequestIndex index() {
+    return index;
   }
 
   Gate gate() {

@@ -9,13 +9,17 @@ import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
+import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.ReadCache;
+import dev.pinfold.pins.RequestIndex;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.Submission;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -42,7 +46,26 @@ final class ServingPinStore implements PinStore {
 
   @Override
   public List<Outcome> apply(List<Submission> batch) {
-    return serving.gate().pass(() -> now().apply(batch));
+    List<Outcome> outcomes = List.of();
+    try {
+      outcomes = serving.gate().pass(() -> now().apply(batch));
+      return outcomes;
+    } finally {
+      if (!serving.cache().equals(ReadCache.NONE) && !batch.isEmpty()) {
+        serving.cache().changed(subjects(batch, outcomes));
+      }
+    }
+  }
+
+  private static Set<String> subjects(List<Submission> batch, List<Outcome> outcomes) {
+    Set<String> subjects = new HashSet<>();
+    batch.forEach(submission -> subjects.add(ReadCache.ofPin(submission.command().cid())));
+    for (Outcome outcome : outcomes) {
+      if (outcome instanceof Outcome.Done(Pin pin, _, _) && pin != null) {
+        pin.requests().forEach(request -> subjects.add(ReadCache.ofLists(request.owner())));
+      }
+    }
+    return subjects;
   }
 
   @Override
@@ -75,8 +98,21 @@ final class ServingPinStore implements PinStore {
   @Override
   public RequestPage requests(RequestQuery query, int max, @Nullable String token) {
     Backend backend = serving.now();
-    RequestPage page = backend.pins().requests(query, max, taken(backend, token));
+    RequestPage page = requests(backend.pins(), query, max, taken(backend, token));
     return new RequestPage(page.requests(), given(backend, page.next()));
+  }
+
+  private RequestPage requests(
+      MovablePinStore store, RequestQuery query, int max, @Nullable String token) {
+    RequestId behind = token == null ? null : store.idIn(token);
+    boolean isValid =
+        query.owner() != 0 && max >= 1 && max <= 1_000 && (token == null || behind != null);
+    RequestIndex.Found found = isValid ? serving.index().list(query, max, behind) : null;
+    if (found == null) {
+      return store.requests(query, max, token);
+    }
+    return new RequestPage(
+        found.requests(), found.next() == null ? null : store.tokenBehind(found.next()));
   }
 
   @Override
@@ -129,6 +165,23 @@ final class ServingPinStore implements PinStore {
   }
 
   @Override
+  public @Nullable Pin cachedPin(Cid cid) {
+    String key = ReadCache.ofPin(cid);
+    return serving.cache().get(key, Pin.class, _ -> key, () -> pin(cid));
+  }
+
+  @Override
+  public @Nullable PinRequest cachedRequest(RequestId id) {
+    return serving
+        .cache()
+        .get(
+            "request-" + id,
+            PinRequest.class,
+            found -> ReadCache.ofPin(found.cid()),
+            () -> request(id));
+  }
+
+  @Override
   public @Nullable PinRequest request(RequestId id) {
     return now().request(id);
   }
@@ -141,7 +194,8 @@ final class ServingPinStore implements PinStore {
 
   @Override
   public Tally count(RequestQuery query, int max) {
-    return now().count(query, max);
+    Tally indexed = query.owner() == 0 ? null : serving.index().count(query, max);
+    return indexed == null ? now().count(query, max) : indexed;
   }
 
   @Override

@@ -38,7 +38,8 @@ public record AuditEvent(
     UNPINS_RELEASED,
     CLUSTER_CHANGED,
     JOB_BEGUN,
-    JOB_STOPPED;
+    JOB_STOPPED,
+    FEED_CHANGED;
 
     /// The name in stored data and on the wire; never changed.
     public String word() {

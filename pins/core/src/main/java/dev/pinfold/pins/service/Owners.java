@@ -6,6 +6,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.Registry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -31,7 +32,7 @@ public final class Owners {
   static final String NEXT = "next";
 
   static final Pattern NAME = Pattern.compile("[A-Za-z0-9._@-]{1,64}");
-  private static final int REMEMBERED_MAX = 10_000;
+  private static final int REMEMBERED_MAX = 20_000;
 
   /// Longest time for which another server may use old values.
   static final Duration REMEMBERED_FOR = Duration.ofSeconds(10);
@@ -40,14 +41,19 @@ public final class Owners {
 
   private final Registry registry;
   private final Clock clock;
-  private final Cache<String, @Nullable Owner> byName = remembering();
+  private final ReadCache cache;
   private final Cache<Integer, @Nullable String> names = remembering();
   private final Tokens tokens;
 
   public Owners(Registry registry, Clock clock, SecureRandom random) {
+    this(registry, new TimedCache(), clock, random);
+  }
+
+  Owners(Registry registry, ReadCache cache, Clock clock, SecureRandom random) {
+    this.cache = cache;
     this.registry = registry;
     this.clock = clock;
-    this.tokens = new Tokens(this, registry, clock, random);
+    this.tokens = new Tokens(this, registry, cache, clock, random);
   }
 
   static <K, V extends @Nullable Object> Cache<K, V> remembering() {
@@ -64,7 +70,13 @@ public final class Owners {
 
   /// The owner of that name, or null.
   public @Nullable Owner find(String name) {
-    return NAME.matcher(name).matches() ? byName.get(name, this::stored) : null;
+    return NAME.matcher(name).matches()
+        ? cache.get(subject(name), Owner.class, _ -> subject(name), () -> stored(name))
+        : null;
+  }
+
+  private static String subject(String name) {
+    return "owner-" + name;
   }
 
   private @Nullable Owner stored(String name) {
@@ -78,9 +90,7 @@ public final class Owners {
   public Owner require(String name) {
     Owner owner = find(name);
     if (owner == null) {
-      throw new ProblemException(
-          Problem.of(Problem.Kind.NOT_FOUND, "owner_not_found", "there is no owner of that name")
-              .with("owner", name));
+      throw notFound(name);
     }
     return owner;
   }
@@ -91,7 +101,16 @@ public final class Owners {
   public Owner require(int number) {
     Owner owner = require(nameOf(number));
     // Another one may have the name by now.
-    return owner.number() == number ? owner : require("owner " + number);
+    if (owner.number() != number) {
+      throw notFound("owner " + number);
+    }
+    return owner;
+  }
+
+  private static ProblemException notFound(String name) {
+    return new ProblemException(
+        Problem.of(Problem.Kind.NOT_FOUND, "owner_not_found", "there is no owner of that name")
+            .with("owner", name));
   }
 
   /// Name of an owner; its number in words if it is gone.
@@ -144,7 +163,6 @@ public final class Owners {
       registry.remove(NUMBERS, Integer.toString(owner.number()));
       throw exists(name);
     }
-    byName.put(name, owner);
     return owner;
   }
 
@@ -178,7 +196,7 @@ public final class Owners {
 
   private Owner put(Owner changed) {
     registry.put(OWNERS, changed.name(), encode(changed));
-    byName.put(changed.name(), changed);
+    cache.changed(List.of(subject(changed.name())));
     return changed;
   }
 
@@ -195,7 +213,7 @@ public final class Owners {
     registry.remove(NUMBERS, Integer.toString(owner.number()));
     names.invalidate(owner.number());
     registry.remove(OWNERS, name);
-    byName.invalidate(name);
+    cache.changed(List.of(subject(name)));
   }
 
   private static byte[] encode(Owner owner) {

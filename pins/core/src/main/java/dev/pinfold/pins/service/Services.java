@@ -1,6 +1,7 @@
 package dev.pinfold.pins.service;
 
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.Registry;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -25,15 +26,17 @@ public record Services(
 
   /// Makes them.
   ///
+  /// @param cache keeps owners and tokens
   /// @param eventsKept how long it is kept who changed what
   public static Services over(
       PinStore store,
       Registry registry,
+      ReadCache cache,
       ServiceSettings settings,
       Duration eventsKept,
       Clock clock,
       SecureRandom random) {
-    Owners owners = new Owners(registry, clock, random);
+    Owners owners = new Owners(registry, cache, clock, random);
     Peers peers = new Peers(registry, settings, clock);
     PinService pins = new PinService(store, peers, settings, clock, random);
     Sweeps sweeps = new Sweeps(pins, peers, registry);

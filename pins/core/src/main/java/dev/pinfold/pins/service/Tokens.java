@@ -2,9 +2,9 @@ package dev.pinfold.pins.service;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.github.benmanes.caffeine.cache.Cache;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.Registry;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -39,9 +39,10 @@ public final class Tokens {
   private final Registry registry;
   private final Clock clock;
   private final SecureRandom random;
-  private final Cache<String, @Nullable Token> byHash = Owners.remembering();
+  private final ReadCache cache;
 
-  Tokens(Owners owners, Registry registry, Clock clock, SecureRandom random) {
+  Tokens(Owners owners, Registry registry, ReadCache cache, Clock clock, SecureRandom random) {
+    this.cache = cache;
     this.owners = owners;
     this.registry = registry;
     this.clock = clock;
@@ -93,7 +94,6 @@ public final class Tokens {
     String text = "pf_" + Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
     Token token = new Token(hash(text), owner, label, right, clock.instant(), expires);
     registry.put(KIND, token.hash(), encode(token));
-    byHash.put(token.hash(), token);
     return new Issued(text, token);
   }
 
@@ -109,7 +109,7 @@ public final class Tokens {
 
   /// The token with this SHA-256, in hexadecimal digits; null if it does not hold.
   public @Nullable Token holding(String hash) {
-    Token token = byHash.get(hash, this::stored);
+    Token token = cache.get(subject(hash), Token.class, _ -> subject(hash), () -> stored(hash));
     if (token == null) {
       return null;
     }
@@ -123,6 +123,10 @@ public final class Tokens {
     }
     Owner owner = owners.find(name);
     return owner == null || owner.leaving() ? null : token;
+  }
+
+  private static String subject(String hash) {
+    return "token-" + hash;
   }
 
   private @Nullable Token stored(String hash) {
@@ -189,7 +193,7 @@ public final class Tokens {
 
   private void remove(Token token) {
     registry.remove(KIND, token.hash());
-    byHash.invalidate(token.hash());
+    cache.changed(List.of(subject(token.hash())));
   }
 
   // ---- records

@@ -318,6 +318,11 @@ public final class CqlPinStore implements MovablePinStore {
   }
 
   @Override
+  public List<@Nullable PinRequest> requests(List<RequestId> ids) {
+    return lists.requests(ids);
+  }
+
+  @Override
   public RequestPage requests(RequestQuery query, int max, @Nullable String token) {
     return lists.requests(query, max, token);
   }
@@ -325,6 +330,11 @@ public final class CqlPinStore implements MovablePinStore {
   @Override
   public String tokenBehind(RequestId id) {
     return Lists.tokenBehind(id);
+  }
+
+  @Override
+  public RequestId idIn(String token) {
+    return Lists.idIn(token);
   }
 
   @Override
@@ -376,6 +386,11 @@ public final class CqlPinStore implements MovablePinStore {
   @Override
   public Feed changes(long after, int max) {
     return feed.changes(after, max);
+  }
+
+  @Override
+  public String history() {
+    return "cql-" + feed.born();
   }
 
   @Override

@@ -250,6 +250,11 @@ public final class DocumentPinStore implements MovablePinStore {
   }
 
   @Override
+  public RequestId idIn(String token) {
+    return RequestLists.idIn(token);
+  }
+
+  @Override
   public Tally count(RequestQuery query, int max) {
     return requests.count(query, max);
   }
@@ -338,6 +343,11 @@ public final class DocumentPinStore implements MovablePinStore {
                 change.kind() == Change.Kind.DELETED));
       }
     }
+  }
+
+  @Override
+  public String history() {
+    return database.history();
   }
 
   @Override

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -87,6 +88,10 @@ final class RequestLists {
 
   static String token(RequestId behind) {
     return new Newest.Place(behind.millis(), RequestKey.of(behind)).token();
+  }
+
+  static RequestId idIn(String token) {
+    return RequestKey.parse(Objects.requireNonNull(place(token)).key());
   }
 
   private static Newest.@Nullable Place place(@Nullable String token) {
@@ -205,7 +210,7 @@ final class RequestLists {
   /// The newest requests after `behind` whose names match, from the index of names.
   private static List<Newest.Place> named(
       ReadView view, RequestQuery query, NameMatch name, Newest.@Nullable Place behind) {
-    String search = NameMatch.lowerCase(name.text());
+    String search = name.parts().stream().max(Comparator.comparingInt(String::length)).orElse("");
     // The head is the oldest entry that is kept.
     PriorityQueue<Newest.Place> kept = new PriorityQueue<>(Comparator.reverseOrder());
     try (IndexCursor cursor = names(view, query, name).open()) {

@@ -38,7 +38,9 @@ final class ListsPart {
   }
 
   private void run(int pins) throws IOException, InterruptedException {
-    try (ServerProcess server = ServerProcess.start(plan, sets.settled(pins, false))) {
+    try (ServerProcess server =
+        ServerProcess.start(plan, sets.settled(pins, false), SearchPart.INDEXED)) {
+      SearchPart.awaitFeeds(server);
       String token = server.token(PinSets.OWNER);
       long failed = 0;
       try (HeapWatch heap = HeapWatch.start(server)) {

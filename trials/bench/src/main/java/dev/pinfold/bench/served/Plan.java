@@ -43,7 +43,8 @@ record Plan(
       Usage: ./dev bench-pins [OPTIONS] [PART...]
 
       Parts: import post post-loaded lists export start disk memory backup cluster (needs etcd)
-      console (needs chromedriver); all of them without any.
+      console (needs chromedriver) search feeds sinks caches (the last two need micromamba);
+      all of them without any.
         --pins N       pins in the large set (10,000,000; with --quick 50,000)
         --small N      pins in the small set that it is compared with (100,000; 10,000)
         --data DIR     keep the sets of pins here, and use those that are there
@@ -67,6 +68,10 @@ record Plan(
     BACKUP,
     CLUSTER,
     CONSOLE,
+    SEARCH,
+    FEEDS,
+    SINKS,
+    CACHES,
     POST,
     POST_LOADED;
 

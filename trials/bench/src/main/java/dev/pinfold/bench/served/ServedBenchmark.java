@@ -70,6 +70,10 @@ public final class ServedBenchmark {
       case BACKUP -> new BackupPart(plan, sets, report).run();
       case CLUSTER -> new ClusterPart(plan, sets, report).run();
       case CONSOLE -> new ConsolePart(plan, sets, report).run();
+      case SEARCH -> new SearchPart(plan, sets, report).run();
+      case FEEDS -> new FeedsPart(plan, sets, report).run();
+      case SINKS -> new SinksPart(plan, sets, report).run();
+      case CACHES -> new CachesPart(plan, sets, report).run();
       case POST -> post(part, plan, sets.empty("post"), report);
       case POST_LOADED ->
           post(part, plan, sets.copy(sets.settled(plan.pins(), false), "post"), report);

@@ -226,4 +226,9 @@ public final class Lists implements AutoCloseable {
   public void close() {
     chores.close();
   }
+
+  /// The id that a token goes on behind.
+  public static RequestId idIn(String token) {
+    return RequestLists.parse(token);
+  }
 }

@@ -157,7 +157,7 @@ final class RequestLists {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(Entries.bytes(id).array());
   }
 
-  private static RequestId parse(String token) {
+  static RequestId parse(String token) {
     Problem invalid =
         Problem.of(
             Problem.Kind.INVALID,

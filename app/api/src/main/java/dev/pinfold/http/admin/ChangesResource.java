@@ -14,7 +14,7 @@ import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Owners;
 
 /// The feed of changes, and counts.
-final class FeedResource {
+final class ChangesResource {
 
   private static final int CHANGES = 100;
   private static final int CHANGES_MAX = 1_000;
@@ -24,7 +24,7 @@ final class FeedResource {
   private final PinStore store;
   private final Owners owners;
 
-  FeedResource(PinStore store, Owners owners) {
+  ChangesResource(PinStore store, Owners owners) {
     this.store = store;
     this.owners = owners;
   }

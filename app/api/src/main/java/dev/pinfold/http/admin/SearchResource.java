@@ -1,0 +1,84 @@
+package dev.pinfold.http.admin;
+
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.http.Exchange;
+import dev.pinfold.http.exchange.PinStreams;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.RequestId;
+import dev.pinfold.pins.RequestIndex;
+import dev.pinfold.pins.RequestQuery;
+import dev.pinfold.pins.RequestQuery.NameMatch;
+import dev.pinfold.pins.service.RequestSearch;
+import dev.pinfold.pins.service.Services;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/// Finds requests by words of their names, among those of all owners that the caller has.
+record SearchResource(Services services, Supplier<Feeds> feeds) {
+  private static final int PAGE = 20;
+  private static final int PAGE_MAX = 1_000;
+  private static final int WORDS_MAX = 32;
+  private static final int TEXT_MAX = 1_024;
+
+  /// Shorter words are names, even where they can be read as a CID.
+  private static final int CID_CHARS_MIN = 40;
+
+  void search(Exchange exchange) {
+    Parameters parameters =
+        Parameters.of(
+            exchange,
+            "q",
+            "owner",
+            "status",
+            "after",
+            "before",
+            "meta",
+            "meta.",
+            "tag",
+            "priority",
+            "limit",
+            "cursor");
+    int owner =
+        Scope.of(exchange, services.owners())
+            .number(Objects.requireNonNullElse(parameters.text("owner"), "*"));
+    RequestQuery query =
+        with(
+            RequestFilter.read(owner, parameters),
+            Objects.requireNonNullElse(parameters.text("q"), "").strip());
+    int limit = (int) parameters.number("limit", PAGE, 1, PAGE_MAX);
+    RequestId behind = RequestFilter.behind(parameters.text("cursor"));
+    exchange.hold(PinStreams.HELD_BYTES);
+    RequestIndex.Found found = feeds.get().search().list(query, limit, behind);
+    RequestSearch.Page page =
+        found == null
+            ? services.search().list(query, limit, behind)
+            : new RequestSearch.Page(found.requests(), found.next());
+    PinJson pins = new PinJson(services.owners());
+    exchange.json(
+        json -> {
+          json.beginObject().beginArray("pins");
+          page.requests().forEach(request -> pins.request(request, json));
+          json.endArray()
+              .text("next", page.next() == null ? null : page.next().toString())
+              .endObject();
+        });
+  }
+
+  private static RequestQuery with(RequestQuery query, String text) {
+    NameMatch words = new NameMatch(text, NameMatch.Kind.WORDS, true);
+    if (text.length() > TEXT_MAX || words.parts().size() > WORDS_MAX) {
+      throw Parameters.invalid(
+          "q",
+          text.length() + " characters",
+          "up to " + WORDS_MAX + " words in " + TEXT_MAX + " characters");
+    }
+    try {
+      return text.length() < CID_CHARS_MIN
+          ? query.withName(words)
+          : query.withCids(List.of(Cid.parse(text)));
+    } catch (ProblemException _) {
+      return query.withName(words);
+    }
+  }
+}

@@ -1,0 +1,65 @@
+package dev.pinfold.cli.feed;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.command.Column;
+import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.command.Output;
+import dev.pinfold.cli.command.Table;
+import dev.pinfold.cli.command.Watching;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/// `pinfold feed ls`.
+@Command(
+    name = "ls",
+    description = "Lists the feeds, and how far behind they are.",
+    footer = {"", "Examples:", "  pinfold feed ls --watch"})
+final class ListCommand implements Callable<Integer> {
+  @Mixin CommonOptions common = new CommonOptions();
+  @Mixin ServerOptions server = new ServerOptions();
+  @Mixin Watching watching = new Watching();
+
+  @Override
+  public Integer call() throws InterruptedException {
+    ApiClient admin = server.admin();
+    return watching.run(
+        common,
+        () -> print(Objects.requireNonNull(admin.ask("GET", "/v1/feeds", null)).path("feeds")));
+  }
+
+  private void print(JsonNode feeds) {
+    Output output = common.output();
+    if (feeds.isEmpty()) {
+      output.note("the server has no feeds; \"pinfold feed --help\" shows one");
+      return;
+    }
+    try (Table table =
+        output.table(
+            Column.whole("NAME"),
+            Column.whole("STATE"),
+            Column.number("BEHIND"),
+            Column.whole("CHECKED"),
+            Column.whole("ALERTS"),
+            Column.text("TO", 10))) {
+      for (JsonNode feed : feeds) {
+        table.row(
+            feed,
+            feed.path("name").asText(),
+            FeedCommand.state(feed),
+            feed.path("lag_ms").asLong() / 1_000 + "s",
+            FeedCommand.checked(feed, output),
+            feed.path("alerts")
+                .propertyStream()
+                .map(Map.Entry::getKey)
+                .reduce((one, next) -> one + "," + next)
+                .orElse("-"),
+            feed.path("to").asText());
+      }
+    }
+  }
+}

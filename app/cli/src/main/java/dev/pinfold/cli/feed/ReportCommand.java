@@ -1,0 +1,228 @@
+package dev.pinfold.cli.feed;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.core.json.JsonReadFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.node.TextNode;
+import dev.pinfold.backup.targets.Target;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.cli.command.Column;
+import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.cli.command.Json;
+import dev.pinfold.cli.command.OutputFile;
+import dev.pinfold.cli.command.Table;
+import dev.pinfold.cli.server.NodeOptions;
+import dev.pinfold.feeds.RowJson;
+import dev.pinfold.feeds.analytics.ParquetFiles;
+import dev.pinfold.feeds.analytics.Report;
+import dev.pinfold.node.config.FeedConfig;
+import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.config.SinkKind;
+import dev.pinfold.node.feeds.Sinks;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.LocalDate;
+import java.time.YearMonth;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeParseException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `pinfold report`.
+@Command(
+    name = "report",
+    description = "Answers questions about pins and their past, from Parquet files.",
+    footer = {
+      "",
+      "Questions:",
+      "  usage        pins and bytes of each owner in the month: for bills",
+      "  daily        the same at the end of each day",
+      "  growth       how much each owner has gained",
+      "  failures     failed pins by peer",
+      "  shared       content that several owners have now",
+      "  single-copy  pins that one peer alone holds now",
+      "  peer-loss    what would be lost with each peer",
+      "",
+      "Examples:",
+      "  pinfold report usage --month 2026-11 --to november.csv",
+      "  pinfold report --from ./lake --sql 'SELECT count(*) FROM requests'",
+      "SQL has the views pins, requests, placements, daily, holdings and changes."
+    })
+public final class ReportCommand implements Callable<Integer> {
+  private static final int DAYS_MAX = 3_660;
+  private static final ObjectReader ROWS =
+      RowJson.MAPPER
+          .reader()
+          .with(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
+          .without(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES);
+
+  @Mixin CommonOptions common = new CommonOptions();
+  @Mixin NodeOptions node = new NodeOptions();
+
+  @Parameters(
+      paramLabel = "QUESTION",
+      arity = "0..1",
+      description = "One of those below (default: usage).")
+  @Nullable String question;
+
+  @Option(
+      names = "--sql",
+      paramLabel = "SELECT",
+      description = "A question of your own, in DuckDB's SQL.")
+  @Nullable String sql;
+
+  @Option(
+      names = "--month",
+      paramLabel = "YYYY-MM[..YYYY-MM]",
+      description = "The time that is asked about, in UTC (default: this month so far).")
+  @Nullable String month;
+
+  @Option(
+      names = "--from",
+      paramLabel = "FEED|URL",
+      description =
+          "A feed of the configuration, or the url of one (default: the feed to parquet).")
+  @Nullable String from;
+
+  @Option(
+      names = "--to",
+      paramLabel = "FILE",
+      description = "Write to FILE.csv or FILE.parquet; with - as CSV to standard output.")
+  @Nullable String to;
+
+  @Override
+  public Integer call() throws IOException {
+    String select = select();
+    if (to != null && !to.matches("(?i)-|.*\\.(csv|parquet)")) {
+      throw common.usage("--to takes a name that ends in .csv or .parquet");
+    }
+    List<LocalDate> days = days();
+    ParquetFiles files = Sinks.files(feed());
+    try (Target _ = files.target();
+        Report report = Report.over(files, days.getFirst(), days.getLast())) {
+      List<String> columns = report.ask(select);
+      if (to == null) {
+        table(report, columns);
+      } else if (to.equals("-")) {
+        csv(report, columns, line -> common.output().line(line.getBytes(UTF_8)));
+      } else {
+        write(report, columns, to);
+      }
+    } catch (IOException e) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.UNAVAILABLE,
+              "report_failed",
+              "the files cannot be read: " + e.getMessage()),
+          e);
+    }
+    return ExitCode.DONE.number();
+  }
+
+  private String select() throws IOException {
+    if (question != null && (sql != null || !Report.QUESTIONS.contains(question))) {
+      throw common.usage("ask with --sql, or one of " + String.join(", ", Report.QUESTIONS));
+    }
+    return sql == null ? Report.sql(question == null ? "usage" : question) : sql;
+  }
+
+  /// The first and the last.
+  private List<LocalDate> days() {
+    LocalDate today = LocalDate.now(ZoneOffset.UTC);
+    List<YearMonth> months;
+    try {
+      months =
+          month == null
+              ? List.of(YearMonth.from(today))
+              : Stream.of(month.split("\\.\\.", 2)).map(YearMonth::parse).toList();
+    } catch (DateTimeParseException _) {
+      throw common.usage("--month takes a month such as 2026-11, or two: 2026-01..2026-06");
+    }
+    LocalDate first = months.getFirst().atDay(1);
+    LocalDate last = Collections.min(List.of(today, months.getLast().atEndOfMonth()));
+    if (last.isBefore(first) || first.plusDays(DAYS_MAX).isBefore(last)) {
+      throw common.usage("--month takes up to ten years that have begun, the earlier month first");
+    }
+    return List.of(first, last);
+  }
+
+  private FeedConfig feed() {
+    List<FeedConfig> feeds =
+        node.read().feeds().all().stream()
+            .filter(feed -> feed.to() == SinkKind.PARQUET && feed.collection() == null)
+            .filter(feed -> from == null || from.equals(feed.name()) || from.equals(feed.url()))
+            .toList();
+    if (feeds.isEmpty() && from != null) {
+      feeds =
+          NodeConfig.read(
+                  null, Map.of(), Map.of("feeds.from.to", "parquet", "feeds.from.url", from))
+              .feeds()
+              .all();
+    }
+    if (feeds.size() != 1) {
+      throw common.usage(
+          "name the files with --from, or with --config a configuration that has one feed such as feeds: {lake: {to: parquet, url: ./lake}}");
+    }
+    return feeds.getFirst();
+  }
+
+  private void write(Report report, List<String> columns, String name) throws IOException {
+    try (OutputFile file = OutputFile.replacing(Path.of(name))) {
+      if (name.toLowerCase(Locale.ROOT).endsWith(".csv")) {
+        csv(report, columns, file::line);
+      } else {
+        file.copy(report.parquet());
+      }
+      file.commit();
+    }
+  }
+
+  private static void csv(Report report, List<String> columns, Consumer<String> lines)
+      throws IOException {
+    lines.accept(Csv.line(columns.stream().map(TextNode::valueOf)));
+    report.rows(row -> lines.accept(Csv.line(parse(row).valueStream())));
+  }
+
+  private void table(Report report, List<String> columns) throws IOException {
+    Column[] heads =
+        columns.stream()
+            .map(name -> name.toUpperCase(Locale.ROOT))
+            .map(
+                name ->
+                    name.matches(".*(PINS|BYTES|SIZE|DAYS)")
+                        ? Column.number(name)
+                        : Column.whole(name))
+            .toArray(Column[]::new);
+    try (Table table = common.output().table(heads)) {
+      report.rows(
+          row ->
+              table.row(
+                  new Json.Raw(row),
+                  parse(row).valueStream().map(Csv::text).toArray(String[]::new)));
+    }
+  }
+
+  private static JsonNode parse(String row) {
+    try {
+      return ROWS.readTree(row);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package dev.pinfold.cli.feed;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.cli.command.Output;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `pinfold feed status`.
+@Command(
+    name = "status",
+    description = "Tells how a feed is, and which rows its sink refuses.",
+    footer = {
+      "",
+      "Examples:",
+      "  pinfold feed status search",
+      "The exit code is 1 while it fails or has an alert."
+    })
+final class StatusCommand implements Callable<Integer> {
+  @Mixin CommonOptions common = new CommonOptions();
+  @Mixin ServerOptions server = new ServerOptions();
+
+  @Parameters(paramLabel = "FEED", description = "Its name.")
+  String name = "";
+
+  @Option(
+      names = "--limit",
+      paramLabel = "N",
+      defaultValue = "10",
+      description = "How many refused rows to show (default 10).")
+  int limit;
+
+  @Override
+  public Integer call() {
+    ApiClient admin = server.admin();
+    Output output = common.output();
+    JsonNode feed = FeedCommand.ask(admin, "GET", name, "");
+    output.thing(feed, name, "to:       " + feed.path("to").asText());
+    if (output.isText()) {
+      output.line("state:    " + FeedCommand.state(feed));
+      output.line(
+          "position: "
+              + feed.path("position")
+              + ", up to "
+              + feed.path("lag_ms").asLong() / 1_000
+              + " s behind");
+      output.line("checked:  " + FeedCommand.checked(feed, output));
+      feed.optional("failure").ifPresent(failure -> output.line("failure:  " + failure.asText()));
+      feed.path("alerts").forEach(alert -> output.line("alert:    " + alert.asText()));
+    }
+    for (JsonNode refused :
+        FeedCommand.ask(admin, "GET", name, "/refused?limit=" + limit).path("refused")) {
+      String key = refused.path("key").asText();
+      output.thing(
+          refused,
+          key,
+          "refused:  " + key + ": " + refused.path("reason").asText() + " " + refused.path("row"));
+    }
+    return (feed.has("failure") || !feed.path("alerts").isEmpty()
+            ? ExitCode.NOT_FOUND
+            : ExitCode.DONE)
+        .number();
+  }
+}

@@ -1,0 +1,53 @@
+package dev.pinfold.node.config;
+
+import java.util.Locale;
+
+/// The systems that a feed can be carried to, with the form of their addresses and names.
+public enum SinkKind {
+  OPENSEARCH(Forms.HTTP, "https://HOST:9200", Forms.INDEX, "pinfold"),
+  ELASTICSEARCH(Forms.HTTP, "https://HOST:9200", Forms.INDEX, "pinfold"),
+  ALGOLIA("|https?://[^/?#]+/?", "null, or https://HOST", "[\\w-]+", "pinfold"),
+  CLICKHOUSE(Forms.HTTP, "http://HOST:8123", "([A-Za-z_]\\w*\\.)?[A-Za-z_]\\w*", "pinfold"),
+  PARQUET("/.*|" + BackupSettings.S3, "a directory, s3://BUCKET/PREFIX", Forms.INDEX, "pins"),
+  POSTGRESQL(
+      "postgres(ql)?://[^/]+/[^/?]+(\\?.*)?",
+      "postgresql://HOST:5432/DATABASE",
+      "[a-z_][a-z0-9_]*",
+      "pinfold"),
+  MONGODB(
+      "mongodb(\\+srv)?://[^/]+/[^/?]+(\\?.*)?",
+      "mongodb://HOST:27017/DATABASE",
+      "\\w[\\w.-]*",
+      "pinfold"),
+  NEO4J(
+      "(bolt|neo4j)(\\+s)?://[^/]+/?",
+      "bolt://HOST:7687, neo4j+s://HOST",
+      "[a-z][a-z0-9.-]*",
+      "neo4j");
+
+  private static final class Forms {
+    static final String HTTP = "https?://[^?#]+";
+    static final String INDEX = "[a-z0-9][a-z0-9_-]*";
+  }
+
+  final String urls;
+  final String example;
+  final String names;
+  final String usualName;
+
+  SinkKind(String urls, String example, String names, String usualName) {
+    this.urls = urls;
+    this.example = example;
+    this.names = names;
+    this.usualName = usualName;
+  }
+
+  public String word() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  /// Whether it can answer the searches of the server.
+  boolean searches() {
+    return this == OPENSEARCH || this == ELASTICSEARCH;
+  }
+}

@@ -1,0 +1,157 @@
+package dev.pinfold.node.feeds;
+
+import dev.pinfold.base.Disk;
+import dev.pinfold.base.Threads;
+import dev.pinfold.feeds.Sink;
+import dev.pinfold.feeds.Source;
+import dev.pinfold.feeds.carrier.Feed;
+import dev.pinfold.feeds.carrier.FeedPlan;
+import dev.pinfold.feeds.carrier.Notes;
+import dev.pinfold.feeds.search.OpenSearchSink;
+import dev.pinfold.feeds.search.lucene.LuceneIndex;
+import dev.pinfold.feeds.search.lucene.LuceneSink;
+import dev.pinfold.feeds.sources.ChosenPins;
+import dev.pinfold.feeds.sources.OwnerChoice;
+import dev.pinfold.feeds.sources.PinSource;
+import dev.pinfold.http.admin.Feeds;
+import dev.pinfold.node.config.FeedConfig;
+import dev.pinfold.node.config.FeedsConfig;
+import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.config.SinkKind;
+import dev.pinfold.node.config.StoreKind;
+import dev.pinfold.pins.RequestIndex;
+import dev.pinfold.pins.move.Serving;
+import dev.pinfold.pins.service.Services;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The feeds of a server that writes, and its own search index. That one begins when it is first
+/// of use, so a server whose users never search does not pay for it.
+///
+/// Safe for use by many threads.
+public final class FeedWork implements Feeds, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(FeedWork.class);
+
+  /// Fewer requests are walked in milliseconds.
+  private static final long INDEXED_FROM = 10_000;
+
+  /// An index of more pins takes so much disk that the operator is to ask for it.
+  private static final long UNASKED_MAX = 100_000_000;
+
+  private final FeedsConfig config;
+  private final Path data;
+  private final Serving serving;
+  private final Clock clock;
+  private final PinSource pins;
+  private final List<Feed> running = new CopyOnWriteArrayList<>();
+  private volatile RequestIndex search = RequestIndex.NONE;
+  private @Nullable LuceneSink index;
+  private boolean closed;
+
+  public FeedWork(NodeConfig config, Serving serving, Services services) {
+    this.config = config.feeds();
+    this.data = config.data().toAbsolutePath();
+    this.serving = serving;
+    this.clock = services.clock();
+    this.pins = new PinSource(() -> serving.now().pins(), services.owners()::nameOf);
+  }
+
+  /// Starts them; waits for no sink.
+  public void start() {
+    if (config.index() == FeedsConfig.Index.NEVER) {
+      deleteIndex();
+    } else {
+      search = new LuceneIndex(pins, INDEXED_FROM, () -> index(false));
+      serving.use(search);
+      if (config.index() == FeedsConfig.Index.ALWAYS || Files.exists(indexDirectory())) {
+        index(true);
+      }
+    }
+    for (FeedConfig feed : config.all()) {
+      if (feed.collection() == null) {
+        start(feed);
+      } else {
+        LOG.warn(
+            "the feed {} is of documents: `pinfold db feed` carries it, not the server",
+            feed.name());
+      }
+    }
+  }
+
+  private void start(FeedConfig named) {
+    Sink sink = Sinks.of(named, data.resolve("feeds").resolve(named.name()), clock);
+    PinSource all = named.to() == SinkKind.POSTGRESQL ? pins.withEvents() : pins;
+    Source source =
+        named.where().isEmpty() ? all : new ChosenPins(all, new OwnerChoice(named.where()));
+    if (named.name().equals(config.searched())) {
+      search = ((OpenSearchSink) sink).index(pins);
+    }
+    Feed feed =
+        new Feed(
+            Sinks.plan(named, sink),
+            source,
+            sink,
+            new Notes.InRegistry(serving.registry(), named.name()),
+            clock);
+    running.add(feed);
+    feed.start(() -> serving.name().equals(StoreKind.CQL.word()));
+  }
+
+  private Path indexDirectory() {
+    return data.resolve("search-index");
+  }
+
+  private void deleteIndex() {
+    try {
+      Disk.deleteTree(indexDirectory());
+    } catch (IOException e) {
+      LOG.warn("the search index cannot be deleted: {}", e.toString());
+    }
+  }
+
+  private synchronized @Nullable LuceneSink index(boolean isWanted) {
+    if (index == null && !closed && (isWanted || pins.count() <= UNASKED_MAX)) {
+      index = new LuceneSink(indexDirectory());
+      FeedPlan plan =
+          new FeedPlan(
+              FeedsConfig.INDEX,
+              "lucene " + indexDirectory(),
+              index.pace(),
+              Duration.ofDays(1),
+              Duration.ofMinutes(15),
+              true);
+      Feed feed = new Feed(plan, pins, index, new Notes.InDirectory(indexDirectory()), clock);
+      running.add(feed);
+      feed.start(() -> false);
+    }
+    return index;
+  }
+
+  @Override
+  public List<Feed> all() {
+    return List.copyOf(running);
+  }
+
+  @Override
+  public RequestIndex search() {
+    return search;
+  }
+
+  /// Ends them side by side, as each may wait for its sink.
+  @Override
+  public synchronized void close() {
+    closed = true;
+    running.stream()
+        .map(feed -> Thread.startVirtualThread(feed::close))
+        .toList()
+        .forEach(Threads::join);
+  }
+}

@@ -1,0 +1,76 @@
+package dev.pinfold.node.config;
+
+import static dev.pinfold.node.config.ConfigAssertions.mistakes;
+import static dev.pinfold.node.config.ConfigAssertions.parse;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.pinfold.base.ProblemException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class FeedsConfigTest {
+  @Test
+  void allFormsAndLayersNameTheSameFeed() {
+    FeedsConfig nested =
+        parse("feeds: {eu-lake: {to: parquet, url: /lake, where: [a, 1/2]}}").feeds();
+    assertEquals("parquet /lake pins", nested.all().getFirst().place());
+    assertEquals(
+        nested,
+        NodeConfig.parse(
+                "feeds.eu-lake.to: parquet",
+                "",
+                Path.of(""),
+                Map.of("PINFOLD_FEEDS_EU_LAKE_WHERE", "a,1/2"),
+                Map.of("feeds.eu-lake.url", "file:///lake"))
+            .feeds());
+    assertEquals(
+        1,
+        NodeConfig.mistakes(
+                assertThrows(
+                        ProblemException.class,
+                        () ->
+                            NodeConfig.read(null, Map.of("PINFOLD_FEEDS_LAKE_WHRE", "a"), Map.of()))
+                    .problem())
+            .size());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "feeds: {a: }                                                | names no system",
+        "feeds: [a]                                                  | not a group of keys",
+        "feeds.A_b: {to: parquet}                                    | not the name of a feed",
+        "feeds.index: {to: parquet, url: /l}                         | own search index",
+        "feeds.a: {to: opensearch, url: \"localhost:9200\"}          | feeds.a.url",
+        "feeds.a: {to: postgresql, url: \"postgresql://h\"}          | HOST:5432/DATABASE",
+        "feeds.a: {to: mongodb, url: \"mongodb://u:hush@h/d\"}       | credentials have no place",
+        "feeds.a: {to: postgresql, url: \"postgres://h/d?password=hush\"} | credentials have no place",
+        "feeds.a: {to: parquet, url: /l, password: hush}             | no such key",
+        "feeds.a: {to: parquet, url: /l, where: 3/2}                 | a choice of owners",
+        "feeds.a: {to: parquet, url: /l, where: }                    | there is no value",
+        "feeds.a: {to: parquet, url: /l, what: documents/b, where: a} | no effect",
+        "feeds.a: {to: opensearch, url: \"http://h\", ca-file: pom.xml} | no effect",
+        "feeds.a: {to: clickhouse, url: \"http://h\", name: a-b}     | no name for clickhouse",
+        "feeds.a: {to: algolia, user: APP}                           | algolia needs it",
+        "feeds: {a: {to: parquet, url: /l}, b: {to: parquet, url: /l}} | the feed a writes there",
+        "search.feed: a                                              | can answer searches",
+        "redis.url: redis://h                                        | needs store: cql",
+        "redis.url: redis://:hush@h                                  | credentials have no place",
+        "http-cache.purge-url: http://h                              | needs http-cache.shared-for",
+        "admin.url: https://u:hush@h                                 | credentials have no place",
+      })
+  void whatWouldNotDoAsItSaysIsRefused(String yaml, String words) {
+    List<String> found = mistakes(yaml);
+    assertEquals(1, found.size(), found::toString);
+    assertTrue(found.getFirst().contains(words), found::toString);
+    assertFalse(found.getFirst().contains("hush"));
+  }
+}

@@ -1,0 +1,229 @@
+package dev.pinfold.feeds.analytics;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pinfold.base.Disk;
+import dev.pinfold.base.SipHash;
+import dev.pinfold.feeds.Batch;
+import dev.pinfold.feeds.Copy;
+import dev.pinfold.feeds.Page;
+import dev.pinfold.feeds.PinRow;
+import dev.pinfold.feeds.Row;
+import dev.pinfold.feeds.RowJson;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Gathers rows as lines of JSON, of which DuckDB makes a file with each save, at midnight, and
+/// when they are many. For a walk it reads keys and digests of all files once.
+final class ParquetCopy implements Copy {
+  private static final long LINES_BYTES_MAX = 256 << 20;
+
+  /// @param files how many there were: with fewer, the progress does not hold
+  record Saved(String progress, int files) {}
+
+  private final ParquetFiles files;
+  private final Row.Kind kind;
+  private final Path scratch;
+  private final Path lines;
+  private final Clock clock;
+  private final Duck duck;
+  private LocalDate day = LocalDate.EPOCH;
+  private long lastStamp;
+  private int count;
+
+  /// Whether the table `known` has all rows of the files and the lines.
+  private boolean knows;
+
+  ParquetCopy(ParquetFiles files, Row.Kind kind, Path scratch, Clock clock) throws IOException {
+    this.files = files;
+    this.kind = kind;
+    this.scratch = scratch;
+    this.lines = scratch.resolve("rows.ndjson");
+    this.clock = clock;
+    this.count = files.names().size();
+    Disk.deleteTree(scratch);
+    Files.createDirectories(scratch);
+    this.duck = new Duck(scratch, 1, "512MB");
+  }
+
+  private String progressName() {
+    return "_feeds/" + files.folder() + ".json";
+  }
+
+  @Override
+  public @Nullable String progress() throws IOException {
+    byte[] json = files.target().get(progressName());
+    Saved saved = json == null ? null : RowJson.read(json, Saved.class);
+    return saved == null || files.names().size() < saved.files() ? null : saved.progress();
+  }
+
+  @Override
+  public void save(String progress, long stamp) throws IOException {
+    flush();
+    files.target().put(progressName(), RowJson.write(new Saved(progress, count)));
+  }
+
+  @Override
+  public boolean buffers() {
+    return true;
+  }
+
+  @Override
+  public Map<String, Refusal> write(Batch batch) throws IOException {
+    LocalDate today = LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC);
+    if (!today.equals(day) || lines.toFile().length() >= LINES_BYTES_MAX) {
+      flush();
+    }
+    day = today;
+    lastStamp = batch.stamp();
+    byte[] more = lines(batch);
+    Files.write(lines, more, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    if (knows) {
+      learn(rowsOf(Files.write(scratch.resolve("batch.ndjson"), more)));
+    }
+    return Map.of();
+  }
+
+  private byte[] lines(Batch batch) {
+    return RowJson.bytes(
+        json -> {
+          for (Row row : batch.rows()) {
+            RowJson.line(
+                json,
+                _ -> {
+                  row.columns(json);
+                  RowJson.time(
+                      "changed",
+                      row instanceof PinRow pin ? pin.pin().updated() : clock.instant(),
+                      json);
+                  json.writeBooleanField("removed", false);
+                  json.writeNumberField("stamp", batch.stamp());
+                  json.writeNumberField("digest", digest(row));
+                });
+          }
+          for (Map.Entry<String, Instant> removed : batch.removed().entrySet()) {
+            RowJson.line(
+                json,
+                _ -> {
+                  json.writeStringField(kind.key(), removed.getKey());
+                  RowJson.time("changed", removed.getValue(), json);
+                  json.writeBooleanField("removed", true);
+                  json.writeNumberField("stamp", batch.stamp());
+                  json.writeNumberField("digest", 0);
+                });
+          }
+        });
+  }
+
+  private static long digest(Row row) {
+    byte[] line = RowJson.bytes(json -> RowJson.line(json, row::columns));
+    return SipHash.hash(0, 0, line, 0, line.length);
+  }
+
+  private String rowsOf(Path ndjson) {
+    return "read_ndjson("
+        + Duck.file(ndjson)
+        + ", hive_partitioning = false, maximum_object_size = 40000000, columns = "
+        + ParquetFiles.columns(kind)
+        + ")";
+  }
+
+  private void flush() throws IOException {
+    if (Files.exists(lines)) {
+      Path file = scratch.resolve("rows.parquet");
+      duck.run(
+          "COPY (FROM "
+              + rowsOf(lines)
+              + ") TO "
+              + Duck.literal(file)
+              + " (FORMAT parquet, COMPRESSION snappy, PARQUET_VERSION v1)");
+      files.target().put(files.name(day, lastStamp), Files.readAllBytes(file));
+      count++;
+      Files.delete(file);
+      Files.delete(lines);
+    }
+  }
+
+  private void learn(String rows) throws IOException {
+    duck.run("INSERT INTO known SELECT " + kind.key() + ", stamp, digest FROM " + rows);
+  }
+
+  private void know() throws IOException {
+    if (knows) {
+      return;
+    }
+    duck.run("CREATE OR REPLACE TABLE known (key VARCHAR, stamp BIGINT, digest BIGINT)");
+    for (String name : files.names()) {
+      Path file = files.local(name, scratch);
+      learn(Duck.rowsOf(List.of(file)));
+      if (file.startsWith(scratch)) {
+        Files.delete(file);
+      }
+    }
+    if (Files.exists(lines)) {
+      learn(rowsOf(lines));
+    }
+    duck.run(
+        "CREATE OR REPLACE TABLE known AS SELECT key, max(stamp) AS stamp, arg_max(digest, stamp) AS digest FROM known GROUP BY key ORDER BY key");
+    knows = true;
+  }
+
+  /// What some keys have now, as `expression`; nothing for those without a row.
+  private Set<String> present(List<String> keys, String expression) throws IOException {
+    Set<String> found = new HashSet<>();
+    duck.each(
+        found::add,
+        "SELECT "
+            + expression
+            + " FROM known WHERE key IN (SELECT unnest(from_json(?, '[\"VARCHAR\"]'))) GROUP BY key HAVING arg_max(digest, stamp) <> 0",
+        new String(RowJson.write(keys), UTF_8));
+    return found;
+  }
+
+  @Override
+  public List<Row> differing(List<Row> rows) throws IOException {
+    know();
+    Set<String> digests = present(rows.stream().map(Row::key).toList(), "arg_max(digest, stamp)");
+    return rows.stream().filter(row -> !digests.contains(String.valueOf(digest(row)))).toList();
+  }
+
+  @Override
+  public Page<String> keys(@Nullable String after, int max) throws IOException {
+    know();
+    List<String> keys = new ArrayList<>();
+    duck.each(
+        keys::add,
+        "SELECT key FROM known WHERE key > ? AND digest <> 0 ORDER BY key LIMIT " + max,
+        after == null ? "" : after);
+    Page<String> page =
+        new Page<>(List.copyOf(present(keys, "key")), Page.ofKeys(keys, max).next());
+    if (page.next() == null) {
+      distrust();
+    }
+    return page;
+  }
+
+  @Override
+  public void distrust() throws IOException {
+    knows = false;
+    duck.run("DROP TABLE IF EXISTS known");
+  }
+
+  @Override
+  public void close() throws IOException {
+    duck.close();
+    Disk.deleteTree(scratch);
+  }
+}

@@ -1,0 +1,54 @@
+package dev.pinfold.feeds.analytics;
+
+import dev.pinfold.backup.targets.DirectoryTarget;
+import dev.pinfold.backup.targets.Target;
+import dev.pinfold.feeds.Row;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.LocalDate;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/// The files of a feed: `FOLDER/DAY-STAMP.parquet`, never changed once they are there.
+public record ParquetFiles(Target target, String folder) {
+  private static final Pattern NAME = Pattern.compile("[^/]+/\\d{4}-\\d\\d-\\d\\d-\\d+\\.parquet");
+
+  /// The columns of the files with their types, for DuckDB. They are a format: docs/analytics.md.
+  static String columns(Row.Kind kind) {
+    String row =
+        kind == Row.Kind.DOCUMENTS
+            ? "id: 'VARCHAR', document: 'VARCHAR',"
+            : """
+            cid: 'VARCHAR', status: 'VARCHAR', size: 'BIGINT', replication_min: 'INTEGER', replication_max: 'INTEGER',
+            updated: 'TIMESTAMPTZ',
+            requests: 'STRUCT(id VARCHAR, owner VARCHAR, owner_id INTEGER, name VARCHAR, priority VARCHAR,
+              created TIMESTAMPTZ, expires TIMESTAMPTZ, tags VARCHAR[], metadata STRUCT(key VARCHAR, value VARCHAR)[])[]',
+            placements: 'STRUCT(peer VARCHAR, status VARCHAR, attempts INTEGER, error VARCHAR, since TIMESTAMPTZ)[]',
+            """;
+    return "{"
+        + row
+        + " changed: 'TIMESTAMPTZ', removed: 'BOOLEAN', stamp: 'BIGINT', digest: 'BIGINT'}";
+  }
+
+  String name(LocalDate day, long stamp) {
+    return folder + "/" + day + "-" + stamp + ".parquet";
+  }
+
+  List<String> names() throws IOException {
+    return target.list(folder).keySet().stream().filter(NAME.asMatchPredicate()).toList();
+  }
+
+  /// A file on this machine: where it lies, or a copy in a directory.
+  Path local(String name, Path scratch) throws IOException {
+    if (target instanceof DirectoryTarget) {
+      return Path.of(target.location(), name);
+    }
+    byte[] bytes = target.get(name);
+    if (bytes == null) {
+      throw new NoSuchFileException(target.location() + name);
+    }
+    return Files.write(scratch.resolve(name.substring(folder.length() + 1)), bytes);
+  }
+}

@@ -1,0 +1,162 @@
+package dev.pinfold.feeds.caches;
+
+import dev.pinfold.base.Seldom;
+import dev.pinfold.feeds.Remote;
+import dev.pinfold.pins.Registry;
+import io.lettuce.core.ScriptOutputType;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Tells the other servers of a store what this one changes, and gathers their [News]. A message is
+/// `TIME SERVER NUMBER SUBJECT…`.
+///
+/// Safe for use by many threads.
+public final class Channel implements AutoCloseable {
+  private static final System.Logger LOG = System.getLogger(Channel.class.getName());
+  private static final Duration BEAT = Duration.ofMillis(150);
+  private static final Duration LOOK = Duration.ofMillis(500);
+  private static final Pattern MESSAGE = Pattern.compile("(\\d{1,16}) (\\S+) (\\d{1,18}) (.*)");
+
+  /// Beats without their echo after which the connection is taken for dead.
+  private static final int UNHEARD_MAX = 10;
+
+  private static final String PUBLISH =
+      """
+      local clock = redis.call('TIME')
+      local last = math.max(tonumber(redis.pcall('GET', KEYS[1])) or 0, tonumber(ARGV[1]))
+      local time = string.format('%.0f', math.max(clock[1] * 1e6 + clock[2], last + 1))
+      redis.call('SET', KEYS[1], time, 'EX', 60)
+      redis.call('PUBLISH', KEYS[1], time .. ' ' .. ARGV[2])
+      return tonumber(time)
+      """;
+
+  final RedisLink link;
+  final News news = new News(System::nanoTime);
+  final String prefix;
+  final String secret;
+
+  private final String self = UUID.randomUUID().toString();
+  private final Registry registry;
+  private final Clock clock;
+  private final ScheduledExecutorService threads =
+      Executors.newScheduledThreadPool(2, Thread.ofPlatform().name("redis").daemon().factory());
+  private final Seldom seldom = new Seldom();
+
+  /// The last message that may be lost: nothing holds before a later one has come back.
+  private final AtomicLong lost = new AtomicLong();
+
+  private long sent;
+  private int unheard;
+  private long signedNanos = System.nanoTime();
+
+  /// Enters this server in the roster; waits for the store, and not for Redis.
+  public Channel(Remote redis, Registry registry, Clock clock) {
+    this.registry = registry;
+    this.clock = clock;
+    Roster roster = Roster.sign(registry, self, true, clock.millis());
+    this.prefix = roster.prefix();
+    this.secret = roster.secret();
+    this.link = new RedisLink(redis);
+    news.expect(roster.servers().keySet());
+    repeat(BEAT, this::beat);
+    repeat(LOOK, this::look);
+  }
+
+  private void repeat(Duration pause, Runnable step) {
+    Runnable lasting =
+        () -> {
+          try {
+            step.run();
+          } catch (RuntimeException e) {
+            seldom.say(
+                "",
+                more ->
+                    LOG.log(System.Logger.Level.WARNING, "the shared cache fails: " + e + more));
+          }
+        };
+    Future<?> _ =
+        threads.scheduleWithFixedDelay(lasting, 0, pause.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private void beat() {
+    unheard = news.hears(self) ? 0 : unheard + 1;
+    if (unheard > UNHEARD_MAX) {
+      unheard = 0;
+      link.reset();
+    }
+    link.connect(prefix + "news", this::hear);
+    tell(List.of());
+  }
+
+  private void look() {
+    if (System.nanoTime() - signedNanos >= Roster.RENEW.toNanos()) {
+      Roster.sign(registry, self, true, clock.millis());
+      signedNanos = System.nanoTime();
+    }
+    Set<String> servers = new HashSet<>(Roster.in(registry).servers().keySet());
+    servers.add(self);
+    news.expect(servers);
+  }
+
+  private void hear(String message) {
+    Matcher parts = MESSAGE.matcher(message);
+    if (parts.matches()) {
+      news.hear(
+          Long.parseLong(parts.group(1)),
+          parts.group(2),
+          Long.parseLong(parts.group(3)),
+          List.of(parts.group(4).split(" ", -1)));
+    }
+  }
+
+  /// Tells of changes. This server knows of them when it returns.
+  void tell(Collection<String> subjects) {
+    String named = String.join(" ", subjects);
+    long number;
+    Supplier<@Nullable Long> answer;
+    synchronized (this) {
+      number = ++sent;
+      answer =
+          link.<Long>send(
+              redis ->
+                  redis.eval(
+                      PUBLISH,
+                      ScriptOutputType.INTEGER,
+                      new String[] {prefix + "news"},
+                      Long.toString(news.now()),
+                      self + " " + number + " " + named));
+    }
+    Long time = answer.get();
+    if (time == null) {
+      lost.accumulateAndGet(number, Math::max);
+    } else {
+      news.mark(time, subjects);
+    }
+  }
+
+  /// Whether it hears all servers, so that caches may answer.
+  public boolean isWhole() {
+    return news.silent() == 0 && news.number(self) > lost.get();
+  }
+
+  @Override
+  public void close() {
+    threads.close();
+    link.close();
+    Roster.sign(registry, self, false, clock.millis());
+  }
+}

@@ -1,0 +1,137 @@
+package dev.pinfold.feeds.caches;
+
+import dev.pinfold.base.Seldom;
+import dev.pinfold.base.Threads;
+import dev.pinfold.feeds.Remote;
+import dev.pinfold.pins.ReadCache;
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Gatherers;
+import org.jspecify.annotations.Nullable;
+
+/// Tells an HTTP cache which answers have changed, by `POST` with their tags in `Surrogate-Key`.
+/// Nobody waits for it: a purge that is lost leaves an answer to the end of its time.
+///
+/// Safe for use by many threads.
+public final class Purger implements AutoCloseable {
+  /// The tag that every answer has.
+  public static final String ALL = "pinfold";
+
+  private static final System.Logger LOG = System.getLogger(Purger.class.getName());
+  private static final Duration PAUSE = Duration.ofMillis(200);
+
+  /// Tags in a header of 8 KiB.
+  private static final int TAGS_MAX = 100;
+
+  /// More are purged at once, with all others.
+  private static final int WAITING_MAX = 2_000;
+
+  private final Remote remote;
+  private final HttpClient client =
+      HttpClient.newBuilder()
+          .version(HttpClient.Version.HTTP_1_1)
+          .connectTimeout(Remote.CONNECTING)
+          .build();
+  private final Set<String> waiting = new HashSet<>();
+  private final LongAdder failures = new LongAdder();
+  private final Seldom seldom = new Seldom();
+  private final Thread thread;
+
+  /// @param remote whose secret is sent as `Fastly-Key`
+  public Purger(Remote remote) {
+    this.remote = remote;
+    this.thread = Thread.ofVirtual().name("purger").start(this::run);
+  }
+
+  /// A cache whose changes are purged, too.
+  ///
+  /// @param tags of some subjects
+  public ReadCache behind(ReadCache cache, UnaryOperator<Collection<String>> tags) {
+    return new ReadCache() {
+      @Override
+      public <T extends Record> @Nullable T get(
+          String key, Class<T> type, Function<T, String> subject, Supplier<@Nullable T> read) {
+        return cache.get(key, type, subject, read);
+      }
+
+      @Override
+      public void changed(Collection<String> subjects) {
+        cache.changed(subjects);
+        add(tags.apply(subjects));
+      }
+    };
+  }
+
+  public long failures() {
+    return failures.sum();
+  }
+
+  private synchronized void add(Collection<String> tags) {
+    waiting.addAll(tags);
+    if (waiting.size() > WAITING_MAX || waiting.contains(ALL)) {
+      waiting.clear();
+      waiting.add(ALL);
+    }
+  }
+
+  private synchronized List<List<String>> take() {
+    List<List<String>> groups = waiting.stream().gather(Gatherers.windowFixed(TAGS_MAX)).toList();
+    waiting.clear();
+    return groups;
+  }
+
+  private void run() {
+    try {
+      while (true) {
+        Thread.sleep(PAUSE);
+        purge();
+      }
+    } catch (InterruptedException _) {
+      client.shutdownNow();
+    }
+  }
+
+  private void purge() throws InterruptedException {
+    try {
+      for (List<String> tags : take()) {
+        HttpRequest.Builder request =
+            HttpRequest.newBuilder(remote.url())
+                .timeout(Remote.CONNECTING)
+                .header("Surrogate-Key", String.join(" ", tags))
+                .POST(HttpRequest.BodyPublishers.noBody());
+        if (remote.secret() != null) {
+          request.header("Fastly-Key", remote.secret());
+        }
+        int status =
+            client.send(request.build(), HttpResponse.BodyHandlers.discarding()).statusCode();
+        if (status / 100 != 2) {
+          throw new IOException("it answers " + status);
+        }
+      }
+    } catch (IOException e) {
+      failures.increment();
+      add(List.of(ALL));
+      seldom.say(
+          "",
+          more -> LOG.log(System.Logger.Level.WARNING, remote + " takes no purge: " + e + more));
+      Thread.sleep(PAUSE.multipliedBy(10));
+    }
+  }
+
+  @Override
+  public void close() {
+    thread.interrupt();
+    Threads.join(thread);
+  }
+}

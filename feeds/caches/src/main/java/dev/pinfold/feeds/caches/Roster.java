@@ -1,0 +1,56 @@
+package dev.pinfold.feeds.caches;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pinfold.feeds.RowJson;
+import dev.pinfold.pins.Registry;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/// The servers that share a store and a Redis. It is a record of the store, so it is known while
+/// Redis is away.
+///
+/// @param secret with which values in Redis are signed
+/// @param servers until when each counts, in milliseconds since 1970
+record Roster(String secret, Map<String, Long> servers) {
+  static final Duration RENEW = Duration.ofSeconds(5);
+
+  private static final Duration COUNTS = Duration.ofSeconds(20);
+  private static final String KIND = "rosters";
+  private static final String ID = "redis";
+
+  static Roster in(Registry registry) {
+    return parse(registry.get(KIND, ID));
+  }
+
+  private static Roster parse(byte @Nullable [] json) {
+    return json == null
+        ? new Roster(UUID.randomUUID() + "" + UUID.randomUUID(), Map.of())
+        : RowJson.read(json, Roster.class);
+  }
+
+  /// Enters a server or strikes it out, and those whose time is over.
+  static Roster sign(Registry registry, String server, boolean stays, long now) {
+    return parse(
+        registry.update(
+            KIND,
+            ID,
+            json -> {
+              Roster before = parse(json);
+              Map<String, Long> servers = new TreeMap<>(before.servers());
+              servers.put(server, stays ? now + COUNTS.toMillis() : 0);
+              servers.values().removeIf(until -> until < now);
+              return RowJson.write(new Roster(before.secret(), servers));
+            }));
+  }
+
+  /// What the keys of this store begin with.
+  String prefix() {
+    return "pinfold:"
+        + UUID.nameUUIDFromBytes(secret.getBytes(UTF_8)).toString().substring(24)
+        + ":";
+  }
+}

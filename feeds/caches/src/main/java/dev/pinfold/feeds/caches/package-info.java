@@ -1,0 +1,5 @@
+/// Caches that servers share or stand behind, and how they learn of changes: docs/caches.md.
+@NullMarked
+package dev.pinfold.feeds.caches;
+
+import org.jspecify.annotations.NullMarked;

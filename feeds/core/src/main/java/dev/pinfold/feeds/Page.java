@@ -1,0 +1,14 @@
+package dev.pinfold.feeds;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// A step of a walk.
+///
+/// @param next where to go on; null at the end
+public record Page<T>(List<T> items, @Nullable String next) {
+  /// Keys in their order, of which `max` were asked for.
+  public static Page<String> ofKeys(List<String> keys, int max) {
+    return new Page<>(keys, keys.size() < max ? null : keys.getLast());
+  }
+}

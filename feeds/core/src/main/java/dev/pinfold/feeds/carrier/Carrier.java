@@ -1,0 +1,293 @@
+package dev.pinfold.feeds.carrier;
+
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.feeds.Copy;
+import dev.pinfold.feeds.Page;
+import dev.pinfold.feeds.Row;
+import dev.pinfold.feeds.Source;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps one open copy right, a step at a time. Changes come first; between them it walks all rows
+/// if the copy is new, of another time, or due for a check. So a long walk never falls out of the
+/// feed.
+///
+/// Used by one thread.
+final class Carrier {
+  private static final System.Logger LOG = System.getLogger(Carrier.class.getName());
+
+  /// Keys by which it is judged whether a copy would lose all that it has.
+  private static final int SAMPLE = 1_000;
+
+  /// Rows that a heartbeat compares.
+  private static final int SPOT = 16;
+
+  /// A check that nobody waits for rests this many times as long as it works.
+  private static final int REST = 4;
+
+  private final FeedPlan plan;
+  private final Source source;
+  private final Differences differences;
+  private final Delivery delivery;
+  private final SetAside aside;
+  private final Clock clock;
+  private final long build;
+
+  /// Null while the copy has none that holds.
+  private @Nullable Progress progress;
+
+  private @Nullable Progress saved;
+  private @Nullable String spot;
+  private boolean held;
+  private boolean behind;
+  private long followNanos = System.nanoTime();
+  private long walkNanos = followNanos;
+  private long beatNanos = followNanos;
+
+  /// @param build the order to rebuild that the copy is for; 0 for the copy that people use
+  Carrier(
+      FeedPlan plan, Source source, SetAside aside, LongAdder carried, Clock clock, long build) {
+    this.plan = plan;
+    this.source = source;
+    this.differences = new Differences(source);
+    this.delivery = new Delivery(source, plan.pace(), aside, carried);
+    this.aside = aside;
+    this.clock = clock;
+    this.build = build;
+  }
+
+  @Nullable Progress progress() {
+    return progress;
+  }
+
+  /// Whether it waits for a yes.
+  boolean isHeld() {
+    return held;
+  }
+
+  /// Whether the copy is whole, and had all changes when it last looked.
+  boolean isCurrent() {
+    return progress != null && progress.whole() && !behind;
+  }
+
+  SetAside aside() {
+    return aside;
+  }
+
+  /// Takes up a copy that was just opened.
+  void adopt(Copy copy) throws IOException {
+    Progress found = stored(copy);
+    if (copy.buffers() || !Objects.equals(found, saved)) {
+      progress = found;
+    }
+    if (saved != null) {
+      delivery.shrink();
+    }
+    saved = found;
+    behind = true;
+    delivery.stampAbove(found == null ? 0 : found.stamp(), clock.millis());
+    if (progress != null && progress.history().equals(source.history())) {
+      save(copy, progress);
+    }
+  }
+
+  static @Nullable Progress stored(Copy copy) throws IOException {
+    String json = copy.progress();
+    return json == null ? null : Progress.parse(json);
+  }
+
+  /// Does what is due.
+  ///
+  /// @return nanoseconds until more is
+  long step(Copy copy, Orders orders) throws IOException {
+    if (progress == null || !progress.history().equals(source.history())) {
+      begin(copy, orders);
+      return held ? plan.pace().heartbeat().toNanos() : 0;
+    }
+    try {
+      advance(copy, orders);
+    } catch (ProblemException e) {
+      if (!e.problem().code().equals("changes_gone")) {
+        throw e;
+      }
+      progress = null;
+    }
+    if (build == 0) {
+      aside.save();
+    }
+    if (progress == null || behind) {
+      return 0;
+    }
+    long now = System.nanoTime();
+    return Math.min(followNanos - now, progress.walk() == null ? Long.MAX_VALUE : walkNanos - now);
+  }
+
+  private Progress known() {
+    return Objects.requireNonNull(progress);
+  }
+
+  private void advance(Copy copy, Orders orders) throws IOException {
+    if (behind || System.nanoTime() - followNanos >= 0) {
+      follow(copy);
+    }
+    Progress.Walk walk = known().walk();
+    boolean isAsked = orders.check() > known().answered();
+    if (walk == null && (isAsked || isCheckDue())) {
+      beginCheck(copy, orders);
+    } else if (walk != null && !behind && System.nanoTime() - walkNanos >= 0) {
+      long start = System.nanoTime();
+      walk(copy, walk);
+      boolean rests =
+          walk.purpose() == Progress.Purpose.CHECK && !isAsked && walk.differences() == 0;
+      walkNanos = start + (rests ? (1 + REST) * (System.nanoTime() - start) : 0);
+    }
+    if (System.nanoTime() - beatNanos >= 0) {
+      beat(copy, orders);
+    }
+  }
+
+  private boolean isCheckDue() {
+    return !plan.checkEvery().isZero()
+        && Math.abs(clock.millis() - known().checked()) >= plan.checkEvery().toMillis();
+  }
+
+  private void begin(Copy copy, Orders orders) throws IOException {
+    progress = null;
+    String history = source.history();
+    long position = source.last();
+    List<String> sample = copy.keys(null, SAMPLE).items();
+    boolean asks = build == 0 && !plan.disposable() && !orders.mayEmpty();
+    held = asks && 10L * differences.absent(sample).size() > 9L * sample.size();
+    if (held) {
+      return;
+    }
+    LOG.log(System.Logger.Level.INFO, "the feed " + plan.name() + " copies all rows");
+    Progress.Purpose purpose =
+        sample.isEmpty() && saved == null ? Progress.Purpose.FILL : Progress.Purpose.COPY;
+    save(
+        copy,
+        new Progress(
+            history, position, 0, build, Progress.Walk.of(purpose, orders.check()), 0, 0, 0));
+    delivery.carry(copy, asOfNow(aside.recount()));
+  }
+
+  private void beginCheck(Copy copy, Orders orders) throws IOException {
+    copy.distrust();
+    delivery.carry(copy, asOfNow(aside.recount()));
+    progress = known().with(Progress.Walk.of(Progress.Purpose.CHECK, orders.check()));
+  }
+
+  private Map<String, Instant> asOfNow(List<String> keys) {
+    Map<String, Instant> timed = new LinkedHashMap<>();
+    Instant now = clock.instant();
+    keys.forEach(key -> timed.put(key, now));
+    return timed;
+  }
+
+  private void follow(Copy copy) throws IOException {
+    long end = source.last();
+    long position = known().position();
+    Map<String, Instant> keys = new LinkedHashMap<>();
+    boolean more;
+    do {
+      Source.Changes changes = source.changes(position, delivery.size());
+      keys.putAll(changes.keys());
+      more = changes.last() > position && changes.last() < end;
+      position = changes.last();
+    } while (more && keys.size() < delivery.size());
+    delivery.carry(copy, keys);
+    behind = more;
+    followNanos = System.nanoTime() + plan.pace().pause().toNanos();
+    // Numbers of a store that has begun to serve meanwhile mean something else.
+    if (known().history().equals(source.history())) {
+      progress = known().at(position);
+      if (isCurrent()) {
+        copy.reached(known().history(), position);
+      }
+    }
+  }
+
+  private void walk(Copy copy, Progress.Walk walk) throws IOException {
+    Page<?> page;
+    List<Row> rows = List.of();
+    List<String> surplus = List.of();
+    if (walk.sweeps()) {
+      Page<String> keys = copy.keys(walk.after(), delivery.size());
+      surplus = differences.absent(keys.items());
+      page = keys;
+    } else {
+      Page<Row> read = source.page(walk.after(), delivery.size());
+      rows =
+          walk.purpose() == Progress.Purpose.FILL || read.items().isEmpty()
+              ? read.items()
+              : copy.differing(read.items());
+      page = read;
+    }
+    Set<String> wrong = new HashSet<>();
+    if (walk.purpose() == Progress.Purpose.CHECK) {
+      wrong =
+          differences.unexplained(
+              walk.sweeps() ? surplus : rows.stream().map(Row::key).toList(), known().position());
+    }
+    wrong.removeAll(delivery.write(copy, rows, asOfNow(surplus)));
+    Progress next = known().behind(page, wrong.size(), clock.millis());
+    if (next.walk() != null) {
+      progress = next;
+      return;
+    }
+    save(copy, next);
+    behind = true;
+    if (next.differences() > 0) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "the feed " + plan.name() + " has mended " + next.differences() + " rows that differed");
+    }
+  }
+
+  /// Notices a sink that was emptied, restored or written by another, and saves the progress.
+  private void beat(Copy copy, Orders orders) throws IOException {
+    if (!Objects.equals(stored(copy), saved)) {
+      throw new IOException("the sink has lost its place, or another server writes to it");
+    }
+    if (!copy.buffers() && !behind && known().walk() == null) {
+      Page<Row> some = source.page(spot, SPOT);
+      List<Row> rows = some.items().stream().filter(row -> !aside.mayHave(row.key())).toList();
+      List<String> keys =
+          rows.isEmpty() ? List.of() : copy.differing(rows).stream().map(Row::key).toList();
+      if (!differences.unexplained(keys, known().position()).isEmpty()) {
+        beginCheck(copy, orders);
+      }
+      spot = some.next();
+    }
+    beatNanos = System.nanoTime() + plan.pace().heartbeat().toNanos();
+    if (!known().equals(saved)) {
+      save(copy, known());
+    }
+  }
+
+  /// Saves the progress before the copy is closed, if the sink is still as it was left.
+  void leave(Copy copy) throws IOException {
+    if (progress != null && !progress.equals(saved) && Objects.equals(stored(copy), saved)) {
+      save(copy, known());
+    }
+  }
+
+  private void save(Copy copy, Progress reached) throws IOException {
+    if (build == 0) {
+      aside.save();
+    }
+    Progress stamped = reached.stamped(delivery.nextStamp());
+    copy.save(stamped.json(), stamped.stamp());
+    progress = stamped;
+    saved = stamped;
+  }
+}

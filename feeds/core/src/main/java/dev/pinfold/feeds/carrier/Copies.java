@@ -1,0 +1,212 @@
+package dev.pinfold.feeds.carrier;
+
+import dev.pinfold.base.Disk;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.Seldom;
+import dev.pinfold.feeds.Copy;
+import dev.pinfold.feeds.Sink;
+import dev.pinfold.feeds.Source;
+import dev.pinfold.feeds.carrier.FeedStatus.State;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileSystemException;
+import java.time.Clock;
+import java.util.Objects;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/// The copy that people use, and during a rebuild the one that replaces it. Each has a carrier and
+/// a position of its own, so a rebuild also replaces a copy that takes nothing any more.
+///
+/// Used by one thread.
+final class Copies {
+  private static final System.Logger LOG = System.getLogger(Copies.class.getName());
+
+  private final FeedPlan plan;
+  private final Source source;
+  private final Sink sink;
+  private final Notes notes;
+  private final Clock clock;
+  private final LongAdder carried = new LongAdder();
+  private final Seldom seldom = new Seldom();
+  private @Nullable Retrying live;
+  private @Nullable Retrying next;
+  private long failures;
+
+  Copies(FeedPlan plan, Source source, Sink sink, Notes notes, Clock clock) {
+    this.plan = plan;
+    this.source = source;
+    this.sink = sink;
+    this.notes = notes;
+    this.clock = clock;
+  }
+
+  /// Does what is due.
+  ///
+  /// @param fulfil strikes out an order
+  /// @return nanoseconds until more is
+  long step(Orders orders, Consumer<UnaryOperator<Orders>> fulfil) throws IOException {
+    if (live == null) {
+      live = connect(SetAside.load(notes), 0, sink::open);
+    }
+    Carrier carrier = live.carrier();
+    long wait = live.step(orders);
+    Progress progress = carrier.progress();
+    if (orders.mayEmpty() && progress != null && live.failure() == null) {
+      fulfil.accept(given -> given.withMayEmpty(false));
+    }
+    if (orders.rebuild() != 0 && !(sink instanceof Sink.Rebuildable)) {
+      // The feed went to another system when it was ordered.
+      fulfil.accept(given -> given.withRebuild(0));
+    }
+    if (orders.rebuild() == 0 || carrier.isHeld() || !(sink instanceof Sink.Rebuildable twice)) {
+      return wait;
+    }
+    if (progress != null && progress.build() == orders.rebuild()) {
+      abandonNext();
+      twice.dropNext();
+      fulfil.accept(given -> given.withRebuild(0));
+      return 0;
+    }
+    return Math.min(wait, rebuild(twice, orders));
+  }
+
+  private long rebuild(Sink.Rebuildable twice, Orders orders) throws IOException {
+    if (next == null) {
+      next =
+          connect(new SetAside(notes), orders.rebuild(), () -> openNext(twice, orders.rebuild()));
+    }
+    Retrying second = next;
+    long wait = second.step(orders);
+    if (second.failure() != null || !second.carrier().isCurrent()) {
+      return wait;
+    }
+    second.leave();
+    second.carrier().aside().save();
+    abandon();
+    twice.promote();
+    LOG.log(System.Logger.Level.INFO, "the feed " + plan.name() + " has switched to its new copy");
+    return 0;
+  }
+
+  /// Opens the second copy; anew if it is left of another rebuild.
+  private static Copy openNext(Sink.Rebuildable twice, long order) throws IOException {
+    Progress found;
+    try (Copy left = twice.openNext()) {
+      found = Carrier.stored(left);
+    }
+    if (found != null && found.build() != order) {
+      twice.dropNext();
+    }
+    return twice.openNext();
+  }
+
+  private Retrying connect(SetAside aside, long build, Retrying.Opener opener) {
+    return new Retrying(
+        plan, new Carrier(plan, source, aside, carried, clock, build), opener, this::failed);
+  }
+
+  /// Counts a failure, and logs one a minute.
+  void failed(Exception failure) {
+    failures++;
+    boolean isDefect =
+        !(failure instanceof IOException
+            || failure instanceof UncheckedIOException
+            || failure instanceof ProblemException);
+    seldom.say(
+        "",
+        more ->
+            LOG.log(
+                System.Logger.Level.WARNING,
+                "the feed " + plan.name() + " fails, and tries again: " + reason(failure) + more,
+                isDefect ? failure : null));
+  }
+
+  static String reason(Exception failure) {
+    if (failure instanceof FileSystemException file) {
+      return file.getFile() + ": " + Disk.reason(file);
+    }
+    return Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+  }
+
+  /// The status behind a step.
+  FeedStatus status(FeedStatus before, Orders orders) {
+    if (live == null) {
+      return before;
+    }
+    Carrier carrier = live.carrier();
+    Exception failure = live.failure() != null || next == null ? live.failure() : next.failure();
+    Progress progress =
+        Objects.requireNonNullElse(carrier.progress(), new Progress("", 0, 0, 0, null, 0, 0, 0));
+    Progress walking = next == null ? progress : next.carrier().progress();
+    Progress.Walk walk = walking == null ? null : walking.walk();
+    long now = clock.millis();
+    return new FeedStatus(
+        state(carrier, orders, before),
+        progress.position(),
+        walk == null ? 0 : walk.rows(),
+        carried.sum(),
+        failures,
+        carrier.aside().count(),
+        failure == null ? now : before.moved(),
+        live.failure() == null && carrier.isCurrent() ? now : before.current(),
+        progress.checked(),
+        progress.answered(),
+        progress.differences(),
+        failure == null ? null : reason(failure));
+  }
+
+  private static State state(Carrier carrier, Orders orders, FeedStatus before) {
+    Progress progress = carrier.progress();
+    if (carrier.isHeld()) {
+      return State.HELD;
+    }
+    if (orders.rebuild() != 0) {
+      return State.REBUILDING;
+    }
+    if (progress == null) {
+      return State.STARTING;
+    }
+    if (!progress.whole() || (before.state() == State.COPYING && !carrier.isCurrent())) {
+      return State.COPYING;
+    }
+    return progress.walk() == null ? State.FOLLOWING : State.CHECKING;
+  }
+
+  /// Whether the copy had all changes when it last looked, and nothing else is under way.
+  boolean isAtRest() {
+    return live != null && next == null && live.carrier().isCurrent();
+  }
+
+  /// Saves the progress of both, and closes them.
+  void leave() throws IOException {
+    try {
+      if (live != null) {
+        live.leave();
+      }
+      if (next != null) {
+        next.leave();
+      }
+    } finally {
+      abandon();
+    }
+  }
+
+  /// Closes both without saving.
+  void abandon() {
+    if (live != null) {
+      live.abandon();
+      live = null;
+    }
+    abandonNext();
+  }
+
+  private void abandonNext() {
+    if (next != null) {
+      next.abandon();
+      next = null;
+    }
+  }
+}

@@ -1,0 +1,103 @@
+package dev.pinfold.feeds.carrier;
+
+import dev.pinfold.feeds.Copy;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// A carrier with its copy, which is opened again after each failure: for ever, with pauses that
+/// grow up to a heartbeat.
+///
+/// Used by one thread.
+final class Retrying {
+  private static final System.Logger LOG = System.getLogger(Retrying.class.getName());
+  private static final Duration PAUSE_FIRST = Duration.ofMillis(100);
+  private static final Duration PAUSE_MAX = Duration.ofSeconds(30);
+
+  /// Opens a copy.
+  @FunctionalInterface
+  interface Opener {
+    Copy open() throws IOException;
+  }
+
+  private final FeedPlan plan;
+  private final Carrier carrier;
+  private final Opener opener;
+  private final Consumer<Exception> failures;
+  private @Nullable Copy copy;
+  private @Nullable Exception failure;
+  private Orders obeyed = Orders.NONE;
+  private long pause;
+  private long dueNanos = System.nanoTime();
+
+  Retrying(FeedPlan plan, Carrier carrier, Opener opener, Consumer<Exception> failures) {
+    this.plan = plan;
+    this.carrier = carrier;
+    this.opener = opener;
+    this.failures = failures;
+  }
+
+  Carrier carrier() {
+    return carrier;
+  }
+
+  /// Why the last step failed; null if it did not.
+  @Nullable Exception failure() {
+    return failure;
+  }
+
+  /// Does a step, if one is due or the orders are new.
+  ///
+  /// @return nanoseconds until the next
+  long step(Orders orders) {
+    long wait = dueNanos - System.nanoTime();
+    if (wait > 0 && orders.equals(obeyed)) {
+      return wait;
+    }
+    obeyed = orders;
+    try {
+      Copy open = copy;
+      if (open == null) {
+        open = opener.open();
+        copy = open;
+        carrier.adopt(open);
+      }
+      wait = carrier.step(open, orders);
+      failure = null;
+      pause /= 2;
+    } catch (IOException | RuntimeException e) {
+      failure = e;
+      failures.accept(e);
+      abandon();
+      pause =
+          Math.min(
+              2 * pause + PAUSE_FIRST.toNanos(),
+              Math.min(PAUSE_MAX.toNanos(), plan.pace().heartbeat().toNanos()));
+      wait = pause;
+    }
+    dueNanos = System.nanoTime() + wait;
+    return wait;
+  }
+
+  /// Saves the progress and closes the copy; the next step opens it again.
+  void leave() throws IOException {
+    try (Copy open = copy) {
+      copy = null;
+      if (open != null) {
+        carrier.leave(open);
+      }
+    }
+  }
+
+  /// Closes the copy without a word to it.
+  void abandon() {
+    try (Copy _ = copy) {
+      copy = null;
+    } catch (IOException | RuntimeException e) {
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "the feed " + plan.name() + " could not close its sink: " + e);
+    }
+  }
+}

@@ -1,0 +1,50 @@
+package dev.pinfold.feeds.sources;
+
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Chooses owners: those whom some term names, or all if none does, but those whom a term with `!`
+/// names.
+///
+/// @param terms a name; the beginning of names and `*`; or `K/N`, the Kth of N equal shares
+public record OwnerChoice(List<String> terms) {
+  private static final Pattern TERM =
+      Pattern.compile("!?(?:[\\w.@-]{1,64}\\*?|([1-9]\\d{0,3})/([1-9]\\d{0,3}))");
+
+  public OwnerChoice {
+    terms = terms.stream().sorted().toList();
+  }
+
+  public static boolean isTerm(String text) {
+    Matcher term = TERM.matcher(text);
+    return term.matches()
+        && (term.group(1) == null
+            || Integer.parseInt(term.group(1)) <= Integer.parseInt(term.group(2)));
+  }
+
+  boolean has(int number, String name) {
+    boolean anyNamed = false;
+    boolean named = false;
+    for (String term : terms) {
+      if (!term.startsWith("!")) {
+        anyNamed = true;
+        named |= names(term, number, name);
+      } else if (names(term.substring(1), number, name)) {
+        return false;
+      }
+    }
+    return named || !anyNamed;
+  }
+
+  private static boolean names(String term, int number, String name) {
+    int slash = term.indexOf('/');
+    if (slash > 0) {
+      return (number - 1) % Integer.parseInt(term.substring(slash + 1)) + 1
+          == Integer.parseInt(term.substring(0, slash));
+    }
+    return term.endsWith("*")
+        ? name.regionMatches(0, term, 0, term.length() - 1)
+        : name.equals(term);
+  }
+}

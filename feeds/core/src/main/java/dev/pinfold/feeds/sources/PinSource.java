@@ -1,0 +1,166 @@
+package dev.pinfold.feeds.sources;
+
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.feeds.Page;
+import dev.pinfold.feeds.PinRow;
+import dev.pinfold.feeds.Row;
+import dev.pinfold.feeds.Source;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinRequest;
+import dev.pinfold.model.RequestRef;
+import dev.pinfold.pins.MovablePinStore;
+import dev.pinfold.pins.PinImage;
+import dev.pinfold.pins.PinStore;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The pins of the store that serves, a row for each CID. A pin that changes while its requests are
+/// read may come with some that are newer; the feed has that change, and brings the pin again.
+public final class PinSource implements Source {
+  private static final int READ_MAX = 256;
+
+  private final Supplier<MovablePinStore> store;
+  private final IntFunction<String> owners;
+  private final boolean withEvents;
+
+  /// @param owners names by numbers
+  public PinSource(Supplier<MovablePinStore> store, IntFunction<String> owners) {
+    this(store, owners, false);
+  }
+
+  private PinSource(
+      Supplier<MovablePinStore> store, IntFunction<String> owners, boolean withEvents) {
+    this.store = store;
+    this.owners = owners;
+    this.withEvents = withEvents;
+  }
+
+  /// The same with the events of each pin, which cost a read.
+  public PinSource withEvents() {
+    return new PinSource(store, owners, true);
+  }
+
+  /// The store that serves now.
+  public MovablePinStore store() {
+    return store.get();
+  }
+
+  @Override
+  public String history() {
+    return store().history();
+  }
+
+  @Override
+  public long last() {
+    return store().lastChange();
+  }
+
+  @Override
+  public long settled() {
+    store().awaitSettled();
+    return last();
+  }
+
+  @Override
+  public Changes changes(long after, int max) {
+    PinStore.Feed feed = store().changes(after, max);
+    Map<String, Instant> keys = new LinkedHashMap<>();
+    feed.changes().forEach(change -> keys.put(change.cid().toString(), change.at()));
+    return new Changes(keys, feed.last());
+  }
+
+  @Override
+  public List<@Nullable Row> read(List<String> keys) {
+    List<String> some = keys.subList(0, Math.min(READ_MAX, keys.size()));
+    Map<String, Pin> pins = new HashMap<>();
+    for (Pin pin : store().pins(some.stream().flatMap(PinSource::cid).toList())) {
+      if (pin != null) {
+        pins.put(pin.cid().toString(), pin);
+      }
+    }
+    List<@Nullable Row> rows = new ArrayList<>(some.size());
+    for (long bytes = 0; rows.size() < some.size() && bytes < BYTES_MAX; ) {
+      String key = some.get(rows.size());
+      Pin pin = pins.get(key);
+      Row row = pin == null ? null : row(key, pin);
+      rows.add(row);
+      bytes += row == null ? 0 : row.weight();
+    }
+    return rows;
+  }
+
+  private static Stream<Cid> cid(String key) {
+    try {
+      return Stream.of(Cid.parse(key));
+    } catch (ProblemException _) {
+      // A key that somebody else has put into a sink.
+      return Stream.empty();
+    }
+  }
+
+  @Override
+  public Page<Row> page(@Nullable String after, int max) {
+    List<Row> rows = new ArrayList<>();
+    Cid behind = after == null ? null : Cid.parse(after);
+    long bytes = 0;
+    while (true) {
+      List<Pin> pins = store().page(behind, Math.min(READ_MAX, max - rows.size()));
+      if (pins.isEmpty()) {
+        return new Page<>(rows, null);
+      }
+      for (Pin pin : pins) {
+        Row row = row(pin.cid().toString(), pin);
+        rows.add(row);
+        bytes += row.weight();
+        if (rows.size() == max || bytes >= BYTES_MAX) {
+          return new Page<>(rows, row.key());
+        }
+      }
+      behind = pins.getLast().cid();
+    }
+  }
+
+  private PinRow row(String key, Pin pin) {
+    List<PinRequest> requests = new ArrayList<>(pin.requests().size());
+    if (pin.requests().size() == 1) {
+      // A pin repeats all that its leading request says.
+      RequestRef only = pin.requests().getFirst();
+      requests.add(
+          new PinRequest(
+              only.id(),
+              pin.cid(),
+              only.keyed(),
+              pin.spec(),
+              pin.created(),
+              pin.status(),
+              pin.version()));
+    } else if (!pin.isReleased()) {
+      for (PinRequest request :
+          store().requests(pin.requests().stream().map(RequestRef::id).toList())) {
+        if (request != null) {
+          requests.add(request);
+        }
+      }
+    }
+    return new PinRow(
+        key,
+        pin,
+        requests,
+        withEvents ? store().events(pin.cid(), PinImage.EVENTS_MAX) : List.of(),
+        owners);
+  }
+
+  @Override
+  public long count() {
+    return store().pinCount();
+  }
+}

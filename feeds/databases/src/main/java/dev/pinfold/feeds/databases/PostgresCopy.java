@@ -1,0 +1,202 @@
+package dev.pinfold.feeds.databases;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pinfold.feeds.Batch;
+import dev.pinfold.feeds.Copy;
+import dev.pinfold.feeds.Page;
+import dev.pinfold.feeds.PinRow;
+import dev.pinfold.feeds.Row;
+import dev.pinfold.feeds.RowJson;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The tables of a schema. A batch is a transaction that first raises the stamp in `pinfold_feed`,
+/// which fences out an older writer. Rows travel as one array of JSON, and the server takes them
+/// apart: the same expressions write and compare.
+record PostgresCopy(PostgresLink link, Row.Kind kind) implements Copy {
+  /// A table, and what it gets of the rows `given`.
+  private record Part(String table, String columns, String wanted) {}
+
+  private static final List<Part> PINS =
+      List.of(
+          new Part(
+              "pins",
+              "cid, status, size, replication_min, replication_max, updated",
+              "SELECT cid, status, size, replication_min, replication_max, updated FROM given"),
+          new Part(
+              "requests",
+              "cid, id, owner_id, name, priority, created, expires, tags, metadata",
+              """
+              SELECT cid, id, owner_id, name, priority, created, expires, tags,
+                coalesce((SELECT jsonb_object_agg(m ->> 'key', m -> 'value') FROM jsonb_array_elements(metadata) m), '{}')
+              FROM asked
+              """),
+          new Part(
+              "placements",
+              "cid, peer, status, attempts, error, since",
+              "SELECT cid, p.* FROM given, jsonb_to_recordset(placements) p(peer text, status text, attempts int, error text, since timestamptz)"),
+          new Part(
+              "events",
+              "cid, at, kind, owner_id, peer, details",
+              """
+              SELECT cid, at, kind, nullif(owner_id, 0), nullif(peer, ''), details
+              FROM given, jsonb_to_recordset(events) e(at timestamptz, kind text, owner_id int, peer text, details text)
+              """));
+
+  private static final String GIVEN_PINS =
+      """
+      WITH given AS (
+        SELECT * FROM jsonb_to_recordset(?::jsonb) g(cid text, status text, size bigint, replication_min int,
+          replication_max int, updated timestamptz, requests jsonb, placements jsonb, events jsonb)
+      ), asked AS (
+        SELECT cid, r.* FROM given, jsonb_to_recordset(requests) r(id uuid, owner text, owner_id int, name text,
+          priority text, created timestamptz, expires timestamptz, tags text[], metadata jsonb)
+      )
+      """;
+
+  private static final String OWNERS =
+      """
+      INSERT INTO owners (id, name) SELECT owner_id, max(owner) FROM asked GROUP BY 1
+      ON CONFLICT (id) DO UPDATE SET name = excluded.name WHERE owners.name <> excluded.name
+      """;
+
+  private static final List<Part> DOCUMENTS =
+      List.of(new Part("documents", "id, document", "SELECT id, document FROM given"));
+  private static final String GIVEN_DOCUMENTS =
+      "WITH given AS (SELECT g ->> 'id' AS id, g -> 'document' AS document FROM jsonb_array_elements(?::jsonb) g) ";
+
+  /// The escape of U+0000 in JSON, which PostgreSQL has no room for.
+  private static final Pattern NUL = Pattern.compile("(?<!\\\\)((?:\\\\\\\\)*+)\\\\u0000");
+
+  private List<Part> parts() {
+    return kind == Row.Kind.PINS ? PINS : DOCUMENTS;
+  }
+
+  private String given() {
+    return kind == Row.Kind.PINS ? GIVEN_PINS : GIVEN_DOCUMENTS;
+  }
+
+  private static String array(List<Row> rows) {
+    byte[] bytes =
+        RowJson.bytes(
+            json -> {
+              json.writeStartArray();
+              for (Row row : rows) {
+                json.writeStartObject();
+                row.members(json);
+                if (row instanceof PinRow pin) {
+                  pin.writeEvents(json);
+                }
+                json.writeEndObject();
+              }
+              json.writeEndArray();
+            });
+    String text = new String(bytes, UTF_8);
+    return text.contains("\\u0000") ? NUL.matcher(text).replaceAll("$1\uFFFD") : text;
+  }
+
+  @Override
+  public @Nullable String progress() throws IOException {
+    return link.read("SELECT progress FROM pinfold_feed WHERE progress IS NOT NULL").stream()
+        .findAny()
+        .orElse(null);
+  }
+
+  private void fence(long stamp) throws IOException {
+    String raise =
+        "INSERT INTO pinfold_feed AS f (stamp) VALUES (?) ON CONFLICT (single) DO UPDATE SET stamp = excluded.stamp WHERE f.stamp <= excluded.stamp RETURNING 1";
+    if (link.run(raise, stamp).isEmpty()) {
+      throw new IOException("another server has written to the sink since");
+    }
+  }
+
+  @Override
+  public void save(String progress, long stamp) throws IOException {
+    fence(stamp);
+    link.run("UPDATE pinfold_feed SET progress = ?", progress);
+    link.commit();
+  }
+
+  @Override
+  public Map<String, Refusal> write(Batch batch) throws IOException {
+    fence(batch.stamp());
+    Object keys = batch.keys().toArray(String[]::new);
+    List<String> owners =
+        kind == Row.Kind.PINS
+            ? link.run("SELECT DISTINCT owner_id FROM requests WHERE cid = ANY (?)", keys)
+            : List.of();
+    link.run(
+        "DELETE FROM " + parts().getFirst().table() + " WHERE " + kind.key() + " = ANY (?)", keys);
+    StringBuilder insert = new StringBuilder(given());
+    for (Part part : parts()) {
+      insert.append(
+          ", into_%1$s AS (INSERT INTO %1$s (%2$s) %3$s) "
+              .formatted(part.table(), part.columns(), part.wanted()));
+    }
+    link.run(insert + (kind == Row.Kind.PINS ? OWNERS : "SELECT 1"), array(batch.rows()));
+    if (!owners.isEmpty()) {
+      link.run(
+          "DELETE FROM owners o WHERE id = ANY (?::int[]) AND (SELECT max(created) FROM requests WHERE owner_id = o.id) IS NULL",
+          (Object) owners.toArray(String[]::new));
+    }
+    link.commit();
+    return Map.of();
+  }
+
+  @Override
+  public List<Row> differing(List<Row> rows) throws IOException {
+    StringJoiner all = new StringJoiner(" UNION ", given(), "");
+    for (Part part : parts()) {
+      String found =
+          "SELECT %s FROM %s WHERE %3$s = ANY (ARRAY(SELECT %3$s FROM given))"
+              .formatted(part.columns(), part.table(), kind.key());
+      all.add(
+          "SELECT " + kind.key() + " FROM (" + part.wanted() + " EXCEPT " + found + ") missing");
+      // The store forgets old events without a change.
+      if (!part.table().equals("events")) {
+        all.add(
+            "SELECT " + kind.key() + " FROM (" + found + " EXCEPT " + part.wanted() + ") surplus");
+      }
+    }
+    if (kind == Row.Kind.PINS) {
+      all.add("SELECT cid FROM asked JOIN owners o ON o.id = owner_id WHERE o.name <> owner");
+    }
+    try {
+      Set<String> keys = new HashSet<>(link.read(all.toString(), array(rows)));
+      return rows.stream().filter(row -> keys.contains(row.key())).toList();
+    } catch (RefusedException _) {
+      // One of them is no value for PostgreSQL, so it is not there.
+      int half = rows.size() / 2;
+      return half == 0
+          ? rows
+          : Stream.concat(
+                  differing(rows.subList(0, half)).stream(),
+                  differing(rows.subList(half, rows.size())).stream())
+              .toList();
+    }
+  }
+
+  @Override
+  public Page<String> keys(@Nullable String after, int max) throws IOException {
+    return Page.ofKeys(
+        link.read(
+            "SELECT %1$s FROM %2$s WHERE %1$s > ? ORDER BY 1 LIMIT ?"
+                .formatted(kind.key(), parts().getFirst().table()),
+            after == null ? "" : after,
+            max),
+        max);
+  }
+
+  @Override
+  public void close() throws IOException {
+    link.close();
+  }
+}

@@ -1,0 +1,249 @@
+package dev.pinfold.feeds.search;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pinfold.feeds.Batch;
+import dev.pinfold.feeds.Copy;
+import dev.pinfold.feeds.HttpLink;
+import dev.pinfold.feeds.Pace;
+import dev.pinfold.feeds.Page;
+import dev.pinfold.feeds.Remote;
+import dev.pinfold.feeds.Row;
+import dev.pinfold.feeds.RowJson;
+import dev.pinfold.feeds.Sink;
+import dev.pinfold.feeds.sources.PinSource;
+import dev.pinfold.pins.RequestIndex;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// An index of OpenSearch or Elasticsearch behind an alias, by the calls that both have. Stamps are
+/// external versions, and the progress is in the `_meta` of the mapping.
+public final class OpenSearchSink implements Sink.Rebuildable {
+  private static final Pace PACE =
+      new Pace(100, 5_000, Duration.ofMillis(500), Duration.ofSeconds(10));
+
+  private final OpenSearchLink link;
+  private final String alias;
+  private final String nextAlias;
+  private final Row.Kind kind;
+
+  public OpenSearchSink(Remote remote, String alias, Row.Kind kind) {
+    this.link = new OpenSearchLink(new HttpLink(remote));
+    this.alias = alias;
+    this.nextAlias = alias + "-next";
+    this.kind = kind;
+  }
+
+  /// Searches in it, as long as it is open.
+  public RequestIndex index(PinSource pins) {
+    return new OpenSearchQuery(link, alias, pins);
+  }
+
+  @Override
+  public Pace pace() {
+    return PACE;
+  }
+
+  @Override
+  public Copy open() throws IOException {
+    return open(alias);
+  }
+
+  private Copy open(String name) throws IOException {
+    if (behind(name) == null) {
+      ObjectNode index;
+      try (InputStream template =
+          OpenSearchSink.class.getResourceAsStream(
+              kind == Row.Kind.PINS ? "pins-index.json" : "documents-index.json")) {
+        index = RowJson.read(Objects.requireNonNull(template).readAllBytes(), ObjectNode.class);
+      }
+      // An alias has one such index, so of two servers that make one, one fails.
+      index.putObject("aliases").putObject(name).put("is_write_index", true);
+      link.call("PUT", "/" + alias + "-" + System.currentTimeMillis(), index);
+    }
+    return new Index(name);
+  }
+
+  @Override
+  public Copy openNext() throws IOException {
+    return open(nextAlias);
+  }
+
+  /// The index behind an alias; null if there is none.
+  private @Nullable String behind(String name) throws IOException {
+    JsonNode found = link.call("GET", "/" + name + "/_mapping?ignore_unavailable=true", null);
+    if (found.isEmpty()) {
+      return null;
+    }
+    String index = found.fieldNames().next();
+    if (found.size() > 1 || !found.path(index).at("/mappings/_meta").has("pinfold")) {
+      throw new IOException(
+          name + " is there, and no feed has made it: give the feed another name");
+    }
+    return index;
+  }
+
+  @Override
+  public void promote() throws IOException {
+    String old = behind(alias);
+    String next = behind(nextAlias);
+    link.call("POST", "/" + nextAlias + "/_refresh", null);
+    ArrayNode actions = RowJson.MAPPER.createArrayNode();
+    actions
+        .addObject()
+        .putObject("add")
+        .put("index", next)
+        .put("alias", alias)
+        .put("is_write_index", true);
+    actions.addObject().putObject("remove").put("index", next).put("alias", nextAlias);
+    if (old != null) {
+      actions.addObject().putObject("remove_index").put("index", old);
+    }
+    link.call("POST", "/_aliases", Map.of("actions", actions));
+  }
+
+  @Override
+  public void dropNext() throws IOException {
+    String next = behind(nextAlias);
+    if (next != null) {
+      link.call("DELETE", "/" + next, null);
+    }
+  }
+
+  @Override
+  public void close() {
+    link.http().close();
+  }
+
+  private final class Index implements Copy {
+    private final String path;
+
+    Index(String name) {
+      this.path = "/" + name;
+    }
+
+    @Override
+    public @Nullable String progress() throws IOException {
+      String text =
+          link.call("GET", path + "/_mapping?filter_path=*.mappings._meta", null)
+              .findPath("_meta")
+              .path("pinfold")
+              .asText();
+      return text.isEmpty() ? null : text;
+    }
+
+    @Override
+    public void save(String progress, long stamp) throws IOException {
+      link.call("PUT", path + "/_mapping", Map.of("_meta", Map.of("pinfold", progress)));
+    }
+
+    @Override
+    public Map<String, Refusal> write(Batch batch) throws IOException {
+      if (!batch.removed().isEmpty()) {
+        // A deletion with a version makes an index that is missing, whatever require_alias says.
+        link.call("GET", path + "/_alias", null);
+      }
+      byte[] lines =
+          RowJson.bytes(
+              json -> {
+                for (Row row : batch.rows()) {
+                  action("index", row.key(), batch.stamp(), json);
+                  RowJson.line(json, row::members);
+                }
+                for (String key : batch.removed().keySet()) {
+                  action("delete", key, batch.stamp(), json);
+                }
+              });
+      HttpResponse<byte[]> answer =
+          link.http()
+              .call(
+                  "POST",
+                  path + "/_bulk?require_alias=true&filter_path=items.*.status,items.*.error",
+                  "application/x-ndjson",
+                  lines);
+      if (answer.statusCode() == 400
+          && link.http().reason(answer).contains("action_request_validation_exception")) {
+        throw new RefusedException(link.http().reason(answer), null);
+      }
+      return judge(batch.keys(), RowJson.MAPPER.readTree(link.http().body(answer)).path("items"));
+    }
+
+    @Override
+    public List<Row> differing(List<Row> rows) throws IOException {
+      JsonNode found =
+          link.call("POST", path + "/_mget", Map.of("ids", rows.stream().map(Row::key).toList()))
+              .path("docs");
+      List<Row> differing = new ArrayList<>();
+      for (int i = 0; i < rows.size(); i++) {
+        if (!found.path(i).has("found")) {
+          throw new IOException(reason(found.path(i).path("error")));
+        }
+        if (!found.path(i).path("_source").equals(RowJson.tree(rows.get(i)::members))) {
+          differing.add(rows.get(i));
+        }
+      }
+      return differing;
+    }
+
+    @Override
+    public Page<String> keys(@Nullable String after, int max) throws IOException {
+      ObjectNode search = RowJson.MAPPER.createObjectNode().put("size", max).put("_source", false);
+      search.putArray("sort").addObject().putObject(kind.key()).put("missing", "_first");
+      if (after == null) {
+        link.call("POST", path + "/_refresh", null);
+      } else {
+        search.putArray("search_after").add(after);
+      }
+      JsonNode hits = link.search(path, search);
+      return new Page<>(
+          hits.findValuesAsText("_id"),
+          hits.size() < max ? null : hits.path(max - 1).at("/sort/0").asText(""));
+    }
+  }
+
+  private static void action(String verb, String key, long stamp, JsonGenerator json)
+      throws IOException {
+    RowJson.line(
+        json,
+        _ -> {
+          json.writeObjectFieldStart(verb);
+          json.writeStringField("_id", key);
+          json.writeNumberField("version", stamp);
+          json.writeStringField("version_type", "external");
+          json.writeEndObject();
+        });
+  }
+
+  private static Map<String, Copy.Refusal> judge(List<String> keys, JsonNode items)
+      throws IOException {
+    if (items.size() != keys.size()) {
+      throw new IOException("the answer to " + keys.size() + " items has " + items.size());
+    }
+    Map<String, Copy.Refusal> refusals = new HashMap<>();
+    for (int i = 0; i < keys.size(); i++) {
+      JsonNode item = items.path(i).elements().next();
+      int status = item.path("status").asInt();
+      // 409: it has this write already, or a later one.
+      if (item.has("error") && status != 409) {
+        boolean isOfIndex = item.at("/error/type").asText().startsWith("index_");
+        refusals.put(
+            keys.get(i), new Copy.Refusal(reason(item.path("error")), status == 400 && !isOfIndex));
+      }
+    }
+    return refusals;
+  }
+
+  private static String reason(JsonNode error) {
+    return error.path("type").asText() + ": " + error.path("reason").asText();
+  }
+}

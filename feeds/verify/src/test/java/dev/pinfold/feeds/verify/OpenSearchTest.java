@@ -1,0 +1,97 @@
+package dev.pinfold.feeds.verify;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.feeds.Remote;
+import dev.pinfold.feeds.Row;
+import dev.pinfold.feeds.Sink;
+import dev.pinfold.feeds.carrier.Feed;
+import dev.pinfold.feeds.search.OpenSearchSink;
+import dev.pinfold.systems.SystemProcess;
+import dev.pinfold.systems.Systems;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+final class OpenSearchTest extends SinkContract {
+  @Override
+  SystemProcess start() throws IOException {
+    return Systems.openSearch(true);
+  }
+
+  @Override
+  Sink sink(Row.Kind kind) {
+    return new OpenSearchSink(remote(), name, kind);
+  }
+
+  @Override
+  List<String> lines() throws Exception {
+    return all("cid").flatMap(Pins::lines).toList();
+  }
+
+  @Override
+  Map<String, JsonNode> documents() throws Exception {
+    return byId(all("id"));
+  }
+
+  @Override
+  void empty() throws Exception {
+    call(remote(), "DELETE", "/" + name + "-*", "");
+  }
+
+  private Remote remote() {
+    return Remote.open(system.url("http", ""));
+  }
+
+  private Stream<JsonNode> all(String key) throws IOException {
+    call(remote(), "POST", "/" + name + "/_refresh", "");
+    List<JsonNode> rows = new ArrayList<>();
+    for (int before = -1; before < rows.size(); ) {
+      before = rows.size();
+      String after = rows.isEmpty() ? "" : "{\"search_after\": [" + rows.getLast().path(key) + "]}";
+      rows.addAll(
+          json(call(remote(), "POST", "/" + name + "/_search?size=5000&sort=" + key, after))
+              .findValues("_source"));
+    }
+    return rows.stream();
+  }
+
+  @Test
+  void answersSearchesAsTheStoreDoes() throws Exception {
+    pins.change(3_000, 600);
+    OpenSearchSink sink = new OpenSearchSink(remote(), name, Row.Kind.PINS);
+    carry(feed(pins.source, sink));
+    assertEqual();
+    int found = 0;
+    for (int i = 0; i < 300; i++) {
+      found +=
+          pins.assertAnswers(
+              sink.index(pins.source), i % 3 == 0 ? pins.query().withOwner(0) : pins.query());
+    }
+    assertTrue(found > 1_000, "only " + found);
+  }
+
+  @Test
+  void itemsThatAreToldToComeLaterAreNotSetAside() throws Exception {
+    pins.change(100, 100);
+    Feed feed = feed();
+    feed.start(() -> false);
+    awaitCurrent(feed);
+    call(remote(), "PUT", "/" + name + "/_settings", "{\"index.blocks.write\": true}");
+    pins.change(100, 100);
+    await(feed, status -> String.valueOf(status.failure()).contains("cluster_block_exception"));
+    call(remote(), "PUT", "/" + name + "/_settings", "{\"index.blocks.write\": null}");
+    awaitCurrent(feed);
+    assertEqual();
+  }
+
+  @Test
+  void leavesTheIndexOfAnotherAlone() throws Exception {
+    call(remote(), "PUT", "/" + name + "/_doc/1", "{}");
+    assertTrue(String.valueOf(feed().catchUp().failure()).contains("no feed has made it"));
+  }
+}

@@ -1,0 +1,118 @@
+package dev.pinfold.feeds.verify;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.feeds.Remote;
+import dev.pinfold.feeds.Row;
+import dev.pinfold.feeds.Sink;
+import dev.pinfold.feeds.carrier.Feed;
+import dev.pinfold.feeds.databases.PostgresSink;
+import dev.pinfold.feeds.sources.ChosenPins;
+import dev.pinfold.feeds.sources.OwnerChoice;
+import dev.pinfold.model.PinSpec;
+import dev.pinfold.systems.SystemProcess;
+import dev.pinfold.systems.Systems;
+import java.io.IOException;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+final class PostgresTest extends SinkContract {
+  @Override
+  SystemProcess start() throws IOException {
+    return Systems.postgres(true);
+  }
+
+  @Override
+  Sink sink(Row.Kind kind) {
+    return new PostgresSink(
+        new Remote(system.url("postgresql", "/postgres"), "pinfold", Systems.SECRET, null),
+        name,
+        kind);
+  }
+
+  @Override
+  List<String> lines() throws Exception {
+    return run(
+        "SELECT concat_ws('|', cid, status, size, r.id, o.name, r.name) FROM requests r JOIN pins USING (cid) JOIN owners o ON o.id = owner_id UNION ALL SELECT concat_ws('|', cid, peer, status) FROM placements");
+  }
+
+  @Override
+  Map<String, JsonNode> documents() throws Exception {
+    return byId(run("SELECT to_json(d) FROM documents d").stream().map(SinkContract::json));
+  }
+
+  @Override
+  void empty() throws Exception {
+    run("DELETE FROM pins");
+  }
+
+  @Override
+  boolean refusePoison() throws SQLException {
+    run("ALTER TABLE documents ADD CHECK (document ->> 'n' <> 'poison')");
+    return true;
+  }
+
+  private List<String> run(String sql) throws SQLException {
+    return column(
+        DriverManager.getConnection(
+            "jdbc:" + system.url("postgresql", "/postgres?currentSchema=" + name),
+            "pinfold",
+            Systems.SECRET),
+        sql);
+  }
+
+  @Test
+  void viewsAnswerAndThoseOfOthersOutliveARebuild() throws Exception {
+    pins.want(1, 1, new PinSpec.Builder().metadata(Map.of("kind", "video")));
+    pins.want(1, 2, "shared");
+    pins.work(1, "north", 100, false);
+    pins.work(1, "south", 0, true);
+    Feed feed = feed();
+    carry(feed);
+    run(
+        "CREATE VIEW public.videos AS SELECT count(*) FROM requests WHERE metadata ->> 'kind' = 'video'");
+    feed.rebuild();
+    carry(feed);
+    assertEquals(List.of("1"), run("TABLE public.videos"));
+    assertEquals(
+        List.of("(owner-1,1,100)", "(owner-2,1,100)"),
+        run("SELECT v FROM usage_by_owner v ORDER BY 1"));
+    assertEquals(
+        List.of("(north,1,100,0)", "(south,0,0,1)"),
+        run("SELECT v FROM load_by_peer v ORDER BY 1"));
+    assertEquals(List.of("north"), run("SELECT peer FROM single_copies"));
+    assertEquals(List.of("{owner-1,owner-2}"), run("SELECT owners FROM shared_content"));
+    assertEquals(
+        List.of("no room"),
+        run("SELECT details FROM events WHERE kind = 'failed' AND peer = 'south'"));
+  }
+
+  @Test
+  void anOwnerMovesToAnotherDatabase() throws Exception {
+    pins.change(1_000, 300);
+    String first = name;
+    assertChosen(first + "_a", List.of("1/2"), "owner-1", "owner-3");
+    assertChosen(first + "_b", List.of("2/2"), "owner-2");
+    assertChosen(first + "_b", List.of("2/2", "owner-3"), "owner-2", "owner-3");
+    assertChosen(first + "_a", List.of("1/2", "!owner-3"), "owner-1");
+  }
+
+  private void assertChosen(String schema, List<String> where, String... owners) throws Exception {
+    name = schema;
+    carry(
+        feed(
+            new ChosenPins(pins.source.withEvents(), new OwnerChoice(where)), sink(Row.Kind.PINS)));
+    assertEquals(List.of(owners), run("SELECT name FROM owners ORDER BY 1"));
+    assertEquals(
+        List.of(owners),
+        run("SELECT DISTINCT 'owner-' || owner_id FROM events WHERE owner_id > 0 ORDER BY 1"));
+    assertSameLines(
+        pins.lines().stream().filter(line -> Stream.of(owners).anyMatch(line::contains)).toList(),
+        lines().stream().filter(line -> line.contains("owner-")).toList());
+  }
+}

@@ -1,0 +1,43 @@
+package dev.pinfold.pins;
+
+import dev.pinfold.model.Cid;
+import java.util.Collection;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps what was read from a store. Each value belongs to a subject, and holds until that one
+/// changes. That there is no value is never kept.
+///
+/// Safe for use by many threads.
+public interface ReadCache {
+  /// Keeps nothing.
+  ReadCache NONE =
+      new ReadCache() {
+        @Override
+        public <T extends Record> @Nullable T get(
+            String key, Class<T> type, Function<T, String> subject, Supplier<@Nullable T> read) {
+          return read.get();
+        }
+
+        @Override
+        public void changed(Collection<String> subjects) {}
+      };
+
+  /// The value of a key, which is read if none is kept.
+  <T extends Record> @Nullable T get(
+      String key, Class<T> type, Function<T, String> subject, Supplier<@Nullable T> read);
+
+  /// Called after a write, whatever became of it.
+  void changed(Collection<String> subjects);
+
+  /// The subject of a pin and its requests.
+  static String ofPin(Cid cid) {
+    return "pin-" + cid;
+  }
+
+  /// The subject of an owner's lists.
+  static String ofLists(int owner) {
+    return "lists-" + owner;
+  }
+}

@@ -1,0 +1,25 @@
+package dev.pinfold.pins.service;
+
+import com.github.benmanes.caffeine.cache.Cache;
+import dev.pinfold.pins.ReadCache;
+import java.util.Collection;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps values that are their own subjects, for as long as it may take a server to learn of what
+/// another has changed.
+public final class TimedCache implements ReadCache {
+  private final Cache<String, @Nullable Record> kept = Owners.remembering();
+
+  @Override
+  public <T extends Record> @Nullable T get(
+      String key, Class<T> type, Function<T, String> subject, Supplier<@Nullable T> read) {
+    return type.cast(kept.get(key, _ -> read.get()));
+  }
+
+  @Override
+  public void changed(Collection<String> subjects) {
+    kept.invalidateAll(subjects);
+  }
+}

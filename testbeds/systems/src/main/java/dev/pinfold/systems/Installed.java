@@ -1,0 +1,91 @@
+package dev.pinfold.systems;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/// Programs for tests, fetched once into the user's cache.
+final class Installed {
+  private static final Path CACHE =
+      Path.of(
+          System.getenv()
+              .getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache"),
+          "pinfold");
+
+  private Installed() {}
+
+  /// The prefix of a package of conda-forge; needs `micromamba`.
+  static Path conda(String name, String version) throws IOException {
+    Path prefix = CACHE.resolve(name);
+    return once(
+        prefix,
+        "micromamba",
+        "create",
+        "-y",
+        "-p",
+        prefix.toString(),
+        "-c",
+        "conda-forge",
+        name + "=" + version);
+  }
+
+  /// The `node_modules` with a package of npm.
+  static Path npm(String spec) throws IOException {
+    Path prefix = CACHE.resolve(spec);
+    return once(
+            prefix,
+            "npm",
+            "install",
+            "--no-audit",
+            "--no-fund",
+            "--ignore-scripts",
+            "--prefix",
+            prefix.toString(),
+            spec)
+        .resolve("node_modules");
+  }
+
+  /// A directory with an artefact and all that it needs, apart from Pinfold's own libraries.
+  static Path maven(String group, String artefact, String version) throws IOException {
+    Path prefix = Files.createDirectories(CACHE.resolve(artefact + "-" + version));
+    Path pom =
+        Files.writeString(
+            prefix.resolve("pom.xml"),
+            """
+            <project><modelVersion>4.0.0</modelVersion><groupId>test</groupId><artifactId>test</artifactId><version>1</version>
+            <dependencies><dependency><groupId>%s</groupId><artifactId>%s</artifactId><version>%s</version></dependency></dependencies></project>
+            """
+                .formatted(group, artefact, version));
+    return once(
+            prefix,
+            "mvn",
+            "-B",
+            "-q",
+            "-f",
+            pom.toString(),
+            "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:copy-dependencies")
+        .resolve("target/dependency");
+  }
+
+  private static synchronized Path once(Path prefix, String... command) throws IOException {
+    if (Files.notExists(prefix.resolve(".installed"))) {
+      run(List.of(command));
+      Files.writeString(prefix.resolve(".installed"), "");
+    }
+    return prefix;
+  }
+
+  /// Runs a command, which must succeed.
+  static void run(List<String> command) throws IOException {
+    Process process =
+        new ProcessBuilder(command).directory(new File("/")).redirectErrorStream(true).start();
+    String said = new String(process.getInputStream().readAllBytes(), UTF_8);
+    if (process.onExit().join().exitValue() != 0) {
+      throw new IOException(command + " failed: " + said);
+    }
+  }
+}

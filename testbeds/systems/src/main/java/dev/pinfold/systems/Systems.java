@@ -1,0 +1,210 @@
+package dev.pinfold.systems;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/// Starts systems, each with syncs on. The parameter says whether its disk can be filled.
+public final class Systems {
+  /// Of the user `pinfold` in PostgreSQL, ClickHouse and Algolia, and of Redis.
+  public static final String SECRET = "a-secret:of/the@system";
+
+  private static final String JAVA_HOME = System.getProperty("java.home");
+
+  private Systems() {}
+
+  private static List<String> words(Object... words) {
+    return Stream.of(words).map(String::valueOf).toList();
+  }
+
+  /// A command as a user without rights, who gets the system's directory.
+  private static List<String> unprivileged(SystemProcess system, Object... command)
+      throws IOException {
+    if (!SystemProcess.IS_ROOT) {
+      return words(command);
+    }
+    Installed.run(words("chown", "-R", "nobody", system.home()));
+    return Stream.concat(
+            Stream.of("setpriv", "--reuid=nobody", "--regid=65534", "--clear-groups"),
+            words(command).stream())
+        .toList();
+  }
+
+  private static Path resource(SystemProcess system, String name) throws IOException {
+    try (InputStream bytes = Systems.class.getResourceAsStream(name)) {
+      return Files.write(system.home().resolve(name), Objects.requireNonNull(bytes).readAllBytes());
+    }
+  }
+
+  public static SystemProcess openSearch(boolean fillable) throws IOException {
+    Path installed = Installed.conda("opensearch", "3.5").resolve("libexec/opensearch");
+    SystemProcess system = new SystemProcess(fillable);
+    Path home = system.home().resolve("opensearch");
+    Installed.run(words("cp", "-rL", installed, home));
+    Files.createDirectories(home.resolve("plugins"));
+    return system.run(
+        "indices into cluster_state",
+        unprivileged(
+            system,
+            "env",
+            "OPENSEARCH_JAVA_HOME=" + JAVA_HOME,
+            "OPENSEARCH_TMPDIR=" + system.home(),
+            home.resolve("bin/opensearch"),
+            "-Ediscovery.type=single-node",
+            "-Enetwork.host=127.0.0.1",
+            "-Ehttp.port=" + system.port(),
+            "-Etransport.port=" + SystemProcess.freePort(),
+            "-Epath.data=" + system.data(),
+            "-Ecluster.routing.allocation.disk.threshold_enabled=false"));
+  }
+
+  /// The engine of ClickHouse behind an HTTP front of the tests.
+  public static SystemProcess clickHouse(boolean fillable) throws IOException {
+    Path modules = Installed.npm("chdb@3.4.0");
+    SystemProcess system = new SystemProcess(fillable);
+    return system.run(
+        "ready",
+        words(
+            "env",
+            "NODE_PATH=" + modules,
+            "node",
+            resource(system, "clickhouse.cjs"),
+            system.port(),
+            system.data(),
+            SECRET));
+  }
+
+  /// A stand-in: Algolia runs nowhere but at Algolia.
+  public static SystemProcess algolia(boolean fillable) throws IOException {
+    SystemProcess system = new SystemProcess(fillable);
+    return system.run(
+        "ready",
+        words("node", resource(system, "algolia.cjs"), system.port(), system.data(), SECRET));
+  }
+
+  public static SystemProcess postgres(boolean fillable) throws IOException {
+    SystemProcess system = new SystemProcess(fillable);
+    Path home = system.home().resolve("postgres");
+    Path cluster = system.data().resolve("cluster");
+    // It finds its files only where it was installed, and its user cannot read the cache.
+    Installed.run(
+        words(
+            "micromamba",
+            "create",
+            "-y",
+            "--always-copy",
+            "-p",
+            home,
+            "-c",
+            "conda-forge",
+            "postgresql=18"));
+    Path password = Files.writeString(system.home().resolve("password"), SECRET);
+    Installed.run(
+        unprivileged(
+            system,
+            home.resolve("bin/initdb"),
+            "-U",
+            "pinfold",
+            "--pwfile",
+            password,
+            "-A",
+            "scram-sha-256",
+            "-E",
+            "UTF8",
+            "--no-locale",
+            "--no-sync",
+            cluster));
+    return system.run(
+        "ready to accept connections",
+        unprivileged(
+            system,
+            home.resolve("bin/postgres"),
+            "-D",
+            cluster,
+            "-h",
+            "127.0.0.1",
+            "-p",
+            system.port(),
+            "-k",
+            ""));
+  }
+
+  public static SystemProcess mongo(boolean fillable) throws IOException {
+    Path program = Installed.conda("mongodb", "8").resolve("bin/mongod");
+    SystemProcess system = new SystemProcess(fillable);
+    return system.run(
+        "Waiting for connections",
+        words(
+            program,
+            "--bind_ip",
+            "127.0.0.1",
+            "--port",
+            system.port(),
+            "--dbpath",
+            system.data(),
+            "--nounixsocket",
+            "--wiredTigerCacheSizeGB",
+            1));
+  }
+
+  public static SystemProcess neo4j(boolean fillable) throws IOException {
+    Path libraries = Installed.maven("org.neo4j", "neo4j", "2026.08.1");
+    SystemProcess system = new SystemProcess(fillable);
+    return system.run(
+        "ready",
+        words(
+            JAVA_HOME + "/bin/java",
+            "-Xmx1500m",
+            "-XX:+UseSerialGC",
+            "-cp",
+            libraries + "/*",
+            "--source",
+            25,
+            resource(system, "Neo4jServer"),
+            system.port(),
+            system.data()));
+  }
+
+  /// One that keeps nothing on disk.
+  public static SystemProcess redis() throws IOException {
+    Path program = Installed.conda("redis-server", "8").resolve("bin/redis-server");
+    SystemProcess system = new SystemProcess(false);
+    return system.run(
+        "Ready to accept",
+        words(
+            program,
+            "--bind",
+            "127.0.0.1",
+            "--port",
+            system.port(),
+            "--save",
+            "",
+            "--requirepass",
+            SECRET));
+  }
+
+  /// Varnish of this machine, which needs its modules.
+  public static SystemProcess varnish(String vcl) throws IOException {
+    SystemProcess system = new SystemProcess(false);
+    Path file = Files.writeString(system.home().resolve("pinfold.vcl"), vcl);
+    return system.run(
+        "Child starts",
+        words(
+            "/usr/sbin/varnishd",
+            "-j",
+            "none",
+            "-F",
+            "-T",
+            "none",
+            "-n",
+            system.data(),
+            "-a",
+            "127.0.0.1:" + system.port(),
+            "-f",
+            file));
+  }
+}

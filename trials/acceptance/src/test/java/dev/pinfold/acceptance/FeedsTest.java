@@ -1,0 +1,173 @@
+package dev.pinfold.acceptance;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Feeds of real servers on each kind of store, whose carrier is killed.
+@Tag("feeds")
+class FeedsTest {
+  @TempDir Path directory;
+  private final Map<String, String> names = new TreeMap<>();
+
+  private static String[] options(List<String> keys, String... more) {
+    return Stream.concat(Stream.of(more), keys.stream().map(key -> "--set=" + key))
+        .toArray(String[]::new);
+  }
+
+  private List<String> lake(Object url, String... more) {
+    return Stream.concat(Stream.of("to=parquet", "heartbeat=1s", "url=" + url), Stream.of(more))
+        .map(key -> "feeds.lake." + key)
+        .toList();
+  }
+
+  /// Makes, renames and removes pins.
+  private void change(ServerProcess server, int round) throws Exception {
+    for (int i = 0; i < 60; i++) {
+      String cid = Cids.of("fed " + (20 * round + i));
+      if (i % 3 == 0 && names.remove(cid) != null) {
+        server.cluster().delete("/pins/" + cid).expect(200);
+      } else {
+        names.put(cid, "round" + round);
+        server.cluster().post("/pins/" + cid + "?name=round" + round).expect(200);
+      }
+    }
+  }
+
+  /// Waits until the files have all pins without a check, and then has one find nothing.
+  private void assertCarried(ServerProcess server, List<String> keys) throws Exception {
+    List<String> wanted =
+        names.entrySet().stream().map(pin -> pin.getKey() + "," + pin.getValue()).toList();
+    Await.until(
+        "the files have all",
+        () ->
+            PinfoldCommand.run(
+                    options(
+                        keys,
+                        "report",
+                        "--to",
+                        "-",
+                        "--sql",
+                        "SELECT cid, name FROM requests ORDER BY 1"))
+                .output()
+                .lines()
+                .skip(1)
+                .toList(),
+        wanted::equals);
+    PinfoldCommand.run("feed", "check", "lake", "--admin", server.admin().base().toString())
+        .expect(0);
+  }
+
+  @Test
+  void anEmbeddedStoreIsCarriedToAnObjectStoreThatGoesAway() throws Exception {
+    try (ObjectStore store = new ObjectStore(directory.resolve("minio"))) {
+      List<String> keys =
+          lake(
+              "s3://pins/lake",
+              "s3-endpoint=" + store.endpoint(),
+              "secret-file=" + store.credentials(),
+              "alert-after=2s");
+      try (ServerProcess server =
+          ServerProcess.start("feeds-embedded", directory.resolve("data"), options(keys))) {
+        change(server, 0);
+        store.kill();
+        change(server, 1);
+        Await.until(
+            "an alert",
+            () ->
+                server
+                    .admin()
+                    .get("/metrics")
+                    .body()
+                    .contains("pinfold_feed_alert{alert=\"stalled\",feed=\"lake\"} 1"));
+        assertTrue(server.admin().get("/v1/alerts").body().contains("nothing has moved"));
+        server.kill();
+        server.restart();
+        store.start();
+        change(server, 2);
+        assertCarried(server, keys);
+      }
+    }
+  }
+
+  @Test
+  void anotherServerOfAKeyspaceTakesOver() throws Exception {
+    List<String> keys = lake(directory.resolve("lake"));
+    String[] options = OnCql.options(0, "feeds", options(keys, "--store", "cql"));
+    try (ServerProcess one = ServerProcess.start("feeds-one", directory.resolve("one"), options);
+        ServerProcess two = ServerProcess.start("feeds-two", directory.resolve("two"), options)) {
+      change(two, 0);
+      assertCarried(two, keys);
+      change(one, 1);
+      one.kill();
+      change(two, 2);
+      assertCarried(two, keys);
+    }
+  }
+
+  @Test
+  void aNewLeaderTakesOver() throws Exception {
+    List<String> keys = lake(directory.resolve("lake"));
+    try (Machines machines = new Machines(directory)) {
+      machines.start("feeds-member", keys.toArray(String[]::new));
+      int leader = machines.awaitWhole();
+      ServerProcess follower = machines.server((leader + 1) % 3);
+      change(follower, 0);
+      machines.server(leader).kill();
+      change(follower, 1);
+      assertCarried(follower, keys);
+    }
+  }
+
+  @Test
+  void theIndexBeginsWhenItIsOfUse() throws Exception {
+    Path file =
+        Files.write(
+            directory.resolve("state.json"),
+            IntStream.range(0, 10_000)
+                .mapToObj(
+                    i ->
+                        "{\"cid\": \"" + Cids.of("n" + i) + "\", \"name\": \"Part-" + i + ".car\"}")
+                .toList());
+    try (ServerProcess server = ServerProcess.start("feeds-index", directory.resolve("data"))) {
+      String alice = server.newOwner("alice");
+      String bob = server.newOwner("bob");
+      PinfoldCommand.run(
+              "import",
+              "--owner",
+              "alice",
+              "--admin",
+              server.admin().base().toString(),
+              file.toString())
+          .expect(0);
+      server.admin().get("/v1/feeds/index").expect(404);
+      String list = "/pins?status=queued&match=ipartial&name=part-77";
+      JsonNode ofStore = server.pinning(alice).get(list).json();
+      assertEquals(111, ofStore.path("count").asInt());
+      server.kill();
+      server.restart();
+      server.pinning(alice).get(list).expect(200);
+      Await.until(
+          "it is whole", () -> server.admin().get("/v1/feeds/index").body().contains("following"));
+      assertEquals(ofStore, server.pinning(alice).get(list).json());
+      server
+          .pinning(bob)
+          .post("/pins", "{\"cid\": \"" + Cids.of("n7777") + "\", \"name\": \"7777 cars\"}")
+          .expect(202);
+      assertEquals(
+          List.of("bob", "alice"),
+          server.admin().get("/v1/search?q=car+7777").json().findValuesAsText("owner"));
+    }
+  }
+}
