@@ -86,7 +86,7 @@ class FeedCommandsTest {
             .toString();
     assertSays(0, "", db("put", "books", "old", "{\"n\": 1}"));
     assertSays(0, "1 rows carried", db("feed", file));
-    assertSays(0, "", db("drop", "books", "--yes"));
+    assertSays(0, "", db("drop", "books"));
     assertSays(0, "", db("put", "books", "new", "{\"n\": 2}"));
     assertSays(4, "--yes", db("feed", file));
     assertSays(0, "2 rows carried", db("feed", file, "--yes"));
