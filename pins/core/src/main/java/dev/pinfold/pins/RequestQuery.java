@@ -40,13 +40,19 @@ public record RequestQuery(
   /// @param ignoreCase whether each character counts as its lower case
   public record NameMatch(String text, Kind kind, boolean ignoreCase) {
 
+    /// Stands between several parts in `text`. No name has half of a surrogate pair.
+    private static final String AND = " " + Character.MIN_LOW_SURROGATE;
+
+    /// Each word of a text is a part of the name, in any case.
+    public static NameMatch words(String text) {
+      return new NameMatch(text.replace(" ", AND), Kind.PART, true);
+    }
+
     /// Position of `text` in the name.
     public enum Kind {
       WHOLE,
       PREFIX,
-      PART,
-      /// Each word of the text is a part of the name.
-      WORDS
+      PART
     }
 
     /// True if a name matches.
@@ -61,24 +67,19 @@ public record RequestQuery(
           switch (kind) {
             case WHOLE -> wanted::equals;
             case PREFIX -> name -> name.startsWith(wanted);
-            case PART -> name -> name.contains(wanted);
-            case WORDS -> {
-              List<String> words = words(wanted);
-              yield name -> words.stream().allMatch(name::contains);
-            }
+            case PART -> split(wanted).stream().<Predicate<String>>map(part -> name -> name.contains(part)).reduce(Predicate::and).orElse(_ -> true);
           };
       return ignoreCase ? name -> test.test(lowerCase(name)) : test;
     }
 
     /// Texts that a matching name has when it is in lower case; none is empty.
     public List<String> parts() {
-      return kind == Kind.WORDS || text.isEmpty()
-          ? words(lowerCase(text))
-          : List.of(lowerCase(text));
+      return split(lowerCase(text));
     }
 
-    private static List<String> words(String text) {
-      return Stream.of(text.split(" ", -1)).filter(word -> !word.isEmpty()).toList();
+    private static List<String> split(String text) {
+      List<String> parts = text.contains(AND) ? List.of(text.split(AND, -1)) : List.of(text);
+      return parts.stream().filter(part -> !part.isEmpty()).toList();
     }
 
     /// A name in lower case for searches. Each character is converted by itself, so that a part of

@@ -66,7 +66,7 @@ record SearchResource(Services services, Supplier<Feeds> feeds) {
   }
 
   private static RequestQuery with(RequestQuery query, String text) {
-    NameMatch words = new NameMatch(text, NameMatch.Kind.WORDS, true);
+    NameMatch words = NameMatch.words(text);
     if (text.length() > TEXT_MAX || words.parts().size() > WORDS_MAX) {
       throw Parameters.invalid(
           "q",

@@ -259,7 +259,7 @@ final class Pins implements AutoCloseable {
           query.withName(
               new NameMatch(
                   random.nextBoolean() ? part : NameMatch.lowerCase(part),
-                  NameMatch.Kind.values()[1 + random.nextInt(3)],
+                  NameMatch.Kind.values()[1 + random.nextInt(2)],
                   random.nextBoolean()));
     }
     return switch (random.nextInt(8)) {
@@ -270,6 +270,7 @@ final class Pins implements AutoCloseable {
           query.withTimes(
               now.minusNanos(500_000L * random.nextInt(200)),
               now.minusNanos(500_000L * random.nextInt(50)));
+      case 4, 5 -> query.withName(NameMatch.words(word() + "  " + word()));
       default -> query;
     };
   }
