@@ -38,6 +38,7 @@
     <module>testbeds/systems</module>
     <module>engine/documents</module>
     <module>engine/replication</module>
+    <module>engine/mongo</module>
     <module>engine/bom</module>
     <module>engine/verify</module>
     <module>storage/volumes</module>
@@ -101,9 +102,10 @@
     <algolia.version>4.36.2</algolia.version>
     <duckdb.version>2.0.0.1</duckdb.version>
     <mongodb.version>5.15.0</mongodb.version>
-    <!-- These two: the last lines on the Netty that the driver of CQL takes. -->
-    <neo4j-driver.version>5.28.10</neo4j-driver.version>
+    <!-- These three: releases on the Netty that the driver of CQL takes. -->
+    <neo4j-driver.version>5.28.5</neo4j-driver.version>
     <lettuce.version>6.8.1.RELEASE</lettuce.version>
+    <mongo-java-server.version>1.46.0</mongo-java-server.version>
     <xz.version>1.12</xz.version>
     <caffeine.version>3.2.4</caffeine.version>
     <archunit.version>1.5.0</archunit.version>
@@ -120,7 +122,7 @@
     <!-- A tag names the part of the tests that a class or method belongs to; those without one run in every build:
          docs/testing.md. -->
     <tests.groups />
-    <tests.excludedGroups>backups,console,contracts,daemons,feeds,histories,kills,long,members,models,nodes,packages</tests.excludedGroups>
+    <tests.excludedGroups>backups,console,contracts,daemons,drivers,feeds,histories,kills,long,members,models,nodes,packages</tests.excludedGroups>
     <surefire.excludeJUnit5Engines>zfs-guest</surefire.excludeJUnit5Engines>
 
     <!-- A fuzz test replays its stored inputs in the build. Without hooks it leaves the classes of other tests alone. -->
@@ -270,6 +272,11 @@
       </dependency>
       <dependency>
         <groupId>dev.pinfold</groupId>
+        <artifactId>pinfold-mongo</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.pinfold</groupId>
         <artifactId>pinfold-files</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -408,11 +415,28 @@
         <groupId>org.neo4j.driver</groupId>
         <artifactId>neo4j-java-driver</artifactId>
         <version>${neo4j-driver.version}</version>
+        <!-- Java's own TLS will do. -->
+        <exclusions>
+          <exclusion>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-tcnative-classes</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>io.lettuce</groupId>
         <artifactId>lettuce-core</artifactId>
         <version>${lettuce.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mongodb</groupId>
+        <artifactId>bson</artifactId>
+        <version>${mongodb.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>de.bwaldvogel</groupId>
+        <artifactId>mongo-java-server</artifactId>
+        <version>${mongo-java-server.version}</version>
       </dependency>
       <dependency>
         <groupId>org.tukaani</groupId>

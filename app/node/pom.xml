@@ -118,5 +118,9 @@
       <groupId>dev.pinfold</groupId>
       <artifactId>pinfold-caches</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.pinfold</groupId>
+      <artifactId>pinfold-mongo</artifactId>
+    </dependency>
   </dependencies>
 </project>

@@ -102,6 +102,14 @@
       <groupId>dev.pinfold</groupId>
       <artifactId>pinfold-feeds-databases</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.pinfold</groupId>
+      <artifactId>pinfold-mongo</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>de.bwaldvogel</groupId>
+      <artifactId>mongo-java-server</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

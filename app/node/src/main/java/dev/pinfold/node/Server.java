@@ -168,6 +168,13 @@ public final class Server implements AutoCloseable {
     return config.ipfsProxy().enabled() ? uri(config.ipfsProxy()) : null;
   }
 
+  /// Where MongoDB's drivers reach it; null if they do not.
+  public @Nullable String documentsUri() {
+    return node instanceof SingleNode single && single.documents() != null
+        ? single.documents().uri()
+        : null;
+  }
+
   private URI uri(Endpoint endpoint) {
     InetSocketAddress address = node.addresses().get(endpoint.api());
     String scheme = endpoint.tls() == null ? "http" : "https";

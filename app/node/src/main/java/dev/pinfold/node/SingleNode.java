@@ -2,19 +2,27 @@ package dev.pinfold.node;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.documents.DocumentsListener;
 import dev.pinfold.node.log.LineFile;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A node with its listeners, for as long as its server runs.
-record SingleNode(Node node, ApiListeners listeners) implements Deployment {
+record SingleNode(Node node, ApiListeners listeners, @Nullable DocumentsListener documents)
+    implements Deployment {
 
   static SingleNode start(NodeConfig config, @Nullable LineFile access, Closing closing) {
     ApiListeners listeners = new ApiListeners(access, new Apis.Budgets(), closing);
     Node node = Node.start(config, listeners);
     closing.add("node", node::close);
-    return new SingleNode(node, listeners);
+    DocumentsListener documents = null;
+    if (config.mongodb().enabled()) {
+      documents = new DocumentsListener(config, node.parts().services());
+      closing.add("documents", documents::close);
+      node.parts().readiness().check("documents", documents::failure);
+    }
+    return new SingleNode(node, listeners, documents);
   }
 
   @Override
@@ -37,6 +45,9 @@ record SingleNode(Node node, ApiListeners listeners) implements Deployment {
     Node.ownersOf(changed.cluster()).forEach(parts().services().owners()::ensure);
     listeners.admit(changed);
     node.renewCertificates();
+    if (documents != null) {
+      documents.take(changed);
+    }
   }
 
   @Override

@@ -18,6 +18,7 @@ import dev.pinfold.documents.value.ValueType;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A collection as queries read it, from a snapshot or from a transaction. A document key here is
@@ -127,6 +128,29 @@ final class CollectionSource implements DocumentSource {
             && (mayHave(member(element, name), rest, last)
                 || (Character.isDigit(name.isEmpty() ? ' ' : name.charAt(0))
                     && mayHave(element, rest, last))));
+  }
+
+  @Override
+  public @Nullable String wrapper(Path path) {
+    if (uncounted || mayHaveArrays(path)) {
+      return null;
+    }
+    int node = NodeNames.ROOT;
+    for (Path.Segment segment : path.segments()) {
+      node = segment instanceof Path.Name(String name) ? member(node, name) : NodeNames.NONE;
+      if (node == NodeNames.NONE) {
+        return null;
+      }
+    }
+    SchemaNode object = collection.schema().node(node);
+    if (object.entry() != null || object.fieldCount() != 1) {
+      return null;
+    }
+    SchemaNode only = object.fields().getFirst();
+    return Stream.of(ValueType.values())
+            .allMatch(type -> type == ValueType.STRING || !only.hasSeen(type))
+        ? only.name()
+        : null;
   }
 
   private int member(int node, String name) {

@@ -10,7 +10,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Selects requests of an owner. All conditions must hold.
@@ -67,7 +66,11 @@ public record RequestQuery(
           switch (kind) {
             case WHOLE -> wanted::equals;
             case PREFIX -> name -> name.startsWith(wanted);
-            case PART -> split(wanted).stream().<Predicate<String>>map(part -> name -> name.contains(part)).reduce(Predicate::and).orElse(_ -> true);
+            case PART ->
+                split(wanted).stream()
+                    .<Predicate<String>>map(part -> name -> name.contains(part))
+                    .reduce(Predicate::and)
+                    .orElse(_ -> true);
           };
       return ignoreCase ? name -> test.test(lowerCase(name)) : test;
     }

@@ -67,6 +67,7 @@ public final class DatabaseCommand implements Runnable {
         .with("drop", CollectionCommands.Drop::new)
         .with("rename", CollectionCommands.Rename::new)
         .with("changes", ChangesCommand::new)
+        .with("serve", ServeDocumentsCommand::new)
         .with("feed", CarryCommand::new)
         .with("locks", AdministrationCommands.Locks::new)
         .with("check", AdministrationCommands.RunCheck::new)

@@ -114,6 +114,7 @@ public final class ServeCommand implements Callable<Integer> {
       if (proxy != null) {
         ready.put("ipfs_proxy", proxy);
       }
+      ready.compute("mongodb", (_, _) -> server.documentsUri());
       output.json(ready);
     } else {
       output.line(
@@ -128,6 +129,9 @@ public final class ServeCommand implements Callable<Integer> {
       output.line("  Console in a browser  " + server.adminUri());
       if (proxy != null) {
         output.line("  IPFS proxy            " + proxy);
+      }
+      if (server.documentsUri() != null) {
+        output.line("  MongoDB's drivers     " + server.documentsUri());
       }
     }
     output.flush();

@@ -70,4 +70,21 @@ final class ListenerRules {
         .orElseThrow()
         .listen();
   }
+
+  /// Refuses a listener for documents that would be less safe than the rest of the server.
+  static void checkDocuments(NodeConfig config, ConfigReader reader) {
+    Endpoint endpoint = config.mongodb();
+    if (endpoint.enabled() && config.store() == StoreKind.REPLICATED) {
+      reader.wrong(
+          Settings.MONGODB.enabled(),
+          "documents are not replicated",
+          "false; \"pinfold db serve\" is a server of its own");
+    }
+    if (endpoint.isReachable() && (endpoint.tls() == null || config.admin().isOpen())) {
+      reader.wrong(
+          Settings.MONGODB.listen(),
+          "other machines can reach it",
+          "that with mongodb.tls and admin.token-file");
+    }
+  }
 }

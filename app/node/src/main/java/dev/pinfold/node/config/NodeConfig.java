@@ -46,6 +46,7 @@ public record NodeConfig(
     PinningConfig pinning,
     AdminConfig admin,
     Endpoint ipfsProxy,
+    Endpoint mongodb,
     boolean openToNetwork,
     List<String> hostNames,
     ServiceSettings service,
@@ -165,6 +166,7 @@ public record NodeConfig(
             PinningConfig.read(reader),
             AdminConfig.read(reader),
             Endpoint.read(reader, Settings.IPFS_PROXY),
+            Endpoint.read(reader, Settings.MONGODB),
             reader.get(Settings.OPEN_TO_NETWORK),
             reader.get(Settings.HOST_NAMES),
             BehaviourConfig.service(reader),
@@ -182,6 +184,7 @@ public record NodeConfig(
             reader.privateFiles(),
             reader.given());
     ListenerRules.check(config, reader);
+    ListenerRules.checkDocuments(config, reader);
     ReplicatedConfig.check(config, reader);
     if (!reader.mistakes().isEmpty()) {
       throw invalid(reader.mistakes());

@@ -167,6 +167,8 @@ final class Settings {
 
   static final EndpointSettings IPFS_PROXY = endpoint("ipfs-proxy", "false", "127.0.0.1:9095");
 
+  static final EndpointSettings MONGODB = endpoint("mongodb", "false", "127.0.0.1:27017");
+
   static final Setting<Boolean> OPEN_TO_NETWORK =
       define(
           "open-to-network",
@@ -422,6 +424,10 @@ final class Settings {
             + " daemon's. It asks for the credentials of the cluster API. Whoever may use it may do"
             + " all that the daemon can.");
     sections.put("ipfs-proxy.tls", "");
+    sections.put(
+        "mongodb",
+        "Documents for MongoDB's drivers, and the pins for reading. The token of admin.token-file is the password of root.");
+    sections.put("mongodb.tls", "");
     sections.put("replication", "For pins that do not say it themselves.");
     sections.put("retry", "When a peer that failed to pin something is asked again.");
     sections.put("limits", "What each API puts up with.");

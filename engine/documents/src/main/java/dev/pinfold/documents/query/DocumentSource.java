@@ -54,4 +54,10 @@ public interface DocumentSource {
   byte[] keyOf(String id);
 
   String idOf(byte[] key);
+
+  /// The name of the only member that objects at a path have had, if that was always a string, as
+  /// in `{"$date": "…"}`; else null. An index has such objects in their order.
+  default @Nullable String wrapper(Path path) {
+    return null;
+  }
 }

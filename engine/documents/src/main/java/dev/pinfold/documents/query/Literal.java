@@ -8,6 +8,7 @@ import dev.pinfold.documents.value.Packed;
 import dev.pinfold.documents.value.ValueType;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /// A constant in a filter.
 public final class Literal {
@@ -19,6 +20,7 @@ public final class Literal {
   private final byte[] wholeKey;
   private final byte[] packed;
   private final String text;
+  private final @Nullable String wrapper;
 
   /// @param node the value's node in the filter's own schema
   Literal(byte[] b, int pos, int node, NodeNames names) {
@@ -27,6 +29,23 @@ public final class Literal {
     this.wholeKey = OrderedKey.whole(b, pos, node, names);
     this.packed = Packed.copy(b, pos);
     this.text = new String(JsonWriter.toJson(b, pos, node, names), StandardCharsets.UTF_8);
+    this.wrapper =
+        type == ValueType.OBJECT ? wrapper(b, new Packed.Members(b, pos, node), names) : null;
+  }
+
+  private static @Nullable String wrapper(byte[] b, Packed.Members members, NodeNames names) {
+    if (!members.next()
+        || members.isEntry()
+        || Packed.type(b, members.value()) != ValueType.STRING) {
+      return null;
+    }
+    String name = names.name(members.node());
+    return members.next() ? null : name;
+  }
+
+  /// Whether it is an object with nothing but a string of that name.
+  boolean isWrappedIn(@Nullable String name) {
+    return name != null && name.equals(wrapper);
   }
 
   /// A string.

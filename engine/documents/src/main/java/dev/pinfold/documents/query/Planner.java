@@ -386,7 +386,7 @@ final class Planner {
     return null;
   }
 
-  private static @Nullable List<Plan.Range> orderedRanges(
+  private @Nullable List<Plan.Range> orderedRanges(
       Path path, List<Head> heads, List<Filter> conjuncts, boolean arrays) {
     byte[] from = null;
     byte[] to = null;
@@ -409,7 +409,7 @@ final class Planner {
           low = new byte[] {(byte) type};
           high = new byte[] {(byte) OrderedKey.typeEnd(type)};
           // An index orders objects by the names of their members.
-          if (literal.type() != ValueType.OBJECT) {
+          if (literal.type() != ValueType.OBJECT || literal.isWrappedIn(source.wrapper(path))) {
             switch (compare.comparison()) {
               case EQ -> throw new IllegalStateException("equality is no range");
               case LT -> high = literal.key();
@@ -467,7 +467,7 @@ final class Planner {
           || path.equals(Matcher.ID)
           || IndexDefinition.isWildcard(path)
           || source.mayHaveArrays(path)
-          || source.mayHave(path, ValueType.OBJECT)
+          || (source.mayHave(path, ValueType.OBJECT) && source.wrapper(path) == null)
           // An index has null behind what is missing, a sort has them together.
           || (i < fields.size() - 1 && source.mayHave(path, ValueType.NULL))) {
         return false;

@@ -3,6 +3,8 @@ package dev.pinfold.documents.query;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.index.IndexEntry;
 import dev.pinfold.documents.storage.RecordCursor;
+import dev.pinfold.documents.value.JsonWriter;
+import dev.pinfold.documents.value.NodeNames;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -93,6 +95,11 @@ public final class Rows implements AutoCloseable {
       }
     }
     return null;
+  }
+
+  /// The current document as JSON, without its id.
+  public byte[] json() {
+    return JsonWriter.toJson(row().packed(), 0, NodeNames.ROOT, source.names());
   }
 
   private boolean isSortedInMemory() {

@@ -33,7 +33,7 @@ public final class TextPattern {
   ///
   /// @param options of the letters `i`, `m`, `s`, `x` and `u`, as MongoDB has them
   /// @throws dev.pinfold.base.ProblemException `invalid_filter`
-  static TextPattern parse(String regex, String options) {
+  public static TextPattern parse(String regex, String options) {
     for (int i = 0; i < options.length(); i++) {
       if (KNOWN_OPTIONS.indexOf(options.charAt(i)) < 0) {
         throw FilterParser.wrong("$options knows i, m, s, x and u, not " + options.charAt(i));
@@ -63,7 +63,7 @@ public final class TextPattern {
   }
 
   /// Tells whether it is found in a text.
-  boolean isIn(String where) {
+  public boolean isIn(String where) {
     return pattern.matcher(where).find();
   }
 

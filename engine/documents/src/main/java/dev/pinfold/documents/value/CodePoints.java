@@ -4,9 +4,9 @@ import java.util.Comparator;
 
 /// Order of strings by code point, which is that of their UTF-8 bytes. `String.compareTo` differs
 /// from it beyond U+FFFF.
-final class CodePoints {
+public final class CodePoints {
 
-  static final Comparator<String> ORDER = CodePoints::compare;
+  public static final Comparator<String> ORDER = CodePoints::compare;
 
   private CodePoints() {}
 

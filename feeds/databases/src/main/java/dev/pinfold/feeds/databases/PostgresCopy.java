@@ -161,10 +161,16 @@ record PostgresCopy(PostgresLink link, Row.Kind kind) implements Copy {
       all.add(
           "SELECT " + kind.key() + " FROM (" + part.wanted() + " EXCEPT " + found + ") missing");
       // The store forgets old events without a change, so only those of a stranger are too many.
-      String surplus = part.table().equals("events")
-          ? "SELECT cid, owner_id FROM (%s) f WHERE owner_id > 0 EXCEPT SELECT cid, owner_id FROM (%s) w(cid, at, kind, owner_id)"
-          : "%s EXCEPT %s";
-      all.add("SELECT " + kind.key() + " FROM (" + surplus.formatted(found, part.wanted()) + ") surplus");
+      String surplus =
+          part.table().equals("events")
+              ? "SELECT cid, owner_id FROM (%s) f WHERE owner_id > 0 EXCEPT SELECT cid, owner_id FROM (%s) w(cid, at, kind, owner_id)"
+              : "%s EXCEPT %s";
+      all.add(
+          "SELECT "
+              + kind.key()
+              + " FROM ("
+              + surplus.formatted(found, part.wanted())
+              + ") surplus");
     }
     if (kind == Row.Kind.PINS) {
       all.add("SELECT cid FROM asked JOIN owners o ON o.id = owner_id WHERE o.name <> owner");

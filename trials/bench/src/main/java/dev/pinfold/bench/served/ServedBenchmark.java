@@ -74,6 +74,7 @@ public final class ServedBenchmark {
       case FEEDS -> new FeedsPart(plan, sets, report).run();
       case SINKS -> new SinksPart(plan, sets, report).run();
       case CACHES -> new CachesPart(plan, sets, report).run();
+      case DRIVERS -> new DriversPart(plan, sets, report).run();
       case POST -> post(part, plan, sets.empty("post"), report);
       case POST_LOADED ->
           post(part, plan, sets.copy(sets.settled(plan.pins(), false), "post"), report);

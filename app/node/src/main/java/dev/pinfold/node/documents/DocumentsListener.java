@@ -1,0 +1,94 @@
+package dev.pinfold.node.documents;
+
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.tls.PemContext;
+import dev.pinfold.documents.Database;
+import dev.pinfold.mongo.MongoServer;
+import dev.pinfold.mongo.access.Account;
+import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.config.StoreKind;
+import dev.pinfold.node.config.TlsConfig;
+import dev.pinfold.pins.service.Services;
+import dev.pinfold.pins.service.Token;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Serves a database of documents beside the pins, and the pins for reading. The operator's token
+/// is the password of `root`; all other tokens come as the password of PLAIN.
+public final class DocumentsListener implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(DocumentsListener.class);
+
+  private final Database database;
+  private final MongoServer server;
+
+  public DocumentsListener(NodeConfig config, Services services) {
+    Path directory = config.data().resolve("documents");
+    if (config.backup() != null || config.store() == StoreKind.CQL) {
+      LOG.warn(
+          "the documents are in {} alone: neither the backup nor a keyspace has them", directory);
+    }
+    MongoServer.Options options =
+        new MongoServer.Options(
+            config.mongodb().listen().socketAddress(),
+            tls(config),
+            password(config),
+            text -> account(services.owners().tokens().authenticate(text)),
+            Map.of(PinsCollection.NAME, new PinsCollection(services)),
+            services.clock());
+    this.database = Database.open(directory, config.database());
+    try {
+      this.server = MongoServer.start(database, options);
+    } catch (RuntimeException e) {
+      database.close();
+      throw e;
+    }
+  }
+
+  private static @Nullable SSLContext tls(NodeConfig config) {
+    TlsConfig files = config.mongodb().tls();
+    return files == null ? null : PemContext.of(files.certificateFile(), files.keyFile(), null);
+  }
+
+  private static @Nullable String password(NodeConfig config) {
+    return config.admin().token() == null ? null : config.admin().token().text();
+  }
+
+  /// A token is for pins, unless it is an administrator's.
+  private static @Nullable Account account(@Nullable Token token) {
+    if (token == null) {
+      return null;
+    }
+    String name = "token " + token.id();
+    return token.owner() == null && "administer".equals(token.right())
+        ? Account.root(name)
+        : new Account(
+            name, Map.of(PinsCollection.NAME.database(), Account.Right.READ), token.owner());
+  }
+
+  public String uri() {
+    return server.uri();
+  }
+
+  /// Takes the certificate and the operator's token of a configuration that was read again.
+  public void take(NodeConfig changed) {
+    Optional.ofNullable(password(changed)).ifPresent(server::setPassword);
+    Optional.ofNullable(tls(changed)).ifPresent(server::renew);
+  }
+
+  /// Why its database cannot write before a new start; null if it can.
+  public @Nullable String failure() {
+    Problem failure = database.failure();
+    return failure == null ? null : "start the server again: " + failure.message();
+  }
+
+  @Override
+  public void close() {
+    server.close();
+    database.close();
+  }
+}

@@ -1,0 +1,176 @@
+package dev.pinfold.mongo;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pinfold.mongo.commands.ServerCommands;
+import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.Values;
+import java.io.ByteArrayOutputStream;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
+import org.bson.BSONException;
+import org.bson.BsonArray;
+import org.bson.BsonBinary;
+import org.bson.BsonBinaryReader;
+import org.bson.BsonBinarySubType;
+import org.bson.BsonBinaryWriter;
+import org.bson.BsonDocument;
+import org.bson.BsonType;
+import org.bson.codecs.BsonValueCodec;
+import org.bson.codecs.DecoderContext;
+import org.bson.codecs.EncoderContext;
+import org.bson.io.BasicOutputBuffer;
+
+/// A request of the wire protocol: OP_MSG, or the OP_QUERY with which drivers begin.
+///
+/// @param bytes all of it, with its header
+record Message(ByteBuffer bytes) {
+  static final int HEADER_BYTES = 16;
+
+  private static final int REPLY = 1;
+  private static final int QUERY = 2_004;
+  private static final int MSG = 2_013;
+  private static final int HAS_CHECKSUM = 1;
+  private static final int WANTS_NO_ANSWER = 2;
+  private static final int UNKNOWN_FLAGS = 0xFFFC;
+  private static final DecoderContext DECODING = DecoderContext.builder().build();
+  private static final EncoderContext ENCODING = EncoderContext.builder().build();
+  private static final BsonValueCodec VALUES = new BsonValueCodec();
+
+  private boolean isQuery() {
+    return bytes.getInt(12) == QUERY;
+  }
+
+  private int flags() {
+    return isQuery() ? 0 : bytes.getInt(HEADER_BYTES);
+  }
+
+  /// Whether it is of a kind that can be answered.
+  boolean isKnown() {
+    return isQuery() || (bytes.getInt(12) == MSG && (flags() & UNKNOWN_FLAGS) == 0);
+  }
+
+  boolean wantsAnswer() {
+    return (flags() & WANTS_NO_ANSWER) == 0;
+  }
+
+  /// Its command, with sequences of documents as arrays.
+  BsonDocument command() {
+    try {
+      bytes.position(HEADER_BYTES + Integer.BYTES);
+      return isQuery() ? query() : sections();
+    } catch (BSONException
+        | BufferUnderflowException
+        | IndexOutOfBoundsException
+        | IllegalArgumentException e) {
+      throw Code.FAILED_TO_PARSE.of("the message is malformed: " + e.getMessage());
+    }
+  }
+
+  private BsonDocument query() {
+    Code.NOT_IMPLEMENTED.unless(
+        name().equals("admin.$cmd"), "OP_QUERY serves the handshake only: take a newer driver");
+    bytes.getLong();
+    BsonDocument query = document();
+    return query.getDocument("$query", query).append("$db", Values.of("admin"));
+  }
+
+  private BsonDocument sections() {
+    if ((flags() & HAS_CHECKSUM) != 0) {
+      int end = bytes.limit() - Integer.BYTES;
+      CRC32C sum = new CRC32C();
+      sum.update(bytes.slice(0, end));
+      Code.FAILED_TO_PARSE.unless(
+          (int) sum.getValue() == bytes.getInt(end), "the checksum of the message is wrong");
+      bytes.limit(Math.max(end, bytes.position()));
+    }
+    BsonDocument command = new BsonDocument();
+    BsonDocument sequences = new BsonDocument();
+    while (bytes.hasRemaining()) {
+      if (bytes.get() == 0) {
+        command = document();
+      } else {
+        int end = bytes.position() + bytes.getInt();
+        BsonArray sequence = new BsonArray();
+        sequences.put(name(), sequence);
+        while (bytes.position() < end) {
+          sequence.add(document());
+        }
+      }
+    }
+    command.putAll(sequences);
+    return command;
+  }
+
+  private String name() {
+    ByteArrayOutputStream name = new ByteArrayOutputStream();
+    for (byte each = bytes.get(); each != 0; each = bytes.get()) {
+      name.write(each);
+    }
+    return name.toString(UTF_8);
+  }
+
+  private BsonDocument document() {
+    int length = bytes.getInt(bytes.position());
+    try (BsonBinaryReader reader = new Bounded(bytes.slice(bytes.position(), length))) {
+      bytes.position(bytes.position() + length);
+      reader.readBsonType();
+      return VALUES.decode(reader, DECODING).asDocument();
+    }
+  }
+
+  /// Believes neither the depth nor the lengths that it reads.
+  private static final class Bounded extends BsonBinaryReader {
+    private final int length;
+    private int depth;
+
+    Bounded(ByteBuffer document) {
+      super(document);
+      this.length = document.limit();
+    }
+
+    @Override
+    public BsonType readBsonType() {
+      BsonType type = super.readBsonType();
+      depth += type.isContainer() || type == BsonType.JAVASCRIPT_WITH_SCOPE ? 1 : 0;
+      depth -= type == BsonType.END_OF_DOCUMENT ? 1 : 0;
+      Code.OVERFLOW.unless(depth <= Values.DEPTH_MAX, "a document is nested too deeply");
+      return type;
+    }
+
+    @Override
+    protected BsonBinary doReadBinaryData() {
+      int size = doPeekBinarySize();
+      Code.FAILED_TO_PARSE.unless(
+          size <= length
+              && (size >= Integer.BYTES
+                  || doPeekBinarySubType() != BsonBinarySubType.OLD_BINARY.getValue()),
+          "binary data has a wrong length");
+      return super.doReadBinaryData();
+    }
+  }
+
+  /// The message that answers it.
+  BasicOutputBuffer answer(BsonDocument document) {
+    BasicOutputBuffer out = new BasicOutputBuffer();
+    out.writeInt64(0);
+    out.writeInt32(bytes.getInt(4));
+    out.writeInt32(isQuery() ? REPLY : MSG);
+    out.writeInt32(0);
+    if (isQuery()) {
+      // No cursor, from the start, one document.
+      out.writeInt64(0);
+      out.writeInt32(0);
+      out.writeInt32(1);
+    } else {
+      out.writeByte(0);
+    }
+    VALUES.encode(new BsonBinaryWriter(out), document, ENCODING);
+    Code.B_S_O_N_OBJECT_TOO_LARGE.unless(
+        out.getSize() <= ServerCommands.MESSAGE_BYTES_MAX,
+        "the answer is larger than a message may be");
+    out.writeInt32(0, out.getSize());
+    return out;
+  }
+}

@@ -1,0 +1,221 @@
+package dev.pinfold.mongo;
+
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.Seldom;
+import dev.pinfold.base.Threads;
+import dev.pinfold.documents.Database;
+import dev.pinfold.mongo.access.Account;
+import dev.pinfold.mongo.access.Login;
+import dev.pinfold.mongo.access.Users;
+import dev.pinfold.mongo.commands.Commands;
+import dev.pinfold.mongo.commands.Foreign;
+import dev.pinfold.mongo.commands.ServerCommands;
+import dev.pinfold.mongo.store.Namespace;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/// Listens for MongoDB's drivers.
+///
+/// ```java
+/// try (Database database = Database.open(directory);
+///     MongoServer server = MongoServer.start(database, MongoServer.Options.at(address))) { … }
+/// ```
+///
+/// Safe for use by many threads.
+public final class MongoServer implements AutoCloseable {
+  private static final System.Logger LOG = System.getLogger(MongoServer.class.getName());
+  private static final int CONNECTIONS_MAX = 1_000;
+  private static final Duration SWEEP = Duration.ofSeconds(1);
+
+  /// The part of the heap that large messages share, as they come.
+  private static final int HEAP_SHARE = 40;
+
+  /// @param tls null for none
+  /// @param password of the user `root`; null if there is none
+  /// @param tokens finds the holder of a token
+  /// @param foreign collections beside those of the database; their databases can only be read
+  public record Options(
+      InetSocketAddress address,
+      @Nullable SSLContext tls,
+      @Nullable String password,
+      Function<String, @Nullable Account> tokens,
+      Map<Namespace, Foreign> foreign,
+      Clock clock) {
+    public static Options at(InetSocketAddress address) {
+      return new Options(address, null, null, _ -> null, Map.of(), Clock.systemUTC());
+    }
+
+    public Options secured(@Nullable SSLContext shown, @Nullable String ofRoot) {
+      return new Options(address, shown, ofRoot, tokens, foreign, clock);
+    }
+
+    @Override
+    public String toString() {
+      return address.toString();
+    }
+  }
+
+  private final Options options;
+  private final Users users;
+  private final Commands commands;
+  private final ServerSocket listener;
+  private final Map<Client, Thread> clients = new ConcurrentHashMap<>();
+  private final Semaphore memory =
+      new Semaphore(
+          Math.clamp(
+              Runtime.getRuntime().maxMemory() / HEAP_SHARE,
+              ServerCommands.MESSAGE_BYTES_MAX,
+              Integer.MAX_VALUE),
+          true);
+  private final Seldom seldom = new Seldom();
+  private final Thread acceptor =
+      Thread.ofPlatform().name("mongodb").daemon().unstarted(this::accept);
+  private volatile @Nullable SSLContext tls;
+
+  private MongoServer(Database database, Options options) throws IOException {
+    this.options = options;
+    this.tls = options.tls();
+    this.users = new Users(database, options.password());
+    InetAddress host =
+        options.address().isUnresolved()
+            ? InetAddress.getByName(options.address().getHostString())
+            : options.address().getAddress();
+    if (!host.isLoopbackAddress() && (users.isOpen() || tls == null)) {
+      throw new ProblemException(
+          Problem.of(
+                  Problem.Kind.INVALID,
+                  "open_listener",
+                  "where other machines can reach the documents, they need a certificate and a password")
+              .with("address", host.getHostAddress()));
+    }
+    this.commands =
+        new Commands(database, users, options.foreign(), clients::size, options.clock());
+    this.listener = new ServerSocket(options.address().getPort(), CONNECTIONS_MAX, host);
+    listener.setSoTimeout((int) SWEEP.toMillis());
+  }
+
+  /// Starts a server, which is to be closed before its database.
+  ///
+  /// @throws ProblemException `open_listener`, `cannot_listen`
+  public static MongoServer start(Database database, Options options) {
+    try {
+      MongoServer server = new MongoServer(database, options);
+      server.acceptor.start();
+      return server;
+    } catch (IOException e) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.UNAVAILABLE,
+              "cannot_listen",
+              "nobody can be listened for at "
+                  + options.address().getHostString()
+                  + ":"
+                  + options.address().getPort()
+                  + ": "
+                  + e.getMessage()),
+          e);
+    }
+  }
+
+  public InetSocketAddress address() {
+    return new InetSocketAddress(listener.getInetAddress(), listener.getLocalPort());
+  }
+
+  /// What a driver is given.
+  public String uri() {
+    String host = options.address().getHostString();
+    return "mongodb://"
+        + (host.contains(":") ? "[" + host + "]" : host)
+        + ":"
+        + listener.getLocalPort()
+        + (tls == null ? "" : "/?tls=true");
+  }
+
+  /// Shows another certificate to those who come from now on.
+  public void renew(SSLContext renewed) {
+    tls = renewed;
+  }
+
+  /// Gives `root` a password. Who has signed in with another is signed out.
+  public void setPassword(String password) {
+    users.setRoot(password);
+  }
+
+  private void accept() {
+    for (long swept = System.nanoTime(); !listener.isClosed(); ) {
+      try {
+        admit(listener.accept());
+      } catch (SocketTimeoutException _) {
+        // It is time to sweep.
+      } catch (IOException e) {
+        if (!listener.isClosed()) {
+          seldom.say(
+              "",
+              more ->
+                  LOG.log(
+                      System.Logger.Level.WARNING,
+                      "a connection is not taken: " + e.getMessage() + more));
+          LockSupport.parkNanos(SWEEP.toNanos() / 100);
+        }
+      }
+      if (System.nanoTime() - swept >= SWEEP.toNanos()) {
+        swept = System.nanoTime();
+        commands.sweep();
+        clients.keySet().stream().filter(Client::isOverdue).forEach(Client::cut);
+      }
+    }
+  }
+
+  private void admit(Socket socket) throws IOException {
+    if (clients.size() >= CONNECTIONS_MAX) {
+      socket.close();
+      throw new IOException("there are " + CONNECTIONS_MAX + " already");
+    }
+    Client client = new Client(socket, commands, new Login(users, options.tokens()), memory);
+    // Calls of the engine are native, and would block the carrier of a virtual thread.
+    Thread thread =
+        Thread.ofPlatform()
+            .name("mongodb-client")
+            .daemon()
+            .unstarted(
+                () -> {
+                  try {
+                    client.serve(tls);
+                  } finally {
+                    clients.remove(client);
+                  }
+                });
+    clients.put(client, thread);
+    thread.start();
+  }
+
+  /// Ends all connections and open transactions, and waits for the commands under way.
+  @Override
+  public void close() {
+    try {
+      listener.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    Threads.join(acceptor);
+    clients.keySet().forEach(Client::cut);
+    commands.cancel();
+    clients.values().forEach(Threads::join);
+    commands.close();
+  }
+}

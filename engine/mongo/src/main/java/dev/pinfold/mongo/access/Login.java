@@ -1,0 +1,79 @@
+package dev.pinfold.mongo.access;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.Fields;
+import dev.pinfold.mongo.values.Values;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.Nullable;
+
+/// Who is on one connection. That is looked up for each command, so a token that is revoked or a
+/// password that is changed ends it. Used by one thread.
+public final class Login {
+  public static final List<String> MECHANISMS = List.of(Scram.NAME);
+
+  private static final Account ANYBODY = Account.root("");
+
+  private final Users users;
+  private final Function<String, @Nullable Account> tokens;
+  private Supplier<@Nullable Account> account;
+  private @Nullable Scram conversation;
+  private boolean endsAtOnce;
+  private boolean awaitsEnd;
+
+  /// @param tokens finds the holder of a token that comes as the password of PLAIN
+  public Login(Users users, Function<String, @Nullable Account> tokens) {
+    this.users = users;
+    this.tokens = tokens;
+    this.account = () -> users.isOpen() ? ANYBODY : null;
+  }
+
+  /// Null if nobody is signed in.
+  public @Nullable Account account() {
+    return account.get();
+  }
+
+  public BsonDocument start(Fields command) {
+    account = () -> null;
+    conversation = null;
+    awaitsEnd = false;
+    String payload = payload(command);
+    if (command.text("mechanism").equals("PLAIN")) {
+      String token = payload.substring(payload.lastIndexOf('\0') + 1);
+      Scram.require(tokens.apply(token) != null);
+      account = () -> tokens.apply(token);
+      return answer(true, "");
+    }
+    Code.MECHANISM_UNAVAILABLE.unless(
+        command.text("mechanism").equals(Scram.NAME),
+        "Pinfold has SCRAM-SHA-256, and PLAIN for tokens");
+    endsAtOnce = new Fields("options", command.document("options")).flag("skipEmptyExchange");
+    conversation = new Scram(payload, users::keys);
+    return answer(false, conversation.challenge());
+  }
+
+  public BsonDocument proceed(Fields command) {
+    Scram scram = conversation;
+    conversation = null;
+    if (scram == null) {
+      Scram.require(awaitsEnd);
+      return answer(true, "");
+    }
+    String proof = scram.verify(payload(command));
+    account = () -> users.account(scram.user(), scram.keys());
+    awaitsEnd = true;
+    return answer(endsAtOnce, proof);
+  }
+
+  private static String payload(Fields command) {
+    return new String(command.value("payload").asBinary().getData(), UTF_8);
+  }
+
+  private static BsonDocument answer(boolean done, String payload) {
+    return Values.document("conversationId", 1, "done", done, "payload", payload.getBytes(UTF_8));
+  }
+}

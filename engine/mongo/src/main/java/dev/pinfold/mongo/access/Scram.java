@@ -1,0 +1,139 @@
+package dev.pinfold.mongo.access;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.Values;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.SecureRandom;
+import java.text.Normalizer;
+import java.util.Base64;
+import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import javax.crypto.Mac;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
+import javax.crypto.spec.SecretKeySpec;
+import org.bson.BsonDocument;
+
+/// The server's side of one conversation of SCRAM-SHA-256 (RFC 5802, RFC 7677).
+final class Scram {
+  static final String NAME = "SCRAM-SHA-256";
+  static final int ITERATIONS = 15_000;
+
+  private static final SecureRandom RANDOM = new SecureRandom();
+  private static final Pattern FIRST = Pattern.compile("([ny],,)(n=([^,]+),r=([^,]+).*)");
+  private static final Pattern LAST = Pattern.compile("(.*),p=([A-Za-z0-9+/]{43}=)");
+
+  private final String user;
+  private final BsonDocument keys;
+  private final String opening;
+  private final String challenge;
+  private final String expected;
+
+  /// @param keysOf a user, as [#keys] makes them
+  Scram(String first, Function<String, BsonDocument> keysOf) {
+    Matcher parts = FIRST.matcher(first);
+    require(parts.matches());
+    String nonce = parts.group(4) + base64(random());
+    this.user = parts.group(3).replace("=2C", ",").replace("=3D", "=");
+    this.keys = keysOf.apply(user);
+    this.opening = parts.group(2);
+    this.challenge =
+        "r=" + nonce + ",s=" + base64(key("salt")) + ",i=" + keys.getInt32("iterations").getValue();
+    this.expected = "c=" + base64(parts.group(1).getBytes(UTF_8)) + ",r=" + nonce;
+  }
+
+  static void require(boolean holds) {
+    Code.AUTHENTICATION_FAILED.unless(holds, "Authentication failed.");
+  }
+
+  String user() {
+    return user;
+  }
+
+  BsonDocument keys() {
+    return keys;
+  }
+
+  /// What is kept of a password.
+  static BsonDocument keys(String password) {
+    // SASLprep, as far as it maps characters that people type.
+    String prepared =
+        Normalizer.normalize(
+            password.replaceAll("[\\u00AD\\u200C\\u200D\\u2060\\uFE00-\\uFE0F\\uFEFF]", ""),
+            Normalizer.Form.NFKC);
+    Code.BAD_VALUE.unless(!prepared.isEmpty(), "a password is not empty");
+    byte[] salt = random();
+    try {
+      byte[] salted =
+          SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
+              .generateSecret(new PBEKeySpec(prepared.toCharArray(), salt, ITERATIONS, 256))
+              .getEncoded();
+      return Values.document(
+          "salt",
+          salt,
+          "iterations",
+          ITERATIONS,
+          "stored",
+          digest(sign(salted, "Client Key")),
+          "server",
+          sign(salted, "Server Key"));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every Java has PBKDF2", e);
+    }
+  }
+
+  String challenge() {
+    return challenge;
+  }
+
+  /// Judges the client's proof, and returns the server's.
+  String verify(String last) {
+    Matcher parts = LAST.matcher(last);
+    require(parts.matches() && parts.group(1).equals(expected));
+    String all = opening + "," + challenge + "," + expected;
+    byte[] clientKey = Base64.getDecoder().decode(parts.group(2));
+    byte[] signature = sign(key("stored"), all);
+    for (int i = 0; i < clientKey.length; i++) {
+      clientKey[i] ^= signature[i];
+    }
+    require(MessageDigest.isEqual(digest(clientKey), key("stored")));
+    return "v=" + base64(sign(key("server"), all));
+  }
+
+  private byte[] key(String name) {
+    return keys.getBinary(name).getData();
+  }
+
+  /// As many bytes as drivers in C expect of a salt.
+  static byte[] random() {
+    byte[] bytes = new byte[28];
+    RANDOM.nextBytes(bytes);
+    return bytes;
+  }
+
+  static byte[] sign(byte[] key, String text) {
+    try {
+      Mac mac = Mac.getInstance("HmacSHA256");
+      mac.init(new SecretKeySpec(key, "HmacSHA256"));
+      return mac.doFinal(text.getBytes(UTF_8));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every Java has HmacSHA256", e);
+    }
+  }
+
+  private static byte[] digest(byte[] bytes) {
+    try {
+      return MessageDigest.getInstance("SHA-256").digest(bytes);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every Java has SHA-256", e);
+    }
+  }
+
+  private static String base64(byte[] bytes) {
+    return Base64.getEncoder().encodeToString(bytes);
+  }
+}

@@ -1,0 +1,266 @@
+package dev.pinfold.mongo.commands;
+
+import dev.pinfold.documents.Database;
+import dev.pinfold.mongo.access.Account;
+import dev.pinfold.mongo.commands.Commands.Needs;
+import dev.pinfold.mongo.language.Filters;
+import dev.pinfold.mongo.store.Catalog;
+import dev.pinfold.mongo.store.Indexes;
+import dev.pinfold.mongo.store.Namespace;
+import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.Fields;
+import dev.pinfold.mongo.values.Numbers;
+import dev.pinfold.mongo.values.Values;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.bson.BsonDocument;
+import org.bson.BsonValue;
+
+/// Commands on databases, collections and indexes.
+final class CollectionCommands {
+  private static final String VALIDATION = "validator validationLevel validationAction";
+
+  private CollectionCommands() {}
+
+  static void define(Commands commands) {
+    Catalog catalog = commands.store.catalog();
+    Indexes indexes = commands.store.indexes();
+    commands.define(
+        "create",
+        Needs.WRITE,
+        "capped collation " + VALIDATION,
+        ServerCommands.doing(CollectionCommands::create));
+    commands.define(
+        "collMod",
+        Needs.WRITE,
+        VALIDATION,
+        ServerCommands.doing(
+            request ->
+                catalog.setOptions(
+                    request.namespace(), options(request, catalog.options(request.namespace())))));
+    commands.define(
+        "drop",
+        Needs.WRITE,
+        "",
+        ServerCommands.doing(request -> catalog.drop(request.namespace())));
+    commands.define(
+        "dropDatabase",
+        Needs.WRITE,
+        "",
+        ServerCommands.doing(request -> catalog.dropDatabase(request.database)));
+    commands.define(
+        "renameCollection",
+        Needs.AN_ACCOUNT,
+        "to dropTarget",
+        ServerCommands.doing(
+            request ->
+                catalog.rename(
+                    writable(request, "renameCollection"),
+                    writable(request, "to"),
+                    request.command.flag("dropTarget"))));
+    commands.define(
+        "listDatabases",
+        Needs.AN_ACCOUNT,
+        "filter nameOnly authorizedDatabases",
+        CollectionCommands::databases);
+    commands.define(
+        "listCollections",
+        Needs.READ,
+        "filter nameOnly authorizedCollections cursor",
+        CollectionCommands::collections);
+    commands.define(
+        "listIndexes",
+        Needs.READ,
+        "cursor",
+        request ->
+            commands.cursors.open(
+                request,
+                Cursors.Results.of(request.namespace(), indexes.of(request.namespace()).stream())));
+    commands.define(
+        "createIndexes",
+        Needs.WRITE,
+        "indexes commitQuorum",
+        request -> createIndexes(request, indexes));
+    commands.define("dropIndexes", Needs.WRITE, "index", request -> dropIndexes(request, indexes));
+    commands.define("collStats collstats", Needs.READ, "scale", CollectionCommands::statistics);
+    commands.define(
+        "dbStats dbstats",
+        Needs.READ,
+        "scale freeStorage",
+        request -> statistics(request, request.database));
+  }
+
+  private static Namespace writable(Request request, String field) {
+    Namespace named = Namespace.of(request.command.text(field));
+    request.server.requireWritable(request.account, named.database());
+    return Namespace.checked(named.database(), named.collection());
+  }
+
+  private static BsonDocument options(Request request, BsonDocument before) {
+    Fields command = request.command;
+    Code.NOT_IMPLEMENTED.unless(!command.flag("capped"), "Pinfold has no capped collections");
+    Map.of("validationLevel", "strict", "validationAction", "error")
+        .forEach(
+            (name, only) ->
+                Code.NOT_IMPLEMENTED.unless(
+                    !command.has(name) || command.text(name).equals(only),
+                    "the " + name + " of Pinfold is " + only));
+    Predicate<BsonDocument> _ =
+        new Filters(request.context(command)).compile(command.document("validator"));
+    BsonDocument options = Values.copy(before);
+    Stream.of("validator", "collation")
+        .filter(command::has)
+        .forEach(name -> options.put(name, command.value(name)));
+    return options;
+  }
+
+  private static void create(Request request) {
+    BsonDocument options = options(request, new BsonDocument());
+    Catalog catalog = request.catalog();
+    Code.NAMESPACE_EXISTS.unless(
+        !catalog.has(request.namespace()) || catalog.options(request.namespace()).equals(options),
+        "the collection already exists, with other options");
+    catalog.ensure(request.namespace());
+    if (!options.isEmpty()) {
+      catalog.setOptions(request.namespace(), options);
+    }
+  }
+
+  private static Stream<Namespace> all(Request request) {
+    return Stream.concat(
+        request.catalog().all().stream(), request.server.foreign.keySet().stream());
+  }
+
+  private static Predicate<BsonDocument> filter(Request request) {
+    return new Filters(request.context(request.command))
+        .compile(request.command.document("filter"));
+  }
+
+  private static BsonDocument databases(Request request) {
+    List<BsonDocument> databases =
+        all(request)
+            .map(Namespace::database)
+            .distinct()
+            .filter(name -> request.account.may(Account.Right.READ, name))
+            .map(
+                name ->
+                    Values.document(
+                        "name",
+                        name,
+                        "sizeOnDisk",
+                        statistics(request, name).get("storageSize"),
+                        "empty",
+                        false))
+            .filter(filter(request))
+            .toList();
+    return Values.document(
+        "databases",
+        databases,
+        "totalSize",
+        databases.stream().mapToLong(each -> each.getInt64("sizeOnDisk").getValue()).sum());
+  }
+
+  private static BsonDocument collections(Request request) {
+    Stream<BsonDocument> collections =
+        all(request)
+            .filter(namespace -> namespace.database().equals(request.database))
+            .map(
+                namespace ->
+                    Values.document(
+                        "name",
+                        namespace.collection(),
+                        "type",
+                        "collection",
+                        "options",
+                        request.catalog().options(namespace),
+                        "info",
+                        Values.document("readOnly", request.server.foreign.containsKey(namespace))))
+            .filter(filter(request));
+    return request.server.cursors.open(
+        request, Cursors.Results.of(request.database + ".$cmd.listCollections", collections));
+  }
+
+  private static BsonDocument createIndexes(Request request, Indexes indexes) {
+    request.catalog().ensure(request.namespace());
+    int before = indexes.of(request.namespace()).size();
+    request.command.array("indexes").forEach(index -> indexes.create(request.namespace(), index));
+    return Values.document(
+        "numIndexesBefore", before, "numIndexesAfter", indexes.of(request.namespace()).size());
+  }
+
+  private static BsonDocument dropIndexes(Request request, Indexes indexes) {
+    List<BsonDocument> before = indexes.of(request.namespace());
+    BsonValue given = request.command.value("index");
+    BsonValue which =
+        given.equals(Values.of("*"))
+            ? Values.of(before.stream().skip(1).map(index -> index.getString("name")).toList())
+            : given;
+    (which.isArray() ? which.asArray() : List.of(which))
+        .forEach(index -> indexes.drop(request.namespace(), index));
+    return Values.document("nIndexesWas", before.size());
+  }
+
+  /// All collections share their files, so each is given their bytes by its number of documents.
+  private static long bytes(Request request, String table, long documents) {
+    Database database = request.server.database;
+    long all = request.catalog().all().stream().mapToLong(request.catalog()::count).sum();
+    long bytes =
+        database.figure(table, "bytes_on_disk") + database.figure(table, "bytes_in_memory");
+    return (long)
+        ((double) bytes
+            * documents
+            / Math.max(1, all)
+            / Math.max(1, request.command.count("scale", 1)));
+  }
+
+  /// Those of the command's collection.
+  static BsonDocument statistics(Request request) {
+    long count = request.catalog().count(request.namespace());
+    long bytes = bytes(request, "documents", count);
+    return Values.document(
+        "ns",
+        request.namespace().toString(),
+        "count",
+        Numbers.narrow(count),
+        "size",
+        bytes,
+        "storageSize",
+        bytes,
+        "nindexes",
+        request.server.store.indexes().of(request.namespace()).size(),
+        "totalIndexSize",
+        bytes(request, "indexes", count),
+        "capped",
+        false);
+  }
+
+  private static BsonDocument statistics(Request request, String database) {
+    List<Namespace> all =
+        request.catalog().all().stream()
+            .filter(namespace -> namespace.database().equals(database))
+            .toList();
+    long count = all.stream().mapToLong(request.catalog()::count).sum();
+    long bytes = bytes(request, "documents", count);
+    return Values.document(
+        "db",
+        database,
+        "collections",
+        all.size(),
+        "views",
+        0,
+        "objects",
+        Numbers.narrow(count),
+        "dataSize",
+        bytes,
+        "storageSize",
+        bytes,
+        "indexes",
+        all.stream()
+            .mapToInt(namespace -> request.server.store.indexes().of(namespace).size())
+            .sum(),
+        "indexSize",
+        bytes(request, "indexes", count));
+  }
+}

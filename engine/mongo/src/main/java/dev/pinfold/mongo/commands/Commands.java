@@ -1,0 +1,207 @@
+package dev.pinfold.mongo.commands;
+
+import dev.pinfold.documents.Database;
+import dev.pinfold.mongo.access.Account;
+import dev.pinfold.mongo.access.Login;
+import dev.pinfold.mongo.access.Users;
+import dev.pinfold.mongo.store.Namespace;
+import dev.pinfold.mongo.store.Store;
+import dev.pinfold.mongo.values.Allowance;
+import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.CommandException;
+import dev.pinfold.mongo.values.Fields;
+import dev.pinfold.mongo.values.Numbers;
+import dev.pinfold.mongo.values.Values;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
+import org.bson.BsonDocument;
+import org.bson.BsonTimestamp;
+import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
+
+/// Answers commands: finds each in its table, checks right, fields and concerns, and runs it in its
+/// session.
+///
+/// Safe for use by many threads.
+public final class Commands implements AutoCloseable {
+  private static final String COMMON =
+      " $db lsid txnNumber autocommit startTransaction $clusterTime $readPreference readConcern writeConcern maxTimeMS comment apiVersion apiStrict apiDeprecationErrors recoveryToken ";
+  private static final Account NOBODY = new Account("nobody at all", Map.of(), null);
+
+  /// The part of the heap that sorts, groups and transactions share.
+  private static final int HEAP_SHARE = 3;
+
+  /// Who may give a command.
+  enum Needs {
+    NOTHING,
+    AN_ACCOUNT,
+    READ,
+    WRITE,
+    ROOT
+  }
+
+  /// @param fields that it knows; null if it passes over others
+  private record Entry(Needs needs, @Nullable String fields, Function<Request, BsonDocument> run) {}
+
+  final Database database;
+  final Store store;
+  final Users users;
+  final Map<Namespace, Foreign> foreign;
+  final Clock clock;
+  final Cursors cursors = new Cursors();
+  final Sessions sessions = new Sessions();
+  final IntSupplier connections;
+  final Map<String, LongAdder> counts = new HashMap<>();
+
+  private final Map<String, Entry> table = new HashMap<>();
+  private final AtomicLong memory =
+      new AtomicLong(Runtime.getRuntime().maxMemory() / HEAP_SHARE / Allowance.ON_HEAP);
+  private volatile boolean closed;
+
+  public Commands(
+      Database database,
+      Users users,
+      Map<Namespace, Foreign> foreign,
+      IntSupplier connections,
+      Clock clock) {
+    this.database = database;
+    this.store = new Store(database, clock);
+    this.users = users;
+    this.foreign = foreign;
+    this.connections = connections;
+    this.clock = clock;
+    ServerCommands.define(this);
+    CollectionCommands.define(this);
+    ReadCommands.define(this);
+    WriteCommands.define(this);
+  }
+
+  /// @param names its spellings, with spaces between them
+  void define(
+      String names, Needs needs, @Nullable String fields, Function<Request, BsonDocument> run) {
+    for (String name : names.split(" ", -1)) {
+      table.put(name, new Entry(needs, fields == null ? null : name + " " + fields + COMMON, run));
+      counts.put(name, new LongAdder());
+    }
+  }
+
+  Allowance allowance() {
+    return new Allowance(memory);
+  }
+
+  /// The answer to a command, also if it fails.
+  public BsonDocument answer(BsonDocument command, Login login) {
+    BsonDocument answer;
+    try {
+      answer = run(command, login).append("ok", Values.of(1.0));
+    } catch (RuntimeException e) {
+      CommandException failure = CommandException.of(e);
+      answer = failure(failure);
+      if (command.containsKey("autocommit")
+          && Set.of(Code.WRITE_CONFLICT, Code.NO_SUCH_TRANSACTION, Code.LOCK_TIMEOUT)
+              .contains(failure.code())) {
+        answer.put("errorLabels", Values.of(List.of("TransientTransactionError")));
+      }
+    }
+    return answer.append("operationTime", new BsonTimestamp(Math.max(1, database.sequence())));
+  }
+
+  public static BsonDocument failure(CommandException failure) {
+    return failure.toDocument().append("ok", Values.of(0.0));
+  }
+
+  private BsonDocument run(BsonDocument command, Login login) {
+    String name = command.isEmpty() ? "" : command.getFirstKey();
+    Entry entry = table.get(name);
+    if (entry == null) {
+      throw Code.COMMAND_NOT_FOUND.of("no such command: '" + name + "'");
+    }
+    Objects.requireNonNull(counts.get(name)).increment();
+    Account account = login.account();
+    Code.UNAUTHORIZED.unless(
+        account != null || entry.needs() == Needs.NOTHING, "the command requires authentication");
+    Request request =
+        new Request(this, login, account == null ? NOBODY : account, new Fields(name, command));
+    try {
+      return entry.needs() == Needs.NOTHING
+          ? entry.run().apply(request)
+          : sessions.run(request, () -> run(entry, request));
+    } finally {
+      if (!request.lives) {
+        request.close();
+      }
+    }
+  }
+
+  private BsonDocument run(Entry entry, Request request) {
+    switch (entry.needs()) {
+      case READ -> request.account.require(Account.Right.READ, request.database);
+      case WRITE -> requireWritable(request.account, request.database);
+      case ROOT -> request.account.require(Account.Right.ADMINISTER, Account.ANY);
+      case NOTHING, AN_ACCOUNT -> {}
+    }
+    if (entry.fields() != null) {
+      Fields.of(request.command.of(), request.command.all(), entry.fields());
+    }
+    checkConcerns(request);
+    request.startClock(entry.needs() == Needs.READ);
+    BsonDocument answer = entry.run().apply(request);
+    request.sync();
+    return answer;
+  }
+
+  void requireWritable(Account account, String name) {
+    account.require(Account.Right.WRITE, name);
+    Code.UNAUTHORIZED.unless(
+        foreign.keySet().stream().noneMatch(namespace -> namespace.database().equals(name)),
+        "this database can only be read");
+  }
+
+  /// Each write is synced before its answer, and there is one copy.
+  private static void checkConcerns(Request request) {
+    BsonValue copies = request.command.document("writeConcern").get("w", Values.of(1));
+    Code.UNKNOWN_REPL_WRITE_CONCERN.unless(
+        !copies.isString() || Values.text(copies).equals("majority"),
+        "the only mode of writes is majority");
+    Code.UNSATISFIABLE_WRITE_CONCERN.unless(
+        copies.isString() || Numbers.count(copies) <= 1, "there is one copy of the data");
+    Fields reading =
+        Fields.of("readConcern", request.command.document("readConcern"), "level afterClusterTime");
+    Code.NOT_IMPLEMENTED.unless(
+        !reading.has("level")
+            || !reading.text("level").equals("snapshot")
+            || request.isInTransaction(),
+        "Pinfold keeps a snapshot for transactions only");
+  }
+
+  /// Ends the cursors, transactions and sessions whose time is over.
+  public void sweep() {
+    cursors.sweep(clock.instant());
+    sessions.sweep(clock.instant());
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  /// Makes the commands under way end soon.
+  public void cancel() {
+    closed = true;
+  }
+
+  /// Called when no command is under way.
+  @Override
+  public void close() {
+    cursors.sweep(Instant.MAX);
+    sessions.sweep(Instant.MAX);
+  }
+}

@@ -1,0 +1,224 @@
+package dev.pinfold.mongo.commands;
+
+import dev.pinfold.mongo.store.ChangeStream;
+import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.Fields;
+import dev.pinfold.mongo.values.Numbers;
+import dev.pinfold.mongo.values.Values;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
+
+/// Results that are fetched a batch at a time, by who asked for them.
+///
+/// Safe for use by many threads.
+final class Cursors {
+  static final long FIRST_BATCH = 101;
+
+  private static final Duration IDLE_MAX = Duration.ofMinutes(10);
+  private static final Duration LOOK_AGAIN = Duration.ofMillis(10);
+  private static final long WAIT_MILLIS = 1_000;
+  private static final int CURSORS_MAX = 10_000;
+  private static final int OF_ONE_MAX = 2_000;
+  private static final int BATCH_BYTES = 1 << 20;
+
+  /// Where a cursor's documents come from.
+  ///
+  /// @param next null if there is none, or none yet
+  /// @param changes null unless it is a change stream
+  record Results(
+      String namespace, Supplier<@Nullable BsonDocument> next, @Nullable ChangeStream changes) {
+    static Results of(Object namespace, Stream<BsonDocument> documents) {
+      Iterator<BsonDocument> each = documents.iterator();
+      return new Results(namespace.toString(), () -> each.hasNext() ? each.next() : null, null);
+    }
+  }
+
+  private final Map<Long, Cursor> cursors = new ConcurrentHashMap<>();
+  private final AtomicLong ids =
+      new AtomicLong(ThreadLocalRandom.current().nextLong(1L << 56, 1L << 62));
+
+  int count() {
+    return cursors.size();
+  }
+
+  /// The first batch of a command that has its size in `cursor`.
+  BsonDocument open(Request request, Results results) {
+    return open(
+        request,
+        results,
+        new Fields("cursor", request.command.document("cursor")).count("batchSize", FIRST_BATCH),
+        false);
+  }
+
+  /// @param single whether there is to be no other batch
+  BsonDocument open(Request request, Results results, long size, boolean single) {
+    Cursor cursor = new Cursor(request, results);
+    BsonArray batch = cursor.batch(size, single ? Values.DOCUMENT_BYTES_MAX : BATCH_BYTES, 0);
+    if (single || cursor.ended) {
+      return cursor.answer("firstBatch", batch, 0);
+    }
+    boolean hasRoom =
+        count() < OF_ONE_MAX
+            || (count() < CURSORS_MAX
+                && cursors.values().stream().filter(each -> each.isOf(request)).count()
+                    < OF_ONE_MAX);
+    Code.EXCEEDED_MEMORY_LIMIT.unless(hasRoom, "too many cursors are open: close some");
+    long id = ids.incrementAndGet();
+    request.lives = true;
+    cursors.put(id, cursor);
+    return cursor.answer("firstBatch", batch, id);
+  }
+
+  BsonDocument more(Request request) {
+    long id = Numbers.whole(request.subject());
+    Cursor cursor = cursors.get(id);
+    if (cursor == null || !cursor.isOf(request) || !cursor.lock.tryLock()) {
+      throw Code.CURSOR_NOT_FOUND.of("cursor id " + id + " not found");
+    }
+    boolean goesOn = false;
+    try {
+      Code.UNAUTHORIZED.unless(
+          cursor.request.account.equals(request.account),
+          "the rights have changed since the cursor was opened");
+      cursor.request.startClock(true);
+      long size = request.command.count("batchSize", 0);
+      BsonArray batch =
+          cursor.batch(
+              size == 0 ? Long.MAX_VALUE : size,
+              BATCH_BYTES,
+              request.command.count("maxTimeMS", WAIT_MILLIS));
+      goesOn = !cursor.ended;
+      return cursor.answer("nextBatch", batch, goesOn ? id : 0);
+    } finally {
+      if (!goesOn) {
+        end(id, cursor);
+      }
+      cursor.lock.unlock();
+    }
+  }
+
+  BsonDocument kill(Request request) {
+    Map<Boolean, List<BsonValue>> found =
+        request.command.array("cursors").stream()
+            .collect(
+                Collectors.partitioningBy(
+                    id -> {
+                      Cursor cursor = cursors.get(Numbers.whole(id));
+                      boolean isHers = cursor != null && cursor.isOf(request);
+                      if (cursor != null && isHers) {
+                        end(Numbers.whole(id), cursor);
+                      }
+                      return isHers;
+                    }));
+    return Values.document(
+        "cursorsKilled",
+        found.get(true),
+        "cursorsNotFound",
+        found.get(false),
+        "cursorsAlive",
+        List.of(),
+        "cursorsUnknown",
+        List.of());
+  }
+
+  /// One that is being read ends by its reader, or with its time.
+  private void end(long id, Cursor cursor) {
+    cursor.request.cancel();
+    if (cursor.lock.tryLock()) {
+      try {
+        cursors.remove(id);
+        cursor.request.close();
+      } finally {
+        cursor.lock.unlock();
+      }
+    }
+  }
+
+  void sweep(Instant now) {
+    cursors.forEach(
+        (id, cursor) -> {
+          if (cursor
+                  .used
+                  .plus(
+                      cursor.request.command.flag("noCursorTimeout") ? Sessions.IDLE_MAX : IDLE_MAX)
+                  .isBefore(now)
+              && !cursor.lock.isLocked()) {
+            end(id, cursor);
+          }
+        });
+  }
+
+  private static final class Cursor {
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Request request;
+    private final Results results;
+    private volatile Instant used = Instant.MIN;
+    private @Nullable BsonDocument ahead;
+    private boolean ended;
+
+    Cursor(Request request, Results results) {
+      this.request = request;
+      this.results = results;
+    }
+
+    boolean isOf(Request other) {
+      return request.account.name().equals(other.account.name());
+    }
+
+    BsonArray batch(long size, int bytesMax, long waitMillis) {
+      long start = System.nanoTime();
+      ChangeStream changes = results.changes();
+      BsonArray batch = new BsonArray();
+      for (long bytes = 0; batch.size() < size && bytes < bytesMax; ) {
+        request.tick();
+        BsonDocument next = ahead == null ? results.next().get() : ahead;
+        ahead = null;
+        if (next != null) {
+          batch.add(next);
+          bytes += Values.size(next);
+        } else if (changes != null
+            && !changes.hasEnded()
+            && batch.isEmpty()
+            && (System.nanoTime() - start) / 1_000_000 < waitMillis) {
+          request.startClock(true);
+          LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+        } else {
+          break;
+        }
+      }
+      ahead = changes == null ? results.next().get() : null;
+      ended = changes == null ? ahead == null : changes.hasEnded();
+      used = request.server.clock.instant();
+      return batch;
+    }
+
+    BsonDocument answer(String name, BsonArray batch, long id) {
+      return Values.document(
+          "cursor",
+          Values.document(
+              name,
+              batch,
+              "id",
+              id,
+              "ns",
+              results.namespace(),
+              "postBatchResumeToken",
+              results.changes() == null ? null : results.changes().token()));
+    }
+  }
+}

@@ -1,0 +1,108 @@
+package dev.pinfold.mongo.commands;
+
+import dev.pinfold.mongo.language.Pipeline;
+import dev.pinfold.mongo.language.Selection;
+import dev.pinfold.mongo.language.Update;
+import dev.pinfold.mongo.store.Ids;
+import dev.pinfold.mongo.store.Namespace;
+import dev.pinfold.mongo.store.Transaction;
+import dev.pinfold.mongo.store.Workspace;
+import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.Fields;
+import dev.pinfold.mongo.values.Values;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonValue;
+
+/// `$out` and `$merge`: the results of a pipeline go into a collection, in one transaction.
+record Output(Request request, Pipeline pipeline) {
+  static boolean ends(List<BsonValue> stages) {
+    return !stages.isEmpty() && Values.onlyName(stages.getLast()).matches("\\$(out|merge)");
+  }
+
+  /// Writes them, and leaves none for the client.
+  Stream<BsonDocument> write(List<BsonValue> stages) {
+    String name = Values.onlyName(stages.getLast());
+    Code.OPERATION_NOT_SUPPORTED_IN_TRANSACTION.unless(
+        !request.isInTransaction(), name + " has no place in a transaction");
+    BsonValue given = Values.at(stages.getLast(), List.of(name));
+    boolean merges = name.equals("$merge");
+    Fields options =
+        Fields.of(
+            name,
+            merges && given.isDocument() ? given : Values.document("into", given),
+            "into on whenMatched whenNotMatched");
+    String matched = choice(options, "whenMatched", "merge", "replace", "keepExisting", "fail");
+    boolean inserts = choice(options, "whenNotMatched", "insert", "discard").equals("insert");
+    choice(options, "on", "_id");
+    Namespace into = target(options.value("into"));
+    request.server.requireWritable(request.account, into.database());
+    Consumer<BsonDocument> check = Statements.validator(request, into, pipeline.context());
+    try (Transaction transaction =
+        new Transaction(request.server.store, request.server.allowance())) {
+      if (!merges) {
+        transaction
+            .candidates(
+                into, new Selection(new BsonDocument(), null, Selection.ALL, pipeline.context()))
+            .forEach(id -> transaction.edit(into, id, new Workspace.Edit(_ -> true, null, null)));
+      }
+      pipeline
+          .run(request.namespace().collection(), stages.subList(0, stages.size() - 1))
+          .map(Ids::identified)
+          .forEachOrdered(
+              document -> {
+                boolean isDone =
+                    merges
+                        && !matched.equals("fail")
+                        && transaction.edit(
+                                into,
+                                Ids.of(document),
+                                new Workspace.Edit(_ -> true, update(matched, document), check))
+                            != null;
+                if (!isDone && inserts) {
+                  Optional.ofNullable(check).ifPresent(validator -> validator.accept(document));
+                  transaction.insert(into, List.of(document));
+                }
+              });
+      transaction.commit(null);
+    }
+    return Stream.empty();
+  }
+
+  /// One of some words, the first unless another is given.
+  private static String choice(Fields options, String name, String... known) {
+    BsonValue given = options.all().get(name, Values.of(known[0]));
+    Code.NOT_IMPLEMENTED.unless(
+        given.isString() && List.of(known).contains(Values.text(given)),
+        "for " + name + " Pinfold has " + String.join(", ", known));
+    return Values.text(given);
+  }
+
+  private Namespace target(BsonValue given) {
+    Fields into =
+        Fields.of("into", given.isString() ? Values.document("coll", given) : given, "db coll");
+    return Namespace.checked(
+        into.has("db") ? into.text("db") : request.database, into.text("coll"));
+  }
+
+  private Update update(String matched, BsonDocument document) {
+    BsonValue update =
+        switch (matched) {
+          case "replace" -> document;
+          case "merge" ->
+              Values.of(
+                  List.of(
+                      Values.document(
+                          "$replaceWith",
+                          Values.document(
+                              "$mergeObjects",
+                              List.of("$$ROOT", Values.document("$literal", document))))));
+          default -> new BsonArray();
+        };
+    return new Update(update, new BsonDocument(), new BsonArray(), pipeline.context());
+  }
+}

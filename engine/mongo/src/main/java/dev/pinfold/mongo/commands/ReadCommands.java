@@ -1,0 +1,287 @@
+package dev.pinfold.mongo.commands;
+
+import dev.pinfold.documents.query.Explanation;
+import dev.pinfold.mongo.access.Account;
+import dev.pinfold.mongo.commands.Commands.Needs;
+import dev.pinfold.mongo.language.Context;
+import dev.pinfold.mongo.language.Pipeline;
+import dev.pinfold.mongo.language.Projection;
+import dev.pinfold.mongo.language.Pulled;
+import dev.pinfold.mongo.language.Reach;
+import dev.pinfold.mongo.language.Selection;
+import dev.pinfold.mongo.store.ChangeStream;
+import dev.pinfold.mongo.store.Namespace;
+import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.Collation;
+import dev.pinfold.mongo.values.Fields;
+import dev.pinfold.mongo.values.Numbers;
+import dev.pinfold.mongo.values.Values;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.bson.BsonDocument;
+import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
+
+/// `find`, `aggregate` and their like.
+final class ReadCommands {
+  private static final Set<String> OF_CHANGES =
+      Set.of("$match", "$project", "$set", "$addFields", "$unset", "$replaceRoot", "$replaceWith");
+
+  private ReadCommands() {}
+
+  static void define(Commands commands) {
+    commands.define(
+        "find",
+        Needs.READ,
+        "filter sort projection skip limit batchSize singleBatch hint collation let allowDiskUse noCursorTimeout allowPartialResults tailable awaitData returnKey showRecordId",
+        ReadCommands::find);
+    commands.define(
+        "aggregate",
+        Needs.READ,
+        "pipeline cursor hint collation let allowDiskUse bypassDocumentValidation explain",
+        ReadCommands::aggregate);
+    commands.define("count", Needs.READ, "query skip limit hint collation", ReadCommands::count);
+    commands.define("distinct", Needs.READ, "key query hint collation", ReadCommands::distinct);
+    commands.define(
+        "explain",
+        Needs.READ,
+        "verbosity",
+        request -> explain(request, request.subject().asDocument()));
+    commands.define("getMore", Needs.AN_ACCOUNT, "collection batchSize", commands.cursors::more);
+    commands.define("killCursors", Needs.AN_ACCOUNT, "cursors", commands.cursors::kill);
+  }
+
+  private static long limit(Fields command) {
+    long limit = command.count("limit", 0);
+    return limit == 0 ? Selection.ALL : limit;
+  }
+
+  private static Selection selection(Fields command, Context context) {
+    BsonDocument sort = command.document("sort");
+    return new Selection(
+        command.document(command.has("query") ? "query" : "filter"),
+        sort.containsKey("$natural") ? Values.document("_id", sort.get("$natural")) : sort,
+        Math.max(limit(command), limit(command) + command.count("skip", 0)),
+        context);
+  }
+
+  private static BsonDocument find(Request request) {
+    Fields command = request.command;
+    Code.NOT_IMPLEMENTED.unless(
+        !command.flag("tailable") && !command.flag("returnKey") && !command.flag("showRecordId"),
+        "Pinfold has no tailable, returnKey or showRecordId");
+    Namespace namespace = request.namespace();
+    Selection selection = selection(command, request.context(command));
+    UnaryOperator<BsonDocument> projection =
+        Projection.of(command.document("projection"), selection.filter(), selection.context());
+    Stream<BsonDocument> found =
+        request
+            .find(namespace.collection(), selection)
+            .skip(command.count("skip", 0))
+            .limit(limit(command))
+            .map(projection);
+    boolean single = command.flag("singleBatch");
+    return request.server.cursors.open(
+        request,
+        Cursors.Results.of(namespace, found),
+        command.count("batchSize", single ? limit(command) : Cursors.FIRST_BATCH),
+        single);
+  }
+
+  private static Stream<BsonDocument> queried(Request request, Context context) {
+    return request.find(
+        request.namespace().collection(),
+        new Selection(request.command.document("query"), null, Selection.ALL, context));
+  }
+
+  private static BsonDocument count(Request request) {
+    long all;
+    if (request.command.document("query").isEmpty() && request.catalog().has(request.namespace())) {
+      all = request.catalog().count(request.namespace());
+    } else {
+      all = queried(request, request.context(request.command)).count();
+    }
+    return Values.document(
+        "n",
+        Numbers.narrow(
+            Math.clamp(all - request.command.count("skip", 0), 0, limit(request.command))));
+  }
+
+  private static BsonDocument distinct(Request request) {
+    Context context = request.context(request.command);
+    List<String> path = Values.path(request.command.text("key"));
+    Set<BsonValue> values = new TreeSet<>(context.collation());
+    // Which of some equal texts is told depends on their order.
+    BsonDocument order = context.collation().equals(Collation.SIMPLE) ? null : new BsonDocument();
+    request
+        .find(
+            request.namespace().collection(),
+            new Selection(request.command.document("query"), order, Selection.ALL, context))
+        .flatMap(document -> Reach.elements(document, path))
+        .filter(value -> !Values.isMissing(value) && values.add(value))
+        .forEach(context.memory()::hold);
+    return Values.document("values", values);
+  }
+
+  private static BsonDocument aggregate(Request request) {
+    if (request.command.flag("explain")) {
+      return explain(request, request.command.all());
+    }
+    List<BsonValue> stages = request.command.value("pipeline").asArray();
+    Pipeline pipeline = new Pipeline(request.context(request.command), request::find);
+    String first = stages.isEmpty() ? "" : Values.onlyName(stages.getFirst());
+    List<BsonValue> rest = stages.stream().skip(1).toList();
+    Cursors.Results results =
+        switch (first) {
+          case "$changeStream" ->
+              watch(request, Values.at(stages.getFirst(), List.of(first)), pipeline, rest);
+          case "$collStats" ->
+              Cursors.Results.of(
+                  request.namespace(),
+                  pipeline
+                      .compile(rest)
+                      .apply(
+                          Stream.of(
+                              Values.document(
+                                  "ns",
+                                  request.namespace().toString(),
+                                  "count",
+                                  request.catalog().count(request.namespace()),
+                                  "storageStats",
+                                  CollectionCommands.statistics(request)))));
+          default ->
+              Cursors.Results.of(
+                  request.namespace(),
+                  Output.ends(stages)
+                      ? new Output(request, pipeline).write(stages)
+                      : pipeline.run(request.namespace().collection(), stages));
+        };
+    return request.server.cursors.open(request, results);
+  }
+
+  private static Cursors.Results watch(
+      Request request, BsonValue given, Pipeline pipeline, List<BsonValue> stages) {
+    Fields options =
+        Fields.of(
+            "$changeStream",
+            given,
+            "fullDocument resumeAfter startAfter startAtOperationTime allChangesForCluster showExpandedEvents");
+    Pipeline.Stage rest = pipeline.compile(stages);
+    Code.INVALID_OPTIONS.unless(
+        stages.stream().map(Values::onlyName).allMatch(OF_CHANGES::contains)
+            && !request.isInTransaction(),
+        "a change stream has stages that take one event at a time, and no transaction");
+    Code.NOT_IMPLEMENTED.unless(
+        request.server.foreign.keySet().stream()
+            .noneMatch(foreign -> foreign.database().equals(request.database)),
+        "this database has no change streams");
+    Namespace watched =
+        request.subject().isString()
+            ? request.namespace()
+            : Namespace.of(options.flag("allChangesForCluster") ? "." : request.database + ".");
+    request.account.require(
+        Account.Right.READ, watched.database().isEmpty() ? Account.ANY : watched.database());
+    ChangeStream changes = new ChangeStream(request.server.store, watched, options);
+    Supplier<@Nullable BsonDocument> next =
+        () -> {
+          BsonDocument event = rest.apply(Pulled.stream(changes::next)).findFirst().orElse(null);
+          Code.CHANGE_STREAM_FATAL_ERROR.unless(
+              event == null || changes.token().equals(event.get("_id")),
+              "a stage has changed the _id of an event, which is its resume token");
+          return event;
+        };
+    return new Cursors.Results(
+        request.subject().isString() ? watched.toString() : request.database + ".$cmd.aggregate",
+        next,
+        changes);
+  }
+
+  private static BsonDocument explain(Request request, BsonDocument explained) {
+    Code.BAD_VALUE.unless(!explained.isEmpty(), "explain takes a command");
+    Fields command = new Fields(explained.getFirstKey(), explained);
+    Namespace namespace = Namespace.checked(request.database, command.text(command.of()));
+    Context context = request.context(command);
+    Selection selection =
+        switch (command.of()) {
+          case "aggregate" ->
+              new Pipeline(context, request::find).split(command.array("pipeline")).selection();
+          case "update", "delete" ->
+              new Selection(
+                  command.array(command.of() + "s").stream()
+                      .findFirst()
+                      .orElseGet(BsonDocument::new)
+                      .asDocument()
+                      .getDocument("q"),
+                  null,
+                  Selection.ALL,
+                  context);
+          default -> selection(command, context);
+        };
+    BsonDocument answer =
+        Values.document(
+            "explainVersion",
+            "1",
+            "queryPlanner",
+            Values.document(
+                "namespace",
+                namespace.toString(),
+                "parsedQuery",
+                selection.filter(),
+                "winningPlan",
+                plan(request.server.store.explain(namespace, selection), selection),
+                "rejectedPlans",
+                List.of()));
+    if (request.command.of().equals("explain")
+        && !Values.of("queryPlanner").equals(request.command.all().get("verbosity"))) {
+      long start = System.nanoTime();
+      long count =
+          request
+              .find(namespace.collection(), selection)
+              .limit(selection.wanted())
+              .skip(command.count("skip", 0))
+              .count();
+      answer.put(
+          "executionStats",
+          Values.document(
+              "executionSuccess",
+              true,
+              "nReturned",
+              Numbers.narrow(count),
+              "executionTimeMillis",
+              Numbers.narrow((System.nanoTime() - start) / 1_000_000)));
+    }
+    return answer;
+  }
+
+  private static BsonDocument plan(@Nullable Explanation plan, Selection selection) {
+    if (plan == null) {
+      return Values.document("stage", "IDHACK");
+    }
+    BsonDocument found =
+        switch (plan.plan()) {
+          case "scan" -> Values.document("stage", "COLLSCAN");
+          case "ids" -> Values.document("stage", "EOF");
+          default ->
+              Values.document(
+                  "stage",
+                  "FETCH",
+                  "inputStage",
+                  Values.document(
+                      "stage",
+                      plan.index().isEmpty() ? "OR" : "IXSCAN",
+                      "indexName",
+                      plan.index(),
+                      "ranges",
+                      plan.ranges(),
+                      "estimate",
+                      plan.estimatedRows()));
+        };
+    return selection.sorts() && !plan.sort().equals("by index")
+        ? Values.document("stage", "SORT", "inputStage", found)
+        : found;
+  }
+}

@@ -1,0 +1,177 @@
+package dev.pinfold.mongo.commands;
+
+import dev.pinfold.mongo.access.Account;
+import dev.pinfold.mongo.access.Login;
+import dev.pinfold.mongo.commands.Commands.Needs;
+import dev.pinfold.mongo.values.Values;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.bson.BsonDocument;
+import org.bson.BsonValue;
+
+/// What clients ask at their start, and commands on users and sessions.
+public final class ServerCommands {
+  /// The largest message: a document with its command. Drivers divide their batches by it.
+  public static final int MESSAGE_BYTES_MAX = Values.DOCUMENT_BYTES_MAX + (1 << 20);
+
+  /// The release of MongoDB whose commands these are.
+  private static final String VERSION = "7.0.0";
+
+  private static final int WIRE_VERSION = 21;
+
+  private ServerCommands() {}
+
+  /// A command that has nothing to say but that it is done.
+  static Function<Request, BsonDocument> doing(Consumer<Request> work) {
+    return request -> {
+      work.accept(request);
+      return new BsonDocument();
+    };
+  }
+
+  static void define(Commands commands) {
+    Instant started = commands.clock.instant();
+    commands.define("hello isMaster ismaster", Needs.NOTHING, null, ServerCommands::hello);
+    commands.define("ping", Needs.NOTHING, null, _ -> new BsonDocument());
+    commands.define(
+        "buildInfo buildinfo",
+        Needs.NOTHING,
+        null,
+        _ ->
+            Values.document(
+                "version",
+                VERSION,
+                "versionArray",
+                List.of(7, 0, 0, 0),
+                "modules",
+                List.of(),
+                "maxBsonObjectSize",
+                Values.DOCUMENT_BYTES_MAX,
+                "product",
+                "Pinfold"));
+    commands.define(
+        "saslStart", Needs.NOTHING, null, request -> request.login.start(request.command));
+    commands.define(
+        "saslContinue", Needs.NOTHING, null, request -> request.login.proceed(request.command));
+    commands.define(
+        "connectionStatus",
+        Needs.AN_ACCOUNT,
+        null,
+        request ->
+            Values.document(
+                "authInfo",
+                Values.document(
+                    "authenticatedUsers",
+                    commands.users.isOpen()
+                        ? List.of()
+                        : List.of(Values.document("user", request.account.name())))));
+    commands.define(
+        "getParameter",
+        Needs.AN_ACCOUNT,
+        "featureCompatibilityVersion",
+        _ -> Values.document("featureCompatibilityVersion", Values.document("version", "7.0")));
+    commands.define("serverStatus", Needs.AN_ACCOUNT, null, request -> status(request, started));
+    // Their session does the work.
+    commands.define(
+        "commitTransaction abortTransaction", Needs.AN_ACCOUNT, "", _ -> new BsonDocument());
+    commands.define(
+        "endSessions killSessions",
+        Needs.AN_ACCOUNT,
+        "",
+        doing(
+            request ->
+                request.subject().asArray().forEach(id -> commands.sessions.end(request, id))));
+    commands.define(
+        "killAllSessions", Needs.ROOT, "", doing(_ -> commands.sessions.sweep(Instant.MAX)));
+    commands.define(
+        "createUser updateUser",
+        Needs.ROOT,
+        "pwd roles",
+        doing(
+            request ->
+                commands.users.put(
+                    Values.text(request.subject()),
+                    request.database,
+                    request.command,
+                    request.command.of().equals("createUser"))));
+    commands.define(
+        "dropUser",
+        Needs.ROOT,
+        "",
+        doing(request -> commands.users.drop(Values.text(request.subject()))));
+    commands.define(
+        "usersInfo",
+        Needs.ROOT,
+        "",
+        request -> {
+          BsonValue name =
+              request.subject().isString()
+                  ? request.subject()
+                  : Values.at(request.subject(), List.of("user"));
+          return Values.document(
+              "users",
+              commands.users.all().stream()
+                  .filter(user -> !name.isString() || name.equals(user.get("user")))
+                  .toList());
+        });
+  }
+
+  /// It says that it is a router. Drivers then use transactions and change streams, and keep to the
+  /// address that they were given, whatever is between.
+  private static BsonDocument hello(Request request) {
+    return Values.document(
+        request.command.of().equals("hello") ? "isWritablePrimary" : "ismaster",
+        true,
+        "helloOk",
+        true,
+        "msg",
+        "isdbgrid",
+        "maxBsonObjectSize",
+        Values.DOCUMENT_BYTES_MAX,
+        "maxMessageSizeBytes",
+        MESSAGE_BYTES_MAX,
+        "maxWriteBatchSize",
+        WriteCommands.STATEMENTS_MAX,
+        "localTime",
+        request.server.clock.instant(),
+        "logicalSessionTimeoutMinutes",
+        (int) Sessions.IDLE_MAX.toMinutes(),
+        "minWireVersion",
+        0,
+        "maxWireVersion",
+        WIRE_VERSION,
+        "saslSupportedMechs",
+        Login.MECHANISMS);
+  }
+
+  private static BsonDocument status(Request request, Instant started) {
+    request.account.require(Account.Right.READ, Account.ANY);
+    Commands server = request.server;
+    BsonDocument counts =
+        Values.document("command", server.counts.values().stream().mapToLong(LongAdder::sum).sum());
+    Map.of(
+            "insert", "insert", "query", "find", "update", "update", "delete", "delete", "getmore",
+            "getMore")
+        .forEach(
+            (name, command) ->
+                counts.put(
+                    name, Values.of(Objects.requireNonNull(server.counts.get(command)).sum())));
+    return Values.document(
+        "process", "pinfold",
+        "version", VERSION,
+        "uptime", Duration.between(started, server.clock.instant()).toSeconds(),
+        "localTime", server.clock.instant(),
+        "connections", Values.document("current", server.connections.getAsInt()),
+        "opcounters", counts,
+        "metrics",
+            Values.document(
+                "cursor",
+                Values.document("open", Values.document("total", server.cursors.count()))));
+  }
+}

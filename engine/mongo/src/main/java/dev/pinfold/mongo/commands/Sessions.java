@@ -1,0 +1,200 @@
+package dev.pinfold.mongo.commands;
+
+import dev.pinfold.mongo.store.Store;
+import dev.pinfold.mongo.store.Transaction;
+import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.Fields;
+import dev.pinfold.mongo.values.Numbers;
+import dev.pinfold.mongo.values.Values;
+import java.lang.ref.SoftReference;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.bson.BsonDocument;
+import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
+
+/// The sessions that number their writes: each number is one transaction, or one write that a
+/// driver may send again.
+///
+/// Safe for use by many threads.
+final class Sessions {
+  static final Duration IDLE_MAX = Duration.ofMinutes(30);
+
+  private static final Duration TRANSACTION_MAX = Duration.ofMinutes(1);
+  private static final int SESSIONS_MAX = 100_000;
+  private static final Set<String> IN_TRANSACTIONS =
+      Set.of(
+          "find",
+          "getMore",
+          "killCursors",
+          "aggregate",
+          "distinct",
+          "insert",
+          "update",
+          "delete",
+          "findAndModify");
+  private static final Set<String> ENDINGS = Set.of("commitTransaction", "abortTransaction");
+
+  private final Map<String, Session> sessions = new ConcurrentHashMap<>();
+
+  private static String id(Request request, BsonValue lsid) {
+    byte[] id = lsid.asDocument().getBinary("id").getData();
+    Code.BAD_VALUE.unless(id.length == 16, "the id of a session is a UUID");
+    return HexFormat.of().formatHex(id) + request.account.name();
+  }
+
+  BsonDocument run(Request request, Supplier<BsonDocument> work) {
+    Fields command = request.command;
+    if (!command.has("autocommit")) {
+      Code.INVALID_OPTIONS.unless(
+          !ENDINGS.contains(command.of()) && !command.has("startTransaction"),
+          "this belongs to a transaction");
+      if (!command.has("txnNumber")) {
+        return work.get();
+      }
+    }
+    Store.Receipt receipt =
+        new Store.Receipt(
+            id(request, command.value("lsid")), Numbers.count(command.value("txnNumber")));
+    while (true) {
+      Session session =
+          sessions.computeIfAbsent(
+              receipt.session(),
+              id -> {
+                Code.TOO_MANY_LOGICAL_SESSIONS.unless(
+                    sessions.size() < SESSIONS_MAX, "there are too many sessions");
+                return new Session(
+                    request.server.store.lastReceipt(id), request.server.clock.instant());
+              });
+      session.lock.lock();
+      try {
+        if (session.equals(sessions.get(receipt.session()))) {
+          return session.run(request, receipt, work);
+        }
+      } finally {
+        session.lock.unlock();
+      }
+    }
+  }
+
+  void end(Request request, BsonValue lsid) {
+    sweep(id(request, lsid), Instant.MAX);
+  }
+
+  void sweep(Instant now) {
+    sessions.keySet().forEach(id -> sweep(id, now));
+  }
+
+  private void sweep(String id, Instant now) {
+    Session session = sessions.get(id);
+    if (session != null && session.lock.tryLock()) {
+      try {
+        if (session.begun.plus(TRANSACTION_MAX).isBefore(now)) {
+          session.endTransaction();
+        }
+        if (session.begun.plus(IDLE_MAX).isBefore(now)) {
+          sessions.remove(id, session);
+        }
+      } finally {
+        session.lock.unlock();
+      }
+    }
+  }
+
+  /// Used under its lock.
+  private static final class Session {
+    private final ReentrantLock lock = new ReentrantLock();
+    private long number;
+    private Instant begun;
+    private boolean committed;
+    private @Nullable Transaction transaction;
+    private @Nullable SoftReference<BsonDocument> answer;
+
+    /// @param number of its last write that is on the disk
+    Session(long number, Instant now) {
+      this.number = number;
+      this.committed = true;
+      this.begun = now;
+    }
+
+    BsonDocument run(Request request, Store.Receipt receipt, Supplier<BsonDocument> work) {
+      Code.TRANSACTION_TOO_OLD.unless(
+          receipt.number() >= number, "the session has begun something newer");
+      boolean isNew = receipt.number() > number;
+      if (isNew) {
+        endTransaction();
+        number = receipt.number();
+        begun = request.server.clock.instant();
+        committed = false;
+        answer = null;
+      }
+      if (!request.command.has("autocommit")) {
+        return write(request, receipt, isNew, work);
+      }
+      if (isNew && request.command.flag("startTransaction")) {
+        transaction = new Transaction(request.server.store, request.server.allowance());
+      }
+      try {
+        return inTransaction(request, receipt, work);
+      } catch (RuntimeException e) {
+        endTransaction();
+        throw e;
+      }
+    }
+
+    private BsonDocument write(
+        Request request, Store.Receipt receipt, boolean isNew, Supplier<BsonDocument> work) {
+      BsonDocument first = answer == null ? null : answer.get();
+      if (first == null) {
+        Code.INCOMPLETE_TRANSACTION_HISTORY.unless(
+            isNew || request.server.store.lastReceipt(receipt.session()) != number,
+            "this write was made, at least in part, but its answer was lost: it is not made again");
+        request.with(receipt);
+        first = work.get();
+        answer = new SoftReference<>(first);
+      }
+      return Values.copy(first);
+    }
+
+    private BsonDocument inTransaction(
+        Request request, Store.Receipt receipt, Supplier<BsonDocument> work) {
+      String name = request.command.of();
+      boolean commits = name.equals("commitTransaction");
+      if (committed) {
+        Code.TRANSACTION_COMMITTED.unless(commits, "the transaction is committed");
+        return new BsonDocument();
+      }
+      Transaction open = transaction;
+      if (open == null) {
+        throw Code.NO_SUCH_TRANSACTION.of(
+            "the transaction was aborted, or has taken more than a minute");
+      }
+      Code.OPERATION_NOT_SUPPORTED_IN_TRANSACTION.unless(
+          IN_TRANSACTIONS.contains(name) || ENDINGS.contains(name),
+          name + " has no place in a transaction");
+      request.within(open);
+      BsonDocument result = work.get();
+      if (commits) {
+        open.commit(receipt);
+        committed = true;
+      }
+      if (ENDINGS.contains(name) || result.containsKey("writeErrors")) {
+        endTransaction();
+      }
+      return result;
+    }
+
+    void endTransaction() {
+      if (transaction != null) {
+        transaction.close();
+        transaction = null;
+      }
+    }
+  }
+}

@@ -1,0 +1,143 @@
+package dev.pinfold.mongo.commands;
+
+import dev.pinfold.mongo.access.Account;
+import dev.pinfold.mongo.language.Context;
+import dev.pinfold.mongo.language.Filters;
+import dev.pinfold.mongo.language.Selection;
+import dev.pinfold.mongo.language.Update;
+import dev.pinfold.mongo.store.Change;
+import dev.pinfold.mongo.store.Ids;
+import dev.pinfold.mongo.store.Namespace;
+import dev.pinfold.mongo.store.Workspace;
+import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.CommandException;
+import dev.pinfold.mongo.values.Fields;
+import dev.pinfold.mongo.values.Values;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.bson.BsonDocument;
+import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the statements of a write on one collection, and counts what they do. Documents are found
+/// in a read view, and matched again under their locks.
+///
+/// Used by one thread.
+final class Statements {
+  /// Candidates that one search keeps, as others may take the first.
+  private static final int CANDIDATES = 16;
+
+  private final Request request;
+  private final Namespace namespace;
+  private final @Nullable Consumer<BsonDocument> validator;
+
+  /// Documents that were inserted or matched.
+  int count;
+
+  int modified;
+
+  Statements(Request request) {
+    this.request = request;
+    this.namespace = request.namespace();
+    this.validator = validator(request, namespace, request.context(request.command));
+  }
+
+  /// Refuses what a collection may not have; null if it takes all.
+  static @Nullable Consumer<BsonDocument> validator(
+      Request request, Namespace namespace, Context context) {
+    BsonValue filter = request.catalog().options(namespace).get("validator");
+    if (filter == null) {
+      return null;
+    }
+    if (request.command.flag("bypassDocumentValidation")) {
+      request.account.require(Account.Right.ADMINISTER, namespace.database());
+      return null;
+    }
+    Predicate<BsonDocument> isValid = new Filters(context).compile(filter);
+    return document -> {
+      if (!isValid.test(document)) {
+        throw new CommandException(
+            Code.DOCUMENT_VALIDATION_FAILURE,
+            "Document failed validation",
+            Values.document(
+                "errInfo",
+                Values.document("failingDocumentId", Ids.of(document), "details", filter)));
+      }
+    };
+  }
+
+  /// Inserts all or none, and returns them with their ids.
+  List<BsonDocument> insert(List<? extends BsonValue> given) {
+    List<BsonDocument> documents =
+        given.stream().map(document -> Ids.identified(document.asDocument())).toList();
+    if (validator != null) {
+      documents.forEach(validator);
+    }
+    request.workspace().insert(namespace, documents);
+    count += documents.size();
+    return documents;
+  }
+
+  /// Updates or deletes one document, or all if `sort` is null.
+  ///
+  /// @param update null to delete
+  /// @param statement the command itself if the client gets the document, which then is locked
+  ///     whole
+  /// @return the last change; null if nothing matched
+  @Nullable Change edit(
+      BsonDocument filter,
+      @Nullable BsonDocument sort,
+      @Nullable Update update,
+      Fields statement,
+      Context context) {
+    boolean isShown = statement.equals(request.command);
+    Workspace.Edit edit =
+        new Workspace.Edit(
+            new Filters(context).compile(filter),
+            update,
+            validator == null && isShown ? _ -> {} : validator);
+    Selection selection =
+        new Selection(filter, sort, sort == null ? Selection.ALL : CANDIDATES, context);
+    Change change = edit(selection, edit);
+    if (change != null || update == null || !statement.flag("upsert")) {
+      return change;
+    }
+    try {
+      return new Change(null, insert(List.of(update.inserted())).getFirst(), false);
+    } catch (CommandException e) {
+      // Another may have inserted it meanwhile.
+      change = e.code() == Code.DUPLICATE_KEY ? edit(selection, edit) : null;
+      if (change == null) {
+        throw e;
+      }
+      return change;
+    }
+  }
+
+  private @Nullable Change edit(Selection selection, Workspace.Edit edit) {
+    Change last = null;
+    long tried;
+    do {
+      tried = 0;
+      try (Stream<BsonValue> ids =
+          request.workspace().candidates(namespace, selection).limit(selection.wanted())) {
+        for (Iterator<BsonValue> each = ids.iterator();
+            (last == null || selection.sort() == null) && each.hasNext();
+            tried++) {
+          Change change = request.workspace().edit(namespace, each.next(), edit);
+          if (change != null) {
+            count++;
+            modified += change.isNone() ? 0 : 1;
+            last = change;
+          }
+        }
+      } finally {
+        selection.context().memory().releaseTo(0);
+      }
+    } while (last == null && tried == selection.wanted());
+    return last;
+  }
+}

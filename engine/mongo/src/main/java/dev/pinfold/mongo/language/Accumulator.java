@@ -1,0 +1,147 @@
+package dev.pinfold.mongo.language;
+
+import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.Collation;
+import dev.pinfold.mongo.values.Numbers;
+import dev.pinfold.mongo.values.Values;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.DoubleSummaryStatistics;
+import java.util.TreeSet;
+import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import org.bson.BsonDocument;
+import org.bson.BsonNull;
+import org.bson.BsonNumber;
+import org.bson.BsonValue;
+
+/// Makes one value of many. Used by one thread.
+interface Accumulator {
+  /// Takes a value, and returns whether it holds more memory for it.
+  boolean add(BsonValue value);
+
+  BsonValue result();
+
+  static Accumulator of(String name, Collation order) {
+    return switch (name) {
+      case "$sum", "$avg", "$stdDevPop", "$stdDevSamp" -> new Moments(name);
+      case "$count" -> new Folded(_ -> true, _ -> Values.of(1), Numbers::add);
+      case "$min" ->
+          new Folded(
+              value -> !Values.isNothing(value), value -> value, BinaryOperator.minBy(order));
+      case "$max" ->
+          new Folded(
+              value -> !Values.isNothing(value), value -> value, BinaryOperator.maxBy(order));
+      case "$first" -> new Folded(_ -> true, Values::orNull, (first, _) -> first);
+      case "$last" -> new Folded(_ -> true, Values::orNull, (_, last) -> last);
+      case "$push" -> new Gathered(new ArrayList<>());
+      case "$addToSet" -> new Gathered(new TreeSet<>(order));
+      case "$mergeObjects" -> new Merged(new BsonDocument());
+      default -> throw Code.INVALID_PIPELINE_OPERATOR.of("Pinfold knows no accumulator " + name);
+    };
+  }
+
+  /// An array of the values.
+  record Gathered(Collection<BsonValue> values) implements Accumulator {
+    @Override
+    public boolean add(BsonValue value) {
+      return !Values.isMissing(value) && values.add(value);
+    }
+
+    @Override
+    public BsonValue result() {
+      return Values.of(values);
+    }
+  }
+
+  /// A document with the members of all.
+  record Merged(BsonDocument result) implements Accumulator {
+    @Override
+    public boolean add(BsonValue value) {
+      int before = result.size();
+      if (!Values.isNothing(value)) {
+        result.putAll(value.asDocument());
+      }
+      return result.size() > before;
+    }
+  }
+
+  /// One value that each further one changes.
+  final class Folded implements Accumulator {
+    private final Predicate<BsonValue> counts;
+    private final UnaryOperator<BsonValue> taken;
+    private final BinaryOperator<BsonValue> fold;
+    private BsonValue kept = Values.MISSING;
+
+    Folded(
+        Predicate<BsonValue> counts,
+        UnaryOperator<BsonValue> taken,
+        BinaryOperator<BsonValue> fold) {
+      this.counts = counts;
+      this.taken = taken;
+      this.fold = fold;
+    }
+
+    @Override
+    public boolean add(BsonValue value) {
+      if (!counts.test(value)) {
+        return false;
+      }
+      boolean isFirst = Values.isMissing(kept);
+      kept = isFirst ? taken.apply(value) : fold.apply(kept, taken.apply(value));
+      return isFirst;
+    }
+
+    @Override
+    public BsonValue result() {
+      return Values.orNull(kept);
+    }
+  }
+
+  /// Sum, mean and deviation of the numbers among the values. Doubles are summed with compensation,
+  /// the deviation is Welford's.
+  final class Moments implements Accumulator {
+    private final String name;
+    private final DoubleSummaryStatistics reals = new DoubleSummaryStatistics();
+    private BsonValue others = Numbers.ZERO;
+    private long count;
+    private double mean;
+    private double squares;
+
+    Moments(String name) {
+      this.name = name;
+    }
+
+    @Override
+    public boolean add(BsonValue value) {
+      if (value instanceof BsonNumber number) {
+        if (value.isDouble()) {
+          reals.accept(number.doubleValue());
+        } else {
+          others = Numbers.add(others, value);
+        }
+        double off = number.doubleValue() - mean;
+        mean += off / ++count;
+        squares += off * (number.doubleValue() - mean);
+      }
+      return false;
+    }
+
+    @Override
+    public BsonValue result() {
+      BsonValue sum =
+          reals.getCount() == 0 ? others : Numbers.add(others, Values.of(reals.getSum()));
+      long divisor = name.equals("$stdDevSamp") ? count - 1 : count;
+      if (name.equals("$sum")) {
+        return sum;
+      }
+      if (divisor <= 0) {
+        return BsonNull.VALUE;
+      }
+      return name.equals("$avg")
+          ? Numbers.divide(sum, Values.of(count))
+          : Values.of(Math.sqrt(squares / divisor));
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package dev.pinfold.mongo.language;
+
+import dev.pinfold.mongo.values.Allowance;
+import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.Collation;
+import dev.pinfold.mongo.values.Values;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import org.bson.BsonDocument;
+import org.bson.BsonValue;
+
+/// What a filter or an expression is compiled in. Used by one thread at a time.
+///
+/// @param variables by name; operators such as `$map` set theirs while they run
+/// @param tick is called between steps of long work, and throws if that is to end
+public record Context(
+    Collation collation, Map<String, Variable> variables, Allowance memory, Runnable tick) {
+  /// The place of a variable's value.
+  public static final class Variable {
+    BsonValue value = Values.MISSING;
+  }
+
+  /// One with `$$NOW`, `$$REMOVE`, and the variables of a command's `let`.
+  public static Context of(
+      Collation collation, BsonDocument let, Instant now, Allowance memory, Runnable tick) {
+    Context context =
+        new Context(
+            collation, Map.of("NOW", new Variable(), "REMOVE", new Variable()), memory, tick);
+    context.set("NOW", Values.of(now));
+    return let.isEmpty() ? context : context.binding(let, new BsonDocument());
+  }
+
+  /// One with more variables, which are yet to be set.
+  Context with(Iterable<String> names) {
+    Map<String, Variable> more = new HashMap<>(variables);
+    names.forEach(name -> more.put(name, new Variable()));
+    return new Context(collation, more, memory, tick);
+  }
+
+  /// One with more variables, which have what some expressions make of a document.
+  Context binding(BsonDocument let, BsonDocument document) {
+    Context inner = with(let.keySet());
+    let.forEach((name, given) -> inner.set(name, Expressions.compile(given, this).of(document)));
+    return inner;
+  }
+
+  Variable variable(String name) {
+    Variable variable = variables.get(name);
+    if (variable == null) {
+      throw Code.FAILED_TO_PARSE.of("there is no variable " + name);
+    }
+    return variable;
+  }
+
+  void set(String name, BsonValue value) {
+    tick.run();
+    variable(name).value = value;
+  }
+}

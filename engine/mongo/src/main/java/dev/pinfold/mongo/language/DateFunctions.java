@@ -1,0 +1,180 @@
+package dev.pinfold.mongo.language;
+
+import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.Numbers;
+import dev.pinfold.mongo.values.Values;
+import java.math.RoundingMode;
+import java.time.DayOfWeek;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoField;
+import java.time.temporal.ChronoUnit;
+import java.time.temporal.IsoFields;
+import java.time.temporal.TemporalAdjusters;
+import java.time.temporal.TemporalField;
+import java.time.temporal.WeekFields;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
+import org.bson.BsonDateTime;
+import org.bson.BsonInt64;
+import org.bson.BsonNull;
+import org.bson.BsonObjectId;
+import org.bson.BsonTimestamp;
+import org.bson.BsonValue;
+
+/// Operators on dates.
+final class DateFunctions {
+  static final String ISO = "%Y-%m-%dT%H:%M:%S.%LZ";
+
+  private static final Pattern SPECIFIER = Pattern.compile("%(.?)");
+  private static final Map<String, String> PATTERNS =
+      Map.of(
+          "Y", "uuuu", "m", "MM", "d", "dd", "H", "HH", "M", "mm", "S", "ss", "L", "SSS", "j",
+          "DDD", "z", "xx", "%", "'%'");
+  private static final Map<String, ChronoUnit> UNITS =
+      Map.of(
+          "year",
+          ChronoUnit.YEARS,
+          "month",
+          ChronoUnit.MONTHS,
+          "week",
+          ChronoUnit.WEEKS,
+          "day",
+          ChronoUnit.DAYS,
+          "hour",
+          ChronoUnit.HOURS,
+          "minute",
+          ChronoUnit.MINUTES,
+          "second",
+          ChronoUnit.SECONDS,
+          "millisecond",
+          ChronoUnit.MILLIS);
+
+  private DateFunctions() {}
+
+  static void define(Functions functions) {
+    BiConsumer<String, TemporalField> part =
+        (name, field) ->
+            functions.named(
+                name,
+                "date timezone",
+                Functions.ofSomething(a -> zoned(a.get(0), a.get(1)).get(field)));
+    part.accept("$year", ChronoField.YEAR);
+    part.accept("$month", ChronoField.MONTH_OF_YEAR);
+    part.accept("$dayOfMonth", ChronoField.DAY_OF_MONTH);
+    part.accept("$dayOfYear", ChronoField.DAY_OF_YEAR);
+    part.accept("$dayOfWeek", WeekFields.SUNDAY_START.dayOfWeek());
+    part.accept("$week", WeekFields.of(DayOfWeek.SUNDAY, 7).weekOfYear());
+    part.accept("$isoDayOfWeek", ChronoField.DAY_OF_WEEK);
+    part.accept("$isoWeek", IsoFields.WEEK_OF_WEEK_BASED_YEAR);
+    part.accept("$hour", ChronoField.HOUR_OF_DAY);
+    part.accept("$minute", ChronoField.MINUTE_OF_HOUR);
+    part.accept("$second", ChronoField.SECOND_OF_MINUTE);
+    part.accept("$millisecond", ChronoField.MILLI_OF_SECOND);
+    functions.named(
+        "$dateToString",
+        "date timezone format onNull",
+        a ->
+            Values.isNothing(a.get(0))
+                ? Values.orNull(a.get(3))
+                : format(zoned(a.get(0), a.get(1)), a.get(2)));
+    functions.named("$dateFromString", "dateString", Functions.ofSomething(a -> parse(a.text(0))));
+    functions.named(
+        "$dateTrunc",
+        "date timezone unit",
+        Functions.ofSomething(a -> truncated(a.get(0), a).toInstant()));
+    functions.named(
+        "$dateAdd",
+        "startDate timezone unit amount",
+        Functions.ofSomething(
+            a -> zoned(a.get(0), a.get(1)).plus(Numbers.whole(a.get(3)), unit(a)).toInstant()));
+    functions.named(
+        "$dateSubtract",
+        "startDate timezone unit amount",
+        Functions.ofSomething(
+            a -> zoned(a.get(0), a.get(1)).minus(Numbers.whole(a.get(3)), unit(a)).toInstant()));
+    functions.named(
+        "$dateDiff",
+        "startDate timezone unit endDate",
+        Functions.ofSomething(
+            a ->
+                Values.isNothing(a.get(3))
+                    ? BsonNull.VALUE
+                    : unit(a).between(truncated(a.get(0), a), truncated(a.get(3), a))));
+  }
+
+  private static ChronoUnit unit(Functions.Arguments arguments) {
+    return Optional.ofNullable(UNITS.get(arguments.text(2)))
+        .orElseThrow(() -> Code.BAD_VALUE.of("Pinfold knows no unit " + arguments.text(2)));
+  }
+
+  private static ZonedDateTime truncated(BsonValue date, Functions.Arguments arguments) {
+    ZonedDateTime time = zoned(date, arguments.get(1));
+    ZonedDateTime day = time.truncatedTo(ChronoUnit.DAYS);
+    return switch (unit(arguments)) {
+      case YEARS -> day.withDayOfYear(1);
+      case MONTHS -> day.withDayOfMonth(1);
+      case WEEKS -> day.with(TemporalAdjusters.previousOrSame(DayOfWeek.SUNDAY));
+      default -> time.truncatedTo(unit(arguments));
+    };
+  }
+
+  static ZonedDateTime zoned(BsonValue date, BsonValue zone) {
+    Instant time =
+        switch (date) {
+          case BsonObjectId id ->
+              Instant.ofEpochSecond(Integer.toUnsignedLong(id.getValue().getTimestamp()));
+          case BsonTimestamp stamp ->
+              Instant.ofEpochSecond(Integer.toUnsignedLong(stamp.getTime()));
+          default -> Instant.ofEpochMilli(date.asDateTime().getValue());
+        };
+    return time.atZone(Values.isNothing(zone) ? ZoneOffset.UTC : ZoneId.of(Values.text(zone)));
+  }
+
+  static String format(ZonedDateTime time, BsonValue format) {
+    String usual = time.getZone().normalized().equals(ZoneOffset.UTC) ? ISO : ISO.replace("Z", "");
+    return SPECIFIER
+        .matcher(Values.isMissing(format) ? usual : Values.text(format))
+        .replaceAll(
+            found -> {
+              Code.BAD_VALUE.unless(
+                  PATTERNS.containsKey(found.group(1)),
+                  "Pinfold knows no " + found.group() + " in formats of dates");
+              return DateTimeFormatter.ofPattern(
+                      PATTERNS.getOrDefault(found.group(1), ""), Locale.ROOT)
+                  .format(time);
+            });
+  }
+
+  /// A date, perhaps with a time, perhaps with a zone.
+  static Instant parse(String text) {
+    String timed = text.contains(":") ? text.replace(' ', 'T') : text + "T00:00";
+    return OffsetDateTime.parse(timed.matches(".*T[\\d:.]+") ? timed + "Z" : timed).toInstant();
+  }
+
+  /// The sum of two numbers, or a date so many milliseconds later.
+  static BsonValue add(BsonValue a, BsonValue b) {
+    if (a.isDateTime()) {
+      return new BsonDateTime(
+          Math.addExact(
+              a.asDateTime().getValue(), Numbers.whole(Numbers.round(b, 0, RoundingMode.HALF_UP))));
+    }
+    return b.isDateTime() ? add(b, a) : Numbers.add(a, b);
+  }
+
+  static BsonValue subtract(BsonValue a, BsonValue b) {
+    if (!a.isDateTime()) {
+      return Numbers.subtract(a, b);
+    }
+    return b.isDateTime()
+        ? new BsonInt64(a.asDateTime().getValue() - b.asDateTime().getValue())
+        : add(a, Numbers.subtract(Numbers.ZERO, b));
+  }
+}

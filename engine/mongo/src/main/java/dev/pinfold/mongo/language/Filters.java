@@ -1,0 +1,249 @@
+package dev.pinfold.mongo.language;
+
+import dev.pinfold.documents.query.TextPattern;
+import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.Collation;
+import dev.pinfold.mongo.values.CommandException;
+import dev.pinfold.mongo.values.Numbers;
+import dev.pinfold.mongo.values.Values;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonMaxKey;
+import org.bson.BsonMinKey;
+import org.bson.BsonNumber;
+import org.bson.BsonRegularExpression;
+import org.bson.BsonType;
+import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
+
+/// Compiles query documents.
+public record Filters(Context context) {
+  private static final Set<String> OF_DOCUMENTS = Set.of("$and", "$or", "$nor", "$expr");
+
+  /// A condition on the values at a path.
+  private interface Condition {
+    /// @param opens whether an array stands for its elements, too
+    boolean holds(List<BsonValue> ends, boolean opens);
+
+    default Condition negated() {
+      return (ends, opens) -> !holds(ends, opens);
+    }
+  }
+
+  public Predicate<BsonDocument> compile(BsonValue filter) {
+    List<Predicate<BsonDocument>> all =
+        filter.asDocument().entrySet().stream()
+            .map(member -> member(member.getKey(), member.getValue()))
+            .toList();
+    return all.size() == 1
+        ? all.getFirst()
+        : document -> all.stream().allMatch(part -> part.test(document));
+  }
+
+  /// The conditions of a filter that all must hold, with those within `$and`.
+  public static Stream<Map.Entry<String, BsonValue>> conjuncts(BsonValue filter) {
+    return filter.asDocument().entrySet().stream()
+        .flatMap(
+            member ->
+                member.getKey().equals("$and")
+                    ? member.getValue().asArray().stream().flatMap(Filters::conjuncts)
+                    : Stream.of(member));
+  }
+
+  /// The values of which a condition wants one; null if it is not of that kind.
+  public static @Nullable List<BsonValue> wanted(BsonValue condition) {
+    if (!Values.isOperator(condition)) {
+      return condition.isRegularExpression() ? null : List.of(condition);
+    }
+    BsonDocument operators = condition.asDocument();
+    if (operators.containsKey("$eq")) {
+      return List.of(operators.get("$eq", Values.MISSING));
+    }
+    return operators.get("$in") instanceof BsonArray some
+            && some.stream().noneMatch(BsonValue::isRegularExpression)
+        ? some
+        : null;
+  }
+
+  private Predicate<BsonDocument> member(String name, BsonValue given) {
+    if (!name.startsWith("$")) {
+      List<String> path = Values.path(name);
+      Condition condition = condition(given);
+      return document -> condition.holds(Reach.ends(document, path), true);
+    }
+    return switch (name) {
+      case "$comment" -> _ -> true;
+      case "$expr" -> Expressions.compile(given, context)::holds;
+      case "$and", "$or", "$nor" -> {
+        Code.BAD_VALUE.unless(
+            given.isArray() && !given.asArray().isEmpty(),
+            name + " takes an array that is not empty");
+        List<Predicate<BsonDocument>> parts = given.asArray().stream().map(this::compile).toList();
+        yield name.equals("$and")
+            ? document -> parts.stream().allMatch(part -> part.test(document))
+            : document ->
+                parts.stream().anyMatch(part -> part.test(document)) == name.equals("$or");
+      }
+      default -> throw unknown(name);
+    };
+  }
+
+  private static CommandException unknown(String operator) {
+    return Code.BAD_VALUE.of("Pinfold knows no operator " + operator + " in filters");
+  }
+
+  /// A test of one element of an array, as `$elemMatch` and `$pull` have it.
+  Predicate<BsonValue> element(BsonValue given, boolean opens) {
+    if (given.isDocument()
+        && (!Values.isOperator(given) || OF_DOCUMENTS.contains(given.asDocument().getFirstKey()))) {
+      Predicate<BsonDocument> filter = compile(given);
+      return value -> value.isDocument() && filter.test(value.asDocument());
+    }
+    Condition condition = condition(given);
+    return value -> condition.holds(List.of(value), opens);
+  }
+
+  private Condition condition(BsonValue given) {
+    if (!Values.isOperator(given)) {
+      return any(
+          given.isRegularExpression()
+              ? regex(given, Values.MISSING)
+              : compared(given, order -> order == 0));
+    }
+    BsonDocument operators = given.asDocument();
+    return all(
+        operators.entrySet().stream()
+            .map(each -> operator(each.getKey(), each.getValue(), operators))
+            .toList());
+  }
+
+  private static Condition all(List<Condition> conditions) {
+    return (ends, opens) -> conditions.stream().allMatch(each -> each.holds(ends, opens));
+  }
+
+  private static Condition any(Predicate<BsonValue> test) {
+    return (ends, opens) -> {
+      for (BsonValue end : ends) {
+        if (test.test(end) || (opens && end.isArray() && end.asArray().stream().anyMatch(test))) {
+          return true;
+        }
+      }
+      return false;
+    };
+  }
+
+  private static Condition anyArray(Predicate<BsonArray> test) {
+    return (ends, _) -> ends.stream().anyMatch(end -> end.isArray() && test.test(end.asArray()));
+  }
+
+  private Condition operator(String name, BsonValue given, BsonDocument beside) {
+    return switch (name) {
+      case "$eq", "$gt", "$gte", "$lt", "$lte" ->
+          any(compared(given, Objects.requireNonNull(Expressions.COMPARISONS.get(name))));
+      case "$ne" -> operator("$eq", given, beside).negated();
+      case "$in" -> any(among(array(name, given)));
+      case "$nin" -> any(among(array(name, given))).negated();
+      case "$exists" ->
+          (ends, _) -> ends.stream().allMatch(Values::isMissing) != Values.isTrue(given);
+      case "$type" -> any(ofTypes(given.isArray() ? given.asArray() : List.of(given)));
+      case "$regex" -> any(regex(given, beside.get("$options", Values.MISSING)));
+      case "$mod" -> any(remainder(array(name, given)));
+      case "$all" ->
+          array(name, given).isEmpty()
+              ? (_, _) -> false
+              : all(given.asArray().stream().map(this::condition).toList());
+      case "$options" -> {
+        Code.BAD_VALUE.unless(beside.containsKey("$regex"), "$options goes with $regex");
+        yield all(List.of());
+      }
+      case "$not" -> {
+        Code.BAD_VALUE.unless(
+            Values.isOperator(given) || given.isRegularExpression(),
+            "$not takes operators or a regular expression");
+        yield condition(given).negated();
+      }
+      case "$size" -> {
+        long size = Numbers.count(given);
+        yield anyArray(array -> array.size() == size);
+      }
+      case "$elemMatch" -> {
+        Predicate<BsonValue> element = element(given.asDocument(), false);
+        yield anyArray(array -> array.stream().anyMatch(element));
+      }
+      default -> throw unknown(name);
+    };
+  }
+
+  private static BsonArray array(String operator, BsonValue given) {
+    Code.BAD_VALUE.unless(given.isArray(), operator + " takes an array");
+    return given.asArray();
+  }
+
+  private Predicate<BsonValue> compared(BsonValue given, IntPredicate order) {
+    boolean overTypes = given instanceof BsonMinKey || given instanceof BsonMaxKey;
+    return found -> {
+      BsonValue value = Values.orNull(found);
+      return (overTypes
+              || (Collation.rank(value) == Collation.rank(given)
+                  && Numbers.isNaN(value) == Numbers.isNaN(given)))
+          && order.test(context.collation().compare(value, given));
+    };
+  }
+
+  private Predicate<BsonValue> among(BsonArray given) {
+    Code.BAD_VALUE.unless(
+        given.stream().noneMatch(Values::isOperator), "$in takes values, not operators");
+    Set<BsonValue> values = context.collation().set(given);
+    List<Predicate<BsonValue>> patterns =
+        given.stream()
+            .filter(BsonValue::isRegularExpression)
+            .map(each -> regex(each, Values.MISSING))
+            .toList();
+    return value ->
+        values.contains(Values.orNull(value))
+            || patterns.stream().anyMatch(pattern -> pattern.test(value));
+  }
+
+  static Predicate<BsonValue> regex(BsonValue given, BsonValue options) {
+    BsonRegularExpression regex =
+        given.isString()
+            ? new BsonRegularExpression(Values.text(given))
+            : given.asRegularExpression();
+    TextPattern pattern =
+        TextPattern.parse(
+            regex.getPattern(),
+            regex.getOptions() + (Values.isNothing(options) ? "" : Values.text(options)));
+    return value -> value.isString() ? pattern.isIn(Values.text(value)) : value.equals(regex);
+  }
+
+  private static Predicate<BsonValue> remainder(BsonArray given) {
+    Code.BAD_VALUE.unless(
+        given.size() == 2 && (long) Numbers.real(given.getFirst()) != 0,
+        "$mod takes a divisor that is not 0, and a remainder");
+    long divisor = (long) Numbers.real(given.getFirst());
+    long remainder = (long) Numbers.real(given.getLast());
+    return value ->
+        value instanceof BsonNumber number
+            && Numbers.isFinite(number)
+            && number.longValue() % divisor == remainder;
+  }
+
+  private static Predicate<BsonValue> ofTypes(List<BsonValue> names) {
+    Set<BsonType> types = EnumSet.noneOf(BsonType.class);
+    for (BsonValue name : names) {
+      types.addAll(
+          name.equals(Values.of("number"))
+              ? List.of(BsonType.INT32, BsonType.INT64, BsonType.DOUBLE, BsonType.DECIMAL128)
+              : List.of(Conversions.type(name)));
+    }
+    return value -> !Values.isMissing(value) && types.contains(value.getBsonType());
+  }
+}

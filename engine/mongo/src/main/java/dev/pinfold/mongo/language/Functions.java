@@ -1,0 +1,257 @@
+package dev.pinfold.mongo.language;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.Fields;
+import dev.pinfold.mongo.values.Numbers;
+import dev.pinfold.mongo.values.Values;
+import java.math.RoundingMode;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiFunction;
+import java.util.function.DoubleUnaryOperator;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonNull;
+import org.bson.BsonNumber;
+import org.bson.BsonValue;
+
+/// The operators of expressions that evaluate all their arguments.
+final class Functions {
+  static final int ANY = 1_000;
+  static final Functions ALL = new Functions();
+
+  /// The arguments of a call, by their places.
+  record Arguments(List<BsonValue> all, Context context) {
+    BsonValue get(int place) {
+      return place < all.size() ? all.get(place) : Values.MISSING;
+    }
+
+    String text(int place) {
+      return Values.text(get(place));
+    }
+
+    BsonArray array(int place) {
+      return get(place).asArray();
+    }
+
+    long whole(int place, long otherwise) {
+      return Values.isMissing(get(place)) ? otherwise : Numbers.whole(get(place));
+    }
+  }
+
+  /// Gives a value of Java or BSON.
+  interface Body extends Function<Arguments, Object> {}
+
+  private final Map<String, BiFunction<BsonValue, Context, Expression>> byName = new HashMap<>();
+
+  private Functions() {
+    Expressions.COMPARISONS.forEach(
+        (name, holds) ->
+            total(
+                name, 2, 2, a -> holds.test(a.context().collation().compare(a.get(0), a.get(1)))));
+    total("$cmp", 2, 2, a -> Integer.signum(a.context().collation().compare(a.get(0), a.get(1))));
+    total("$not", 1, 1, a -> !Values.isTrue(a.get(0)));
+    total("$type", 1, 1, a -> Values.typeName(a.get(0).getBsonType()));
+    total("$isNumber", 1, 1, a -> a.get(0) instanceof BsonNumber);
+    total("$rand", 0, 1, _ -> ThreadLocalRandom.current().nextDouble());
+    arithmetic();
+    texts();
+    ArrayFunctions.define(this);
+    DateFunctions.define(this);
+    Conversions.define(this);
+  }
+
+  Expression compile(String name, BsonValue given, Context context) {
+    BiFunction<BsonValue, Context, Expression> compiler = byName.get(name);
+    if (compiler == null) {
+      throw Code.INVALID_PIPELINE_OPERATOR.of(
+          "Pinfold knows no operator " + name + " in expressions");
+    }
+    return compiler.apply(given, context);
+  }
+
+  /// Defines one that takes any values.
+  void total(String name, int least, int most, Body body) {
+    byName.put(
+        name,
+        (given, context) -> {
+          List<Expression> arguments = Expressions.list(given, context);
+          Code.FAILED_TO_PARSE.unless(
+              arguments.size() >= least && arguments.size() <= most,
+              name + " takes " + least + " to " + most + " arguments");
+          return call(arguments, context, body);
+        });
+  }
+
+  /// Defines one that is null if an argument is null or missing.
+  void strict(String name, int least, int most, Body body) {
+    total(
+        name,
+        least,
+        most,
+        a -> a.all().stream().anyMatch(Values::isNothing) ? BsonNull.VALUE : body.apply(a));
+  }
+
+  /// Defines one whose arguments have names; the first may stand alone.
+  void named(String name, String names, Body body) {
+    byName.put(
+        name,
+        (given, context) -> {
+          if (!given.isDocument() || Values.isOperator(given)) {
+            return call(Expressions.list(given, context), context, body);
+          }
+          BsonDocument all = Fields.of(name, given, names).all();
+          return call(
+              Stream.of(names.split(" ", -1))
+                  .map(each -> Expressions.compile(all.get(each, Values.MISSING), context))
+                  .toList(),
+              context,
+              body);
+        });
+  }
+
+  /// A body that is null if its first argument is null or missing.
+  static Body ofSomething(Body body) {
+    return a -> Values.isNothing(a.get(0)) ? BsonNull.VALUE : body.apply(a);
+  }
+
+  private static Expression call(List<Expression> arguments, Context context, Body body) {
+    return document ->
+        Values.of(
+            body.apply(
+                new Arguments(
+                    arguments.stream().map(each -> each.of(document)).toList(), context)));
+  }
+
+  private void arithmetic() {
+    strict("$add", 0, ANY, a -> a.all().stream().reduce(Numbers.ZERO, DateFunctions::add));
+    strict("$subtract", 2, 2, a -> DateFunctions.subtract(a.get(0), a.get(1)));
+    strict("$multiply", 0, ANY, a -> a.all().stream().reduce(Values.of(1), Numbers::multiply));
+    strict("$divide", 2, 2, a -> Numbers.divide(a.get(0), a.get(1)));
+    strict("$mod", 2, 2, a -> Numbers.remainder(a.get(0), a.get(1)));
+    strict(
+        "$abs",
+        1,
+        1,
+        a -> Numbers.real(a.get(0)) <= 0 ? Numbers.subtract(Numbers.ZERO, a.get(0)) : a.get(0));
+    Map.of(
+            "$round",
+            RoundingMode.HALF_EVEN,
+            "$trunc",
+            RoundingMode.DOWN,
+            "$floor",
+            RoundingMode.FLOOR,
+            "$ceil",
+            RoundingMode.CEILING)
+        .forEach(
+            (name, mode) -> strict(name, 1, 2, a -> Numbers.round(a.get(0), a.whole(1, 0), mode)));
+    Map.<String, DoubleUnaryOperator>of(
+            "$sqrt", Math::sqrt, "$ln", Math::log, "$log10", Math::log10, "$exp", Math::exp)
+        .forEach(
+            (name, function) ->
+                strict(name, 1, 1, a -> function.applyAsDouble(Numbers.real(a.get(0)))));
+    strict(
+        "$pow",
+        2,
+        2,
+        a ->
+            a.get(1) instanceof BsonInt32 power
+                    && power.getValue() >= 0
+                    && power.getValue() < Long.SIZE
+                    && !a.get(0).isDouble()
+                ? Collections.nCopies(power.getValue(), a.get(0)).stream()
+                    .reduce(Values.of(1), Numbers::multiply)
+                : Math.pow(Numbers.real(a.get(0)), Numbers.real(a.get(1))));
+  }
+
+  private void texts() {
+    strict(
+        "$concat",
+        0,
+        ANY,
+        a ->
+            Expressions.array(a.all().stream()).stream()
+                .map(Values::text)
+                .collect(Collectors.joining()));
+    total("$toLower", 1, 1, a -> shifted(a.get(0), 'A', 'a'));
+    total("$toUpper", 1, 1, a -> shifted(a.get(0), 'a', 'A'));
+    total("$strLenCP", 1, 1, a -> (int) a.text(0).codePoints().count());
+    total("$strLenBytes", 1, 1, a -> a.text(0).getBytes(UTF_8).length);
+    total(
+        "$substrCP",
+        3,
+        3,
+        a ->
+            text(
+                Conversions.text(a.get(0))
+                    .codePoints()
+                    .skip(Numbers.count(a.get(1)))
+                    .limit(Numbers.count(a.get(2)))));
+    for (String name : List.of("$substr", "$substrBytes")) {
+      total(
+          name,
+          3,
+          3,
+          a -> {
+            byte[] bytes = Conversions.text(a.get(0)).getBytes(UTF_8);
+            int from = Math.clamp(Numbers.count(a.get(1)), 0, bytes.length);
+            return new String(
+                bytes,
+                from,
+                Math.clamp(
+                    a.whole(2, 0) < 0 ? bytes.length : a.whole(2, 0), 0, bytes.length - from),
+                UTF_8);
+          });
+    }
+    strict(
+        "$split",
+        2,
+        2,
+        a -> {
+          Code.BAD_VALUE.unless(!a.text(1).isEmpty(), "$split takes a separator");
+          return Expressions.array(
+              Stream.of(a.text(0).split(Pattern.quote(a.text(1)), Values.DOCUMENT_BYTES_MAX / 8))
+                  .map(Values::of));
+        });
+    strict(
+        "$indexOfCP",
+        2,
+        2,
+        a ->
+            a.text(0).contains(a.text(1))
+                ? a.text(0).codePointCount(0, a.text(0).indexOf(a.text(1)))
+                : -1);
+    named("$trim", "input", ofSomething(a -> a.text(0).strip()));
+    named(
+        "$regexMatch",
+        "input regex options",
+        a ->
+            !Values.isNothing(a.get(0))
+                && Filters.regex(a.get(1), a.get(2)).test(a.get(0).asString()));
+  }
+
+  /// MongoDB changes the case of ASCII alone.
+  private static String shifted(BsonValue text, char from, char to) {
+    return text(
+        Conversions.text(text)
+            .codePoints()
+            .map(c -> c >= from && c < from + 26 ? c - from + to : c));
+  }
+
+  private static String text(IntStream codePoints) {
+    return codePoints
+        .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
+        .toString();
+  }
+}

@@ -1,0 +1,88 @@
+package dev.pinfold.mongo.language;
+
+import dev.pinfold.mongo.values.Fields;
+import dev.pinfold.mongo.values.Values;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.bson.BsonDocument;
+import org.bson.BsonValue;
+
+/// `$group`. Groups come in the order of their ids.
+final class Grouping implements Pipeline.Stage {
+  private record Column(String name, String accumulator, Expression value) {}
+
+  private final BsonDocument given;
+  private final Context context;
+  private final Expression id;
+  private final List<Column> columns = new ArrayList<>();
+
+  Grouping(BsonDocument given, Context context) {
+    this.given = given;
+    this.context = context;
+    this.id = Expressions.compile(new Fields("$group", given).value("_id"), context);
+    given.forEach(
+        (name, value) -> {
+          if (!name.equals("_id")) {
+            String accumulator = Values.onlyName(value);
+            columns.add(
+                new Column(
+                    name,
+                    accumulator,
+                    Expressions.compile(Values.at(value, List.of(accumulator)), context)));
+          }
+        });
+    List<Accumulator> _ = accumulators();
+  }
+
+  /// Whether its result is the same for each order of the documents.
+  static boolean isOrderless(BsonDocument given) {
+    return given.entrySet().stream()
+        .allMatch(
+            column ->
+                column.getKey().equals("_id")
+                    || Set.of("$sum", "$count", "$avg", "$min", "$max")
+                        .contains(Values.onlyName(column.getValue())));
+  }
+
+  private List<Accumulator> accumulators() {
+    return columns.stream()
+        .map(column -> Accumulator.of(column.accumulator(), context.collation()))
+        .toList();
+  }
+
+  @Override
+  public Stream<BsonDocument> apply(Stream<BsonDocument> documents) {
+    Map<BsonValue, List<Accumulator>> groups = new TreeMap<>(context.collation());
+    documents.forEachOrdered(
+        document -> {
+          List<Accumulator> group =
+              groups.computeIfAbsent(
+                  Values.orNull(id.of(document)),
+                  key -> {
+                    // Accumulators take about as much as their description.
+                    context.memory().hold(given);
+                    context.memory().hold(key);
+                    return accumulators();
+                  });
+          for (int i = 0; i < columns.size(); i++) {
+            BsonValue value = columns.get(i).value().of(document);
+            if (group.get(i).add(value)) {
+              context.memory().hold(value);
+            }
+          }
+        });
+    return groups.entrySet().stream()
+        .map(
+            group -> {
+              BsonDocument made = new BsonDocument("_id", group.getKey());
+              for (int i = 0; i < columns.size(); i++) {
+                made.put(columns.get(i).name(), group.getValue().get(i).result());
+              }
+              return made;
+            });
+  }
+}

@@ -1,0 +1,203 @@
+package dev.pinfold.mongo.language;
+
+import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.Values;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonNumber;
+import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps, drops and computes the members of documents: the projection of `find`, `$project`,
+/// `$set` and `$unset`.
+public final class Projection implements UnaryOperator<BsonDocument> {
+  private sealed interface Rule {}
+
+  private record Below(Map<String, Rule> rules) implements Rule {
+    boolean computes() {
+      return rules.values().stream()
+          .anyMatch(
+              rule ->
+                  rule instanceof Computed || (rule instanceof Below below && below.computes()));
+    }
+  }
+
+  /// What stays of a member, given it and the whole document.
+  private record Kept(BiFunction<BsonValue, BsonDocument, BsonValue> part) implements Rule {}
+
+  private record Computed(Expression value) implements Rule {}
+
+  private static final Rule KEEP = new Kept((value, _) -> value);
+  private static final Rule DROP = new Kept((_, _) -> Values.MISSING);
+
+  private final Below top = new Below(new LinkedHashMap<>());
+  private final Context context;
+  private final @Nullable BsonDocument filter;
+  private boolean includes;
+  private boolean excludes;
+
+  private Projection(Context context, @Nullable BsonDocument filter) {
+    this.context = context;
+    this.filter = filter;
+  }
+
+  /// @param filter that of a `find`; null in a pipeline
+  public static UnaryOperator<BsonDocument> of(
+      BsonDocument given, @Nullable BsonDocument filter, Context context) {
+    if (given.isEmpty()) {
+      return UnaryOperator.identity();
+    }
+    Projection projection = new Projection(context, filter);
+    leaves("", given, projection::choose);
+    Code.BAD_VALUE.unless(
+        !projection.includes || !projection.excludes,
+        "a projection either includes or excludes, apart from _id");
+    projection.includes |= !projection.excludes && KEEP.equals(projection.top.rules().get("_id"));
+    projection.top.rules().putIfAbsent("_id", KEEP);
+    return projection;
+  }
+
+  static Projection adding(BsonDocument given, Context context) {
+    Projection projection = new Projection(context, null);
+    leaves(
+        "",
+        given,
+        (path, value) -> projection.add(path, new Computed(Expressions.compile(value, context))));
+    return projection;
+  }
+
+  private static void leaves(
+      String prefix, BsonDocument given, BiConsumer<String, BsonValue> each) {
+    given.forEach(
+        (name, value) -> {
+          if (value.isDocument() && !value.asDocument().isEmpty() && !Values.isOperator(value)) {
+            leaves(prefix + name + ".", value.asDocument(), each);
+          } else {
+            each.accept(prefix + name, value);
+          }
+        });
+  }
+
+  private void choose(String path, BsonValue given) {
+    BsonValue slice = Values.at(given, List.of("$slice"));
+    List<BsonValue> bounds = slice.isArray() ? slice.asArray() : List.of(slice);
+    if (filter != null && !bounds.isEmpty() && bounds.stream().allMatch(BsonValue::isNumber)) {
+      add(
+          path,
+          new Kept(
+              (value, _) ->
+                  value.isArray() ? ArrayFunctions.slice(value.asArray(), bounds) : value));
+    } else if (filter != null && path.endsWith(".$")) {
+      includes = true;
+      addMatched(path.substring(0, path.length() - 2), new Positional(filter, context));
+    } else if (given.isBoolean() || given instanceof BsonNumber) {
+      boolean keeps = Values.isTrue(given);
+      includes |= keeps && !path.equals("_id");
+      excludes |= !keeps && !path.equals("_id");
+      add(path, keeps ? KEEP : DROP);
+    } else {
+      includes = true;
+      add(path, new Computed(computed(path, given)));
+    }
+  }
+
+  private void addMatched(String path, Positional positional) {
+    add(
+        path,
+        new Kept(
+            (value, document) ->
+                value.isArray()
+                    ? Values.of(
+                        List.of(value.asArray().get(positional.in(document, Values.path(path)))))
+                    : value));
+  }
+
+  private Expression computed(String path, BsonValue given) {
+    BsonValue condition = Values.at(given, List.of("$elemMatch"));
+    if (filter == null || Values.isMissing(condition)) {
+      return Expressions.compile(given, context);
+    }
+    Predicate<BsonValue> matches = new Filters(context).element(condition.asDocument(), false);
+    return document ->
+        document.get(path) instanceof BsonArray array
+            ? array.stream()
+                .filter(matches)
+                .findFirst()
+                .map(first -> Values.of(List.of(first)))
+                .orElse(Values.MISSING)
+            : Values.MISSING;
+  }
+
+  private void add(String dotted, Rule rule) {
+    List<String> path = Values.path(dotted);
+    Code.BAD_VALUE.unless(
+        path.stream().noneMatch(name -> name.isEmpty() || name.startsWith("$")),
+        "this is no path: " + dotted);
+    Rule at = top;
+    for (String name : path.subList(0, path.size() - 1)) {
+      at =
+          at instanceof Below below
+              ? below.rules().computeIfAbsent(name, _ -> new Below(new LinkedHashMap<>()))
+              : at;
+    }
+    Code.BAD_VALUE.unless(
+        at instanceof Below below && below.rules().putIfAbsent(path.getLast(), rule) == null,
+        "paths collide at " + dotted);
+  }
+
+  @Override
+  public BsonDocument apply(BsonDocument document) {
+    BsonValue kept = keep(top, document, document);
+    if (top.computes()) {
+      kept = compute(top, kept, document);
+      Values.size(kept);
+    }
+    return kept.asDocument();
+  }
+
+  private BsonValue keep(@Nullable Rule rule, BsonValue value, BsonDocument whole) {
+    if (rule instanceof Kept kept) {
+      return kept.part().apply(value, whole);
+    }
+    if (rule instanceof Below below && value instanceof BsonDocument document) {
+      BsonDocument left = new BsonDocument();
+      document.forEach(
+          (name, member) -> Values.put(left, name, keep(below.rules().get(name), member, whole)));
+      return left;
+    }
+    if (rule instanceof Below && value instanceof BsonArray array) {
+      return new BsonArray(
+          array.stream()
+              .map(each -> keep(rule, each, whole))
+              .filter(each -> !Values.isMissing(each))
+              .toList());
+    }
+    return includes ? Values.MISSING : value;
+  }
+
+  /// @param value made by [#keep], and so its own
+  private static BsonValue compute(Below rules, BsonValue value, BsonDocument whole) {
+    if (value instanceof BsonArray array) {
+      return Expressions.array(array.stream().map(each -> compute(rules, each, whole)));
+    }
+    BsonDocument made = value.isDocument() ? value.asDocument() : new BsonDocument();
+    rules
+        .rules()
+        .forEach(
+            (name, rule) -> {
+              if (rule instanceof Computed computed) {
+                Values.put(made, name, computed.value().of(whole));
+              } else if (rule instanceof Below below && below.computes()) {
+                made.put(name, compute(below, made.get(name, Values.MISSING), whole));
+              }
+            });
+    return made;
+  }
+}

@@ -1,0 +1,5 @@
+/// A server for MongoDB's drivers over a database of the engine: docs/mongodb.md.
+@NullMarked
+package dev.pinfold.mongo;
+
+import org.jspecify.annotations.NullMarked;

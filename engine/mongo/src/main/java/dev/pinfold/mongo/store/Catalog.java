@@ -1,0 +1,115 @@
+package dev.pinfold.mongo.store;
+
+import dev.pinfold.documents.Collection;
+import dev.pinfold.documents.Database;
+import dev.pinfold.documents.value.Path;
+import dev.pinfold.mongo.values.Code;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.Nullable;
+
+/// The collections. The engine says which there are, and which indexes they have; what it does not
+/// know of them, such as a validator or the directions of an index, is in records under the
+/// collection's number, which a rename keeps and a drop ends.
+///
+/// Safe for use by many threads.
+public final class Catalog {
+  private final Database database;
+  private final ChangeLog changes;
+  private final Records records;
+  private final Map<String, BsonDocument> notes;
+
+  Catalog(Database database, ChangeLog changes) {
+    this.database = database;
+    this.changes = changes;
+    this.records = new Records(database, "catalog");
+    this.notes = new ConcurrentHashMap<>(records.all());
+  }
+
+  public boolean has(Namespace namespace) {
+    return database.collectionNumber(namespace.stored()) >= 0;
+  }
+
+  public List<Namespace> all() {
+    return database.collections().stream()
+        .filter(name -> !name.contains("$"))
+        .map(Namespace::of)
+        .toList();
+  }
+
+  /// @throws CommandException if there is none
+  Collection require(Namespace namespace) {
+    if (!has(namespace)) {
+      throw Code.NAMESPACE_NOT_FOUND.of("ns does not exist: " + namespace);
+    }
+    return database.collection(namespace.stored());
+  }
+
+  public long count(Namespace namespace) {
+    return has(namespace) ? require(namespace).count() : 0;
+  }
+
+  private String noteId(Namespace namespace, String about) {
+    return database.collectionNumber(namespace.stored()) + "/" + about;
+  }
+
+  /// @param about the name of an index; empty for the collection
+  @Nullable BsonDocument note(Namespace namespace, String about) {
+    return notes.get(noteId(namespace, about));
+  }
+
+  void note(Namespace namespace, String about, @Nullable BsonDocument value) {
+    records.put(noteId(namespace, about), value);
+    notes.compute(noteId(namespace, about), (_, _) -> value);
+  }
+
+  /// Those of `create`.
+  public BsonDocument options(Namespace namespace) {
+    return Objects.requireNonNullElseGet(note(namespace, ""), BsonDocument::new);
+  }
+
+  public void setOptions(Namespace namespace, BsonDocument options) {
+    require(namespace);
+    note(namespace, "", options);
+  }
+
+  /// Makes a collection, unless it is there.
+  public void ensure(Namespace namespace) {
+    if (!has(namespace)) {
+      synchronized (this) {
+        if (!has(namespace)) {
+          database.collection(namespace.stored()).createIndex(Ids.INDEX, Path.of(Ids.MEMBER));
+        }
+      }
+    }
+  }
+
+  public synchronized void drop(Namespace namespace) {
+    if (has(namespace)) {
+      String prefix = noteId(namespace, "");
+      require(namespace).drop();
+      changes.record("drop", namespace, null);
+      for (String id : notes.keySet().stream().filter(each -> each.startsWith(prefix)).toList()) {
+        records.put(id, null);
+        notes.remove(id);
+      }
+    }
+  }
+
+  public synchronized void dropDatabase(String name) {
+    all().stream().filter(namespace -> namespace.database().equals(name)).forEach(this::drop);
+    changes.record("dropDatabase", new Namespace(name, ""), null);
+  }
+
+  public synchronized void rename(Namespace from, Namespace to, boolean replaces) {
+    Collection collection = require(from);
+    Code.NAMESPACE_EXISTS.unless(
+        !from.equals(to) && (replaces || !has(to)), "there is a collection " + to);
+    drop(to);
+    collection.rename(to.stored());
+    changes.record("rename", from, to);
+  }
+}

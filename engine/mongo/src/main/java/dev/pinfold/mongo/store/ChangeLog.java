@@ -1,0 +1,136 @@
+package dev.pinfold.mongo.store;
+
+import dev.pinfold.documents.Database;
+import dev.pinfold.documents.DatabaseTransaction;
+import dev.pinfold.documents.transaction.CommittedChanges;
+import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.Values;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.bson.BsonDocument;
+import org.bson.types.ObjectId;
+import org.jspecify.annotations.Nullable;
+
+/// The events of change streams. The engine's feed gives their order, but has no values. So for a
+/// day after anybody has watched, each write puts its events into its own commit. The events of
+/// other commits, such as those of expiry, are made from the feed and the documents as they are.
+///
+/// Safe for use by many threads.
+public final class ChangeLog {
+  private static final Duration KEPT = Duration.ofDays(1);
+  private static final String WATCHED = "watched";
+
+  /// A larger event would not fit a record.
+  private static final int EVENT_BYTES_MAX = 3 << 20;
+
+  private final Database database;
+  private final Clock clock;
+  private final Records events;
+  private volatile long recordsUntil;
+
+  ChangeLog(Database database, Clock clock) {
+    this.database = database;
+    this.clock = clock;
+    this.events = new Records(database, "changes");
+    BsonDocument watched = events.get(WATCHED);
+    this.recordsUntil = watched == null ? 0 : watched.getInt64("until").getValue();
+  }
+
+  /// Notes that somebody watches.
+  synchronized void watch() {
+    if (recordsUntil < clock.millis() + KEPT.toMillis()) {
+      long until = clock.millis() + KEPT.plusHours(1).toMillis();
+      events.letEnd();
+      events.put(WATCHED, Values.document("until", until));
+      recordsUntil = until;
+    }
+  }
+
+  void record(DatabaseTransaction transaction, List<Map.Entry<Namespace, Change>> changes) {
+    if (clock.millis() < recordsUntil) {
+      changes.forEach(change -> put(transaction, change.getValue().event(change.getKey())));
+    }
+  }
+
+  /// Records what has happened to a collection or database.
+  void record(String operation, Namespace namespace, @Nullable Namespace to) {
+    if (clock.millis() < recordsUntil) {
+      database.transact(
+          transaction -> {
+            put(
+                transaction,
+                Values.document(
+                    "operationType",
+                    operation,
+                    "ns",
+                    namespace.toDocument(),
+                    "to",
+                    to == null ? null : to.toDocument()));
+            return true;
+          });
+    }
+  }
+
+  private void put(DatabaseTransaction transaction, BsonDocument event) {
+    if (Values.size(event) > EVENT_BYTES_MAX) {
+      event.remove("fullDocument");
+      if (event.remove("updateDescription") != null) {
+        event.put("operationType", Values.of("replace"));
+      }
+    }
+    events.put(transaction, new ObjectId().toHexString(), event, clock.instant().plus(KEPT));
+  }
+
+  /// The events of a commit, each read when it is asked for.
+  List<Supplier<BsonDocument>> of(CommittedChanges commit) {
+    List<Supplier<BsonDocument>> recorded = new ArrayList<>();
+    Map<List<String>, String> operations = new LinkedHashMap<>();
+    commit
+        .changes()
+        .forEach(
+            change -> {
+              String operation =
+                  switch (change.kind()) {
+                    case CREATED -> "insert";
+                    case DELETED -> "delete";
+                    case REPLACED, UPDATED -> "replace";
+                  };
+              if (change.collection().equals(events.name())
+                  && operation.equals("insert")
+                  && !change.id().equals(WATCHED)) {
+                recorded.add(
+                    () ->
+                        Optional.ofNullable(events.get(change.id()))
+                            .orElseThrow(
+                                () ->
+                                    Code.CHANGE_STREAM_HISTORY_LOST.of(
+                                        "changes are kept for a day")));
+              } else if (!change.collection().contains("$")) {
+                operations.merge(
+                    List.of(change.collection(), change.id()),
+                    operation,
+                    (_, last) -> last.equals("delete") ? last : "replace");
+              }
+            });
+    if (recorded.isEmpty()) {
+      operations.forEach(
+          (place, operation) ->
+              recorded.add(
+                  () ->
+                      Values.document(
+                          "operationType",
+                          operation,
+                          "ns",
+                          Namespace.of(place.getFirst()).toDocument(),
+                          "documentKey",
+                          Values.document("_id", Ids.of(place.getLast())))));
+    }
+    return recorded;
+  }
+}

@@ -1,0 +1,193 @@
+package dev.pinfold.mongo.store;
+
+import dev.pinfold.documents.Collection;
+import dev.pinfold.documents.IndexOptions;
+import dev.pinfold.documents.query.IndexDefinition;
+import dev.pinfold.documents.query.IndexRule;
+import dev.pinfold.documents.value.Path;
+import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.Collation;
+import dev.pinfold.mongo.values.CommandException;
+import dev.pinfold.mongo.values.Fields;
+import dev.pinfold.mongo.values.Values;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonValue;
+
+/// MongoDB's indexes as the engine's. One that only finds may have more entries than was asked for;
+/// one that refuses or deletes is made exactly so, or not at all.
+public record Indexes(Catalog catalog) {
+  private static final int INDEXES_MAX = 64;
+
+  /// Behind the name of the engine's second index, by which documents end.
+  private static final String ENDS = "$ends";
+
+  /// As `listIndexes` has them.
+  public List<BsonDocument> of(Namespace namespace) {
+    Collection collection = catalog.require(namespace);
+    List<BsonDocument> all =
+        new ArrayList<>(
+            List.of(Values.document("v", 2, "key", Values.document("_id", 1), "name", Ids.INDEX)));
+    for (IndexDefinition index : collection.indexes()) {
+      if (!index.name().equals(Ids.INDEX) && !index.name().endsWith(ENDS)) {
+        BsonDocument key = new BsonDocument();
+        index.paths().forEach(path -> key.put(path.toString(), Values.of(1)));
+        all.add(
+            Objects.requireNonNullElse(
+                catalog.note(namespace, index.name()),
+                Values.document(
+                    "v",
+                    2,
+                    "key",
+                    key,
+                    "name",
+                    index.name(),
+                    "unique",
+                    collection.rule(index).unique() ? true : null)));
+      }
+    }
+    return all;
+  }
+
+  /// The index of a name or a key.
+  public Optional<BsonDocument> find(Namespace namespace, BsonValue which) {
+    return of(namespace).stream()
+        .filter(
+            index ->
+                Collation.SIMPLE.compare(
+                        which, index.get(which.isString() ? "name" : "key", Values.MISSING))
+                    == 0)
+        .findFirst();
+  }
+
+  public void create(Namespace namespace, BsonValue given) {
+    Fields index =
+        Fields.of(
+            "index",
+            given,
+            "v key name unique sparse background expireAfterSeconds partialFilterExpression collation");
+    BsonDocument wanted =
+        Values.document("v", 2, "key", index.document("key"), "name", index.text("name"));
+    index
+        .all()
+        .forEach(
+            (name, value) -> {
+              if (!name.equals("background")
+                  && !value.isNull()
+                  && !value.equals(BsonBoolean.FALSE)) {
+                wanted.putIfAbsent(name, value);
+              }
+            });
+    // Of two that come at once, the second finds the first.
+    synchronized (catalog.require(namespace).schema()) {
+      BsonDocument known =
+          find(namespace, index.value("name"))
+              .or(() -> find(namespace, index.value("key")))
+              .orElse(null);
+      if (known == null) {
+        build(namespace, new Fields("index", wanted));
+      } else if (!known.equals(wanted)
+          && !index.document("key").equals(Values.document("_id", 1))) {
+        throw (index.value("name").equals(known.get("name"))
+                ? Code.INDEX_KEY_SPECS_CONFLICT
+                : Code.INDEX_OPTIONS_CONFLICT)
+            .of("there is another index of this name or key: " + known.toJson());
+      }
+    }
+  }
+
+  private void build(Namespace namespace, Fields index) {
+    Collection collection = catalog.require(namespace);
+    String name = index.text("name");
+    Code.CANNOT_CREATE_INDEX.unless(
+        collection.indexes().size() < INDEXES_MAX && !name.isEmpty() && !name.endsWith(ENDS),
+        "there are too many indexes, or this is no name for one");
+    List<Path> paths = new ArrayList<>();
+    index
+        .document("key")
+        .forEach(
+            (path, kind) -> {
+              Code.CANNOT_CREATE_INDEX.unless(
+                  (kind.isNumber() || kind.equals(Values.of("hashed"))) && !path.contains("$"),
+                  "Pinfold has no text, geospatial or wildcard indexes");
+              paths.add(Ids.path(Values.path(path)));
+            });
+    boolean sparse = isSparse(namespace, index);
+    catalog.note(namespace, name, index.all());
+    // What an interrupted build has left. The index is listed only when both are whole.
+    collection.dropIndex(name + ENDS);
+    if (index.has("expireAfterSeconds")) {
+      Code.CANNOT_CREATE_INDEX.unless(
+          paths.size() == 1 && !index.has("partialFilterExpression") && !index.flag("unique"),
+          "an index by which documents end has one path, and is neither partial nor unique");
+      collection.createIndex(
+          name + ENDS,
+          IndexRule.endingAfter(Duration.ofSeconds(index.count("expireAfterSeconds", 0))),
+          paths.getFirst().then(new Path.Name("$date")));
+    }
+    collection.createIndex(
+        name,
+        paths,
+        new IndexOptions(sparse),
+        index.flag("unique") ? IndexRule.UNIQUE : IndexRule.NONE,
+        _ -> {});
+  }
+
+  private boolean isSparse(Namespace namespace, Fields index) {
+    BsonDocument allThere = Values.copy(index.document("key"));
+    allThere.replaceAll((_, _) -> Values.document("$exists", true));
+    BsonDocument partial = index.document("partialFilterExpression");
+    boolean sparse =
+        partial.equals(allThere)
+            || (partial.isEmpty() && index.flag("sparse") && allThere.size() == 1);
+    if (index.flag("unique")) {
+      Code.CANNOT_CREATE_INDEX.unless(
+          sparse || (partial.isEmpty() && !index.flag("sparse")),
+          "a unique index of Pinfold leaves out documents only by {$exists: true} for each of its paths");
+      BsonDocument collation =
+          index.has("collation")
+              ? index.document("collation")
+              : catalog.options(namespace).getDocument("collation", new BsonDocument());
+      Code.CANNOT_CREATE_INDEX.unless(
+          Collation.parse(collation).equals(Collation.SIMPLE),
+          "a unique index of Pinfold has no collation");
+    }
+    return sparse;
+  }
+
+  public void drop(Namespace namespace, BsonValue which) {
+    String name =
+        find(namespace, which)
+            .orElseThrow(() -> Code.INDEX_NOT_FOUND.of("index not found"))
+            .getString("name")
+            .getValue();
+    Code.INVALID_OPTIONS.unless(!name.equals(Ids.INDEX), "the index of _id stays");
+    catalog.require(namespace).dropIndex(name + ENDS);
+    catalog.require(namespace).dropIndex(name);
+    catalog.note(namespace, name, null);
+  }
+
+  /// The refusal of a document, in the words that programs look for.
+  CommandException duplicate(Namespace namespace, String index, BsonDocument document) {
+    BsonDocument key =
+        find(namespace, Values.of(index))
+            .map(found -> found.getDocument("key"))
+            .orElseGet(BsonDocument::new);
+    BsonDocument values = Values.copy(key);
+    values.replaceAll((path, _) -> Values.orNull(Values.at(document, Values.path(path))));
+    return new CommandException(
+        Code.DUPLICATE_KEY,
+        "E11000 duplicate key error collection: "
+            + namespace
+            + " index: "
+            + index
+            + " dup key: "
+            + values.toJson(),
+        Values.document("keyPattern", key, "keyValue", values));
+  }
+}

@@ -1,0 +1,223 @@
+package dev.pinfold.mongo.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pinfold.documents.query.Filter;
+import dev.pinfold.documents.query.FilterParser;
+import dev.pinfold.documents.query.Sort;
+import dev.pinfold.documents.query.TextPattern;
+import dev.pinfold.documents.schema.Schema;
+import dev.pinfold.documents.schema.SchemaNode;
+import dev.pinfold.documents.value.NodeNames;
+import dev.pinfold.documents.value.Path;
+import dev.pinfold.documents.value.ValueType;
+import dev.pinfold.mongo.language.Filters;
+import dev.pinfold.mongo.language.Selection;
+import dev.pinfold.mongo.values.Collation;
+import dev.pinfold.mongo.values.Numbers;
+import dev.pinfold.mongo.values.Values;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
+import org.bson.BsonArray;
+import org.bson.BsonBinary;
+import org.bson.BsonDocument;
+import org.bson.BsonRegularExpression;
+import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
+
+/// Says what of a selection the engine may do with its indexes. The engine orders JSON, so a
+/// condition goes to it only where the schema shows that it cannot lose a document, and a sort only
+/// where it gives MongoDB's order.
+///
+/// @param hasIds whether each document has the member of [Ids]
+record Pushdown(Schema schema, Collation collation, BooleanSupplier hasIds) {
+  /// Bounds below those of the engine's filters and sorts.
+  private static final int VALUES_MAX = 200;
+
+  private static final int PATHS_MAX = 8;
+  private static final int TEXT_MAX = 1_000;
+
+  /// Beyond this, a double and a long that are equal may be written differently.
+  private static final double EXACT_MAX = 0x1p53;
+
+  /// The only ids that a filter can match; null if it does not say.
+  static @Nullable List<BsonValue> ids(Selection selection) {
+    return Filters.conjuncts(selection.filter())
+        .filter(condition -> condition.getKey().equals("_id"))
+        .map(condition -> Filters.wanted(condition.getValue()))
+        .filter(Objects::nonNull)
+        .filter(
+            ids ->
+                selection.context().collation().equals(Collation.SIMPLE)
+                    || ids.stream().noneMatch(id -> id.isString() || id.isDocument()))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /// A filter that matches all documents that the given one does.
+  Filter filter(BsonValue filter) {
+    return new Filter.And(
+        Filters.conjuncts(filter)
+            .flatMap(condition -> conditions(condition.getKey(), condition.getValue()))
+            .toList());
+  }
+
+  private Stream<Filter> conditions(String name, BsonValue given) {
+    if (name.equals("$or") && given.asArray().size() <= VALUES_MAX) {
+      return Stream.of(new Filter.Or(given.asArray().stream().map(this::filter).toList()));
+    }
+    Path path = stored(name);
+    if (path == null) {
+      return Stream.empty();
+    }
+    BsonDocument operators =
+        Values.isOperator(given)
+            ? given.asDocument()
+            : new BsonDocument(given.isRegularExpression() ? "$regex" : "$eq", given);
+    List<SchemaNode> nodes = nodes(path);
+    return operators.entrySet().stream()
+        .flatMap(
+            operator -> {
+              BsonValue value = operator.getValue();
+              return switch (operator.getKey()) {
+                case "$eq" -> isEqual(value, nodes) ? parsed(path, "$eq", value) : Stream.empty();
+                case "$gt", "$gte", "$lt", "$lte" ->
+                    isOrdered(value, nodes)
+                        ? parsed(path, operator.getKey(), value)
+                        : Stream.empty();
+                case "$in" -> among(path, value.asArray(), nodes);
+                case "$regex" ->
+                    operators.containsKey("$options") || has(nodes, "$regularExpression")
+                        ? Stream.empty()
+                        : Stream.of(regex(path, value));
+                default -> Stream.empty();
+              };
+            });
+  }
+
+  private static Filter regex(Path path, BsonValue given) {
+    BsonRegularExpression regex =
+        given.isString()
+            ? new BsonRegularExpression(Values.text(given))
+            : given.asRegularExpression();
+    return new Filter.Regex(path, TextPattern.parse(regex.getPattern(), regex.getOptions()));
+  }
+
+  private Stream<Filter> among(Path path, BsonArray values, List<SchemaNode> nodes) {
+    if (values.isEmpty() || !values.stream().allMatch(value -> isEqual(value, nodes))) {
+      return Stream.empty();
+    }
+    List<Filter> parts =
+        values.stream()
+            .gather(Gatherers.windowFixed(VALUES_MAX))
+            .flatMap(some -> parsed(path, "$in", Values.of(some)))
+            .toList();
+    return Stream.of(parts.size() == 1 ? parts.getFirst() : new Filter.Or(parts));
+  }
+
+  private static Stream<Filter> parsed(Path path, String operator, BsonValue value) {
+    return Stream.of(
+        FilterParser.parse(
+            new String(
+                StoredJson.write(
+                    new BsonDocument(path.toString(), new BsonDocument(operator, value))),
+                UTF_8)));
+  }
+
+  private @Nullable Path stored(String dotted) {
+    List<String> names = Values.path(dotted);
+    boolean isPlain =
+        dotted.length() < VALUES_MAX
+            && names.stream()
+                .noneMatch(
+                    name -> name.isEmpty() || name.startsWith("$") || Values.position(name) >= 0);
+    return isPlain && (!names.getFirst().equals("_id") || hasIds.getAsBoolean())
+        ? Ids.path(names)
+        : null;
+  }
+
+  private boolean isEqual(BsonValue value, List<SchemaNode> nodes) {
+    return isOrdered(value, nodes)
+        || (value instanceof BsonBinary binary && binary.getData().length < TEXT_MAX);
+  }
+
+  private boolean isOrdered(BsonValue value, List<SchemaNode> nodes) {
+    return switch (value.getBsonType()) {
+      case STRING ->
+          collation.equals(Collation.SIMPLE)
+              && Values.text(value).length() < TEXT_MAX
+              && !has(nodes, "$symbol");
+      case INT32, INT64, DOUBLE ->
+          (value.isInt64() || Math.abs(Numbers.real(value)) < EXACT_MAX)
+              && !has(nodes, "$numberDecimal")
+              && !has(nodes, "$numberDouble");
+      case DATE_TIME -> StoredJson.isText(value.asDateTime()) && areTexts(nodes, "$date");
+      case OBJECT_ID, BOOLEAN -> true;
+      default -> false;
+    };
+  }
+
+  /// The engine's sort that gives the same order; null if there is none.
+  @Nullable Sort sort(BsonDocument given) {
+    List<Sort.Field> fields = new ArrayList<>();
+    for (Map.Entry<String, BsonValue> key : given.entrySet()) {
+      Path path = stored(key.getKey());
+      if (path == null || !isSorted(nodes(path))) {
+        return null;
+      }
+      fields.add(new Sort.Field(path, Numbers.real(key.getValue()) < 0));
+    }
+    return collation.equals(Collation.SIMPLE) && fields.size() <= PATHS_MAX
+        ? new Sort(fields)
+        : null;
+  }
+
+  private boolean isSorted(List<SchemaNode> nodes) {
+    if (nodes.stream().noneMatch(node -> node.hasSeen(ValueType.OBJECT))) {
+      return true;
+    }
+    SchemaNode node = nodes.getFirst();
+    return nodes.size() == 1
+        && node.fieldCount() == 1
+        && node.entry() == null
+        && !node.hasSeen(ValueType.BOOLEAN)
+        && !node.hasSeen(ValueType.ARRAY)
+        && (has(nodes, "$oid") || (has(nodes, "$date") && areTexts(nodes, "$date")));
+  }
+
+  private List<SchemaNode> nodes(Path path) {
+    List<SchemaNode> nodes = List.of(schema.root());
+    for (Path.Segment segment : path.segments()) {
+      nodes = members(nodes, ((Path.Name) segment).name());
+    }
+    return nodes;
+  }
+
+  /// The nodes of a member, and of its elements.
+  private List<SchemaNode> members(List<SchemaNode> nodes, String name) {
+    List<SchemaNode> found = new ArrayList<>();
+    for (SchemaNode node : nodes) {
+      int field = schema.findField(node.id(), name);
+      for (SchemaNode member = field == NodeNames.NONE ? node.entry() : schema.node(field);
+          member != null;
+          member = member.element()) {
+        found.add(member);
+      }
+    }
+    return found;
+  }
+
+  private boolean has(List<SchemaNode> nodes, String member) {
+    return !members(nodes, member).isEmpty();
+  }
+
+  private boolean areTexts(List<SchemaNode> nodes, String member) {
+    return members(nodes, member).stream()
+        .noneMatch(node -> node.hasSeen(ValueType.OBJECT) || node.hasSeen(ValueType.INTEGER));
+  }
+}

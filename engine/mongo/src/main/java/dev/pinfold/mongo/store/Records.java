@@ -1,0 +1,106 @@
+package dev.pinfold.mongo.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pinfold.documents.Database;
+import dev.pinfold.documents.DatabaseTransaction;
+import dev.pinfold.documents.DocumentCursor;
+import dev.pinfold.documents.ReadView;
+import dev.pinfold.documents.query.IndexRule;
+import dev.pinfold.documents.value.Path;
+import dev.pinfold.mongo.values.Values;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Base64;
+import java.util.Map;
+import java.util.TreeMap;
+import org.bson.BsonDocument;
+import org.bson.RawBsonDocument;
+import org.bson.codecs.BsonDocumentCodec;
+import org.jspecify.annotations.Nullable;
+
+/// Small documents of the server itself, in a collection that no client can name. They may have
+/// anything that BSON has, and may end by themselves.
+public final class Records {
+  private final Database database;
+  private final String name;
+  private volatile boolean indexed;
+
+  public Records(Database database, String kind) {
+    this.database = database;
+    this.name = "$" + kind;
+  }
+
+  String name() {
+    return name;
+  }
+
+  public @Nullable BsonDocument get(String id) {
+    byte[] json =
+        database.collectionNumber(name) < 0 || id.isEmpty() || !Ids.fits(id)
+            ? null
+            : database.collection(name).get(id);
+    return json == null ? null : parse(json);
+  }
+
+  private static BsonDocument parse(byte[] json) {
+    return new RawBsonDocument(
+            Base64.getDecoder()
+                .decode(StoredJson.read(json).asDocument().getString("bson").getValue()))
+        .decode(new BsonDocumentCodec());
+  }
+
+  public Map<String, BsonDocument> all() {
+    Map<String, BsonDocument> all = new TreeMap<>();
+    if (database.collectionNumber(name) >= 0) {
+      try (ReadView view = database.readView();
+          DocumentCursor cursor = view.scan(name, null)) {
+        while (cursor.next()) {
+          all.put(cursor.id(), parse(cursor.json()));
+        }
+      }
+    }
+    return all;
+  }
+
+  /// Stores one durably, or removes it.
+  public void put(String id, @Nullable BsonDocument value) {
+    database.transact(
+        transaction ->
+            value == null
+                ? transaction.delete(name, id)
+                : transaction.put(name, id, json(value, null)));
+  }
+
+  /// Stores one that ends; [#letEnd] comes before.
+  void put(DatabaseTransaction transaction, String id, BsonDocument value, Instant until) {
+    // By the hour, so that its entry in the index seldom changes.
+    transaction.put(
+        name,
+        id,
+        json(value, until.truncatedTo(ChronoUnit.HOURS).plus(Duration.ofHours(1)).toString()));
+  }
+
+  private static byte[] json(BsonDocument value, @Nullable String until) {
+    ByteBuffer bson = new RawBsonDocument(value, new BsonDocumentCodec()).getByteBuffer().asNIO();
+    return StoredJson.write(
+        Values.document(
+            "bson", UTF_8.decode(Base64.getEncoder().encode(bson)).toString(), "until", until));
+  }
+
+  /// Makes the index by which they end, unless it is there. Not within a transaction.
+  void letEnd() {
+    if (!indexed) {
+      synchronized (this) {
+        if (database.collection(name).indexes().isEmpty()) {
+          database
+              .collection(name)
+              .createIndex("until", IndexRule.endingAfter(Duration.ZERO), Path.of("until"));
+        }
+        indexed = true;
+      }
+    }
+  }
+}

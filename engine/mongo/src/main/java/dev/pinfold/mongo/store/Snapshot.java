@@ -1,0 +1,181 @@
+package dev.pinfold.mongo.store;
+
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.documents.Database;
+import dev.pinfold.documents.IndexCursor;
+import dev.pinfold.documents.IndexScan;
+import dev.pinfold.documents.ReadView;
+import dev.pinfold.documents.query.Explanation;
+import dev.pinfold.documents.query.Query;
+import dev.pinfold.documents.query.Rows;
+import dev.pinfold.documents.query.Sort;
+import dev.pinfold.documents.value.OrderedKey;
+import dev.pinfold.mongo.language.Pulled;
+import dev.pinfold.mongo.language.Selection;
+import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.Collation;
+import dev.pinfold.mongo.values.Values;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.bson.BsonDocument;
+import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
+
+/// Finds documents in one read view. Unless a sort is asked for they come in the order of their
+/// ids, or of the index that finds many.
+///
+/// Safe for use by many threads: it may be closed while a stream of it is read, which then fails.
+final class Snapshot implements AutoCloseable {
+  /// So few are put in the order of their ids, whichever index finds them.
+  private static final int FEW = 100;
+
+  private static final BsonDocument BY_ID = Values.document("_id", 1);
+
+  private final Catalog catalog;
+  private final ReadView view;
+  private final Set<Runnable> open = new HashSet<>();
+  private boolean closed;
+
+  Snapshot(Database database, Catalog catalog) {
+    this.catalog = catalog;
+    this.view = database.readView();
+  }
+
+  private synchronized <T extends @Nullable Object> T guarded(Supplier<T> read) {
+    Code.CURSOR_NOT_FOUND.unless(!closed, "the cursor has ended");
+    return read.get();
+  }
+
+  @Nullable BsonDocument get(Namespace namespace, String key) {
+    return Ids.fits(key) ? Ids.read(key, guarded(() -> view.get(namespace.stored(), key))) : null;
+  }
+
+  /// The documents of some ids, in the order of the ids.
+  static Stream<BsonDocument> ofIds(
+      List<BsonValue> ids, Function<String, @Nullable BsonDocument> get) {
+    return Collation.SIMPLE.set(ids).stream().map(Ids::key).map(get).filter(Objects::nonNull);
+  }
+
+  /// @param plans is told how they are found
+  Stream<BsonDocument> find(Namespace namespace, Selection selection, Consumer<Explanation> plans) {
+    // Mistakes are found before anything is made of the filter or the sort.
+    selection.among(Stream.empty()).close();
+    List<BsonValue> ids = catalog.has(namespace) ? Pushdown.ids(selection) : List.of();
+    if (ids != null) {
+      return selection.among(ofIds(ids, key -> get(namespace, key)));
+    }
+    Pushdown pushdown =
+        new Pushdown(
+            catalog.require(namespace).schema(),
+            selection.context().collation(),
+            () -> hasIds(namespace));
+    Sort sort = selection.sorts() ? pushdown.sort(Objects.requireNonNull(selection.sort())) : null;
+    // The planner weighs an index in the order of the sort by the limit.
+    int limit =
+        sort == null || selection.wanted() > Integer.MAX_VALUE ? 0 : (int) selection.wanted();
+    Query query =
+        new Query(
+            pushdown.filter(selection.filter()), sort == null ? Sort.NONE : sort, limit, null);
+    Found found = guarded(() -> new Found(namespace, query));
+    Stream<BsonDocument> documents = stream(found::next, () -> found.rows.close());
+    Explanation plan = guarded(() -> found.rows.explain());
+    plans.accept(plan);
+    if (sort != null || selection.sort() == null) {
+      return selection.matching(documents);
+    }
+    return selection.sorts()
+        ? selection.among(documents)
+        : inUsualOrder(namespace, selection, plan, documents);
+  }
+
+  private Stream<BsonDocument> inUsualOrder(
+      Namespace namespace, Selection selection, Explanation plan, Stream<BsonDocument> documents) {
+    IndexScan ids = plan.plan().equals("scan") ? ids(namespace) : null;
+    if (ids != null) {
+      documents.close();
+      IndexCursor cursor = guarded(ids::open);
+      return selection.matching(
+          stream(() -> cursor.next() ? get(namespace, cursor.id()) : null, cursor::close));
+    }
+    return plan.estimatedRows() > FEW
+        ? selection.matching(documents)
+        : new Selection(selection.filter(), BY_ID, selection.wanted(), selection.context())
+            .among(documents);
+  }
+
+  /// The index of ids; null for a collection that was not made by a driver.
+  private @Nullable IndexScan ids(Namespace namespace) {
+    try {
+      return view.entries(namespace.stored(), Ids.INDEX);
+    } catch (ProblemException e) {
+      if (e.problem().code().equals("index_not_found")) {
+        return null;
+      }
+      throw e;
+    }
+  }
+
+  private boolean hasIds(Namespace namespace) {
+    IndexScan ids = ids(namespace);
+    return ids != null
+        && guarded(
+            () -> {
+              try (IndexCursor without = ids.equal(OrderedKey.Special.MISSING).open()) {
+                return !without.next();
+              }
+            });
+  }
+
+  private synchronized Stream<BsonDocument> stream(
+      Supplier<@Nullable BsonDocument> next, Runnable close) {
+    open.add(close);
+    return Pulled.<BsonDocument>stream(
+            () -> guarded(() -> open.contains(close) ? next.get() : null))
+        .onClose(() -> end(close));
+  }
+
+  private synchronized void end(Runnable close) {
+    if (open.remove(close)) {
+      close.run();
+    }
+  }
+
+  /// All results of a query. Behind its limit it goes on without one, as the whole filter may have
+  /// let fewer pass.
+  private final class Found {
+    private final Namespace namespace;
+    private final Query query;
+    private Rows rows;
+    private long given;
+
+    Found(Namespace namespace, Query query) {
+      this.namespace = namespace;
+      this.query = query;
+      this.rows = view.rows(namespace.stored(), query);
+    }
+
+    @Nullable BsonDocument next() {
+      if (given++ == query.limit() && query.limit() > 0) {
+        Rows rest = view.rows(namespace.stored(), query.limitedTo(0).from(rows.pageToken()));
+        rows.close();
+        rows = rest;
+      }
+      return rows.next() ? Ids.read(rows.row().id(), rows.json()) : null;
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    if (!closed) {
+      closed = true;
+      List.copyOf(open).forEach(this::end);
+      view.close();
+    }
+  }
+}

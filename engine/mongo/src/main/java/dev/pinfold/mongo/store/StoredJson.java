@@ -1,0 +1,204 @@
+package dev.pinfold.mongo.store;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.Numbers;
+import dev.pinfold.mongo.values.Values;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.IntUnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.bson.BSONException;
+import org.bson.BsonArray;
+import org.bson.BsonBoolean;
+import org.bson.BsonDateTime;
+import org.bson.BsonDocument;
+import org.bson.BsonDouble;
+import org.bson.BsonInt32;
+import org.bson.BsonInt64;
+import org.bson.BsonNull;
+import org.bson.BsonObjectId;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+import org.bson.json.JsonMode;
+import org.bson.json.JsonWriterSettings;
+import org.bson.types.ObjectId;
+
+/// BSON as the engine's JSON, without loss: relaxed Extended JSON in one spelling. A long that fits
+/// an int is written `5E0`, so that indexes know it as a number; dates have milliseconds, so that
+/// their texts are in order. This is a format: docs/mongodb.md.
+final class StoredJson {
+  private static final JsonFactory JSON = new JsonFactory();
+  private static final JsonWriterSettings CANONICAL =
+      JsonWriterSettings.builder().outputMode(JsonMode.EXTENDED).build();
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)
+          .withZone(ZoneOffset.UTC);
+  private static final long FIRST = Instant.parse("0000-01-01T00:00:00Z").toEpochMilli();
+  private static final long LAST = Instant.parse("9999-12-31T23:59:59.999Z").toEpochMilli();
+  private static final Pattern LONG = Pattern.compile("-?\\d{1,10}E0");
+  private static final Pattern DATE =
+      Pattern.compile("(\\d{4})-(\\d\\d)-(\\d\\d)T(\\d\\d):(\\d\\d):(\\d\\d)\\.(\\d{3})Z");
+  private static final Set<String> WRAPPERS =
+      Set.of(
+          "$oid",
+          "$date",
+          "$binary",
+          "$numberDouble",
+          "$numberDecimal",
+          "$regularExpression",
+          "$timestamp",
+          "$code",
+          "$symbol",
+          "$dbPointer",
+          "$minKey",
+          "$maxKey",
+          "$undefined");
+
+  private StoredJson() {}
+
+  static byte[] write(BsonValue value) {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream(256);
+    try (JsonGenerator json = JSON.createGenerator(bytes)) {
+      write(value, json);
+    } catch (IOException e) {
+      throw Code.BAD_VALUE.of("the value cannot be stored: " + e.getMessage());
+    }
+    return bytes.toByteArray();
+  }
+
+  private static void write(BsonValue value, JsonGenerator json) throws IOException {
+    switch (value) {
+      case BsonString text -> json.writeString(text.getValue());
+      case BsonInt32 number -> json.writeNumber(number.getValue());
+      case BsonInt64 number ->
+          json.writeNumber(
+              number.getValue() + (number.intValue() == number.getValue() ? "E0" : ""));
+      case BsonDouble number when Double.isFinite(number.getValue()) ->
+          json.writeNumber(number.getValue());
+      case BsonBoolean truth -> json.writeBoolean(truth.getValue());
+      case BsonObjectId id ->
+          json.writeRawValue("{\"$oid\":\"" + id.getValue().toHexString() + "\"}");
+      case BsonDateTime date when isText(date) ->
+          json.writeRawValue(
+              "{\"$date\":\"" + TIME.format(Instant.ofEpochMilli(date.getValue())) + "\"}");
+      case BsonArray array -> {
+        json.writeStartArray();
+        for (BsonValue element : array) {
+          write(element, json);
+        }
+        json.writeEndArray();
+      }
+      case BsonDocument document -> {
+        Code.DOLLAR_PREFIXED_FIELD_NAME.unless(
+            typed(document).isDocument(),
+            "a document that spells a type of Extended JSON cannot be stored");
+        json.writeStartObject();
+        for (Map.Entry<String, BsonValue> member : document.entrySet()) {
+          json.writeFieldName(member.getKey());
+          write(member.getValue(), json);
+        }
+        json.writeEndObject();
+      }
+      default -> {
+        String whole = new BsonDocument("", value).toJson(CANONICAL);
+        json.writeRawValue(whole.substring(whole.indexOf(':') + 2, whole.length() - 1));
+      }
+    }
+  }
+
+  /// Whether a date is stored as text.
+  static boolean isText(BsonDateTime date) {
+    return date.getValue() >= FIRST && date.getValue() <= LAST;
+  }
+
+  static BsonValue read(byte[] bytes) {
+    try (JsonParser json = JSON.createParser(bytes)) {
+      json.nextToken();
+      return read(json);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private static BsonValue read(JsonParser json) throws IOException {
+    return switch (json.currentToken()) {
+      case VALUE_STRING -> new BsonString(json.getText());
+      case VALUE_NUMBER_INT ->
+          json.getNumberType() == JsonParser.NumberType.BIG_INTEGER
+              ? new BsonDouble(json.getDoubleValue())
+              : Numbers.narrow(json.getLongValue());
+      case VALUE_NUMBER_FLOAT ->
+          LONG.matcher(json.getText()).matches()
+              ? new BsonInt64((long) json.getDoubleValue())
+              : new BsonDouble(json.getDoubleValue());
+      case VALUE_TRUE, VALUE_FALSE -> BsonBoolean.valueOf(json.getBooleanValue());
+      case START_ARRAY -> {
+        BsonArray array = new BsonArray();
+        while (json.nextToken() != JsonToken.END_ARRAY) {
+          array.add(read(json));
+        }
+        yield array;
+      }
+      case START_OBJECT -> {
+        BsonDocument document = new BsonDocument();
+        for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+          json.nextToken();
+          document.put(name, read(json));
+        }
+        yield typed(document);
+      }
+      default -> BsonNull.VALUE;
+    };
+  }
+
+  /// The value that a document spells; the document itself if it spells none.
+  private static BsonValue typed(BsonDocument document) {
+    if (document.isEmpty() || document.size() > 2 || !WRAPPERS.contains(document.getFirstKey())) {
+      return document;
+    }
+    try {
+      if (document.size() == 1 && document.get("$oid") instanceof BsonString hex) {
+        return hex.getValue().equals(hex.getValue().toLowerCase(Locale.ROOT))
+            ? new BsonObjectId(new ObjectId(hex.getValue()))
+            : document;
+      }
+      if (document.size() == 1 && document.get("$date") instanceof BsonString text) {
+        Matcher parts = DATE.matcher(text.getValue());
+        IntUnaryOperator part = group -> Integer.parseInt(parts.group(group));
+        return parts.matches()
+            ? Values.of(
+                LocalDateTime.of(
+                        part.applyAsInt(1),
+                        part.applyAsInt(2),
+                        part.applyAsInt(3),
+                        part.applyAsInt(4),
+                        part.applyAsInt(5),
+                        part.applyAsInt(6))
+                    .toInstant(ZoneOffset.UTC)
+                    .plusMillis(part.applyAsInt(7)))
+            : document;
+      }
+      return BsonDocument.parse(new BsonDocument("", document).toJson()).get("", document);
+    } catch (org.bson.json.JsonParseException
+        | IllegalArgumentException
+        | DateTimeException
+        | BSONException _) {
+      // Who writes JSON may use such names for anything.
+      return document;
+    }
+  }
+}

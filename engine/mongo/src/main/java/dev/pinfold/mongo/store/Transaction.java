@@ -1,0 +1,160 @@
+package dev.pinfold.mongo.store;
+
+import dev.pinfold.documents.Access;
+import dev.pinfold.documents.transaction.Durability;
+import dev.pinfold.mongo.language.Selection;
+import dev.pinfold.mongo.values.Allowance;
+import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.Values;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.bson.BsonDocument;
+import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
+
+/// A transaction over several commands, with MongoDB's snapshot isolation. It reads one view and
+/// keeps its writes in memory, so a client that falls silent holds no lock. Its commit is one
+/// transaction of the engine, which fails if another has changed a document that it writes.
+public final class Transaction implements Workspace, AutoCloseable {
+  private static final BsonDocument BY_ID = Values.document("_id", 1);
+
+  private final Store store;
+  private final Snapshot snapshot;
+  private final Allowance memory;
+  private final Map<Namespace, Map<String, Change>> written = new LinkedHashMap<>();
+
+  public Transaction(Store store, Allowance memory) {
+    this.store = store;
+    this.snapshot = new Snapshot(store.database, store.catalog());
+    this.memory = memory;
+  }
+
+  private @Nullable BsonDocument get(Namespace namespace, String key) {
+    Change own = written.getOrDefault(namespace, Map.of()).get(key);
+    return own == null ? snapshot.get(namespace, key) : own.after();
+  }
+
+  @Override
+  public Stream<BsonDocument> find(Namespace namespace, Selection selection) {
+    List<BsonValue> ids = Pushdown.ids(selection);
+    if (ids != null) {
+      return selection.among(Snapshot.ofIds(ids, key -> get(namespace, key)));
+    }
+    Map<String, Change> own = new HashMap<>(written.getOrDefault(namespace, Map.of()));
+    if (own.isEmpty()) {
+      return snapshot.find(namespace, selection, _ -> {});
+    }
+    long wanted =
+        selection.sorts()
+            ? Math.max(selection.wanted(), selection.wanted() + own.size())
+            : Selection.ALL;
+    Stream<BsonDocument> others =
+        snapshot
+            .find(
+                namespace,
+                new Selection(selection.filter(), selection.sort(), wanted, selection.context()),
+                _ -> {})
+            .limit(wanted)
+            .filter(document -> !own.containsKey(Ids.key(Ids.of(document))));
+    Stream<BsonDocument> all =
+        Stream.concat(others, own.values().stream().map(Change::after).filter(Objects::nonNull));
+    return (selection.sort() == null || selection.sorts()
+            ? selection
+            : new Selection(selection.filter(), BY_ID, selection.wanted(), selection.context()))
+        .among(all);
+  }
+
+  @Override
+  public void insert(Namespace namespace, List<BsonDocument> documents) {
+    store.catalog().ensure(namespace);
+    for (BsonDocument document : documents) {
+      String key = Ids.key(Ids.of(document));
+      if (get(namespace, key) != null) {
+        throw store.indexes().duplicate(namespace, Ids.INDEX, document);
+      }
+      write(namespace, key, new Change(null, document, true));
+    }
+  }
+
+  @Override
+  public @Nullable Change edit(Namespace namespace, BsonValue id, Edit edit) {
+    Change change = edit.of(get(namespace, Ids.key(id)));
+    if (change != null && !change.isNone()) {
+      write(namespace, Ids.key(id), change);
+    }
+    return change;
+  }
+
+  private void write(Namespace namespace, String key, Change change) {
+    Map<String, Change> own = written.computeIfAbsent(namespace, _ -> new LinkedHashMap<>());
+    Change earlier = own.get(key);
+    own.put(
+        key,
+        earlier == null
+            ? change
+            : new Change(
+                earlier.before(), change.after(), earlier.replaces() || change.replaces()));
+    if (earlier == null) {
+      Code.WRITE_CONFLICT.unless(
+          store.claims.putIfAbsent(List.of(namespace.stored(), key), this) == null,
+          "another transaction writes this document: begin again");
+      requireUnchanged(namespace, key, change);
+      Optional.ofNullable(change.before()).ifPresent(memory::hold);
+    } else {
+      Optional.ofNullable(earlier.after()).ifPresent(memory::release);
+    }
+    Optional.ofNullable(change.after()).ifPresent(memory::hold);
+  }
+
+  private void requireUnchanged(Namespace namespace, String key, Change change) {
+    Code.WRITE_CONFLICT.unless(
+        new Change(change.before(), store.get(namespace, key), false).isNone(),
+        "a document has changed since the transaction began: begin again");
+  }
+
+  public void commit(Store.@Nullable Receipt receipt) {
+    Access access = store.database.access();
+    written.forEach(
+        (namespace, own) -> {
+          Code.WRITE_CONFLICT.unless(
+              store.catalog().has(namespace), "a collection was dropped: begin again");
+          own.keySet().forEach(key -> access.writes(namespace.stored(), key));
+        });
+    store.commit(
+        access,
+        Durability.SYNCED,
+        receipt,
+        transaction -> {
+          List<Map.Entry<Namespace, Change>> made = new ArrayList<>();
+          written.forEach(
+              (namespace, own) -> {
+                own.forEach((key, change) -> requireUnchanged(namespace, key, change));
+                List<Map.Entry<String, Change>> changed =
+                    own.entrySet().stream().filter(each -> !each.getValue().isNone()).toList();
+                // All go first, so that documents can trade unique values.
+                changed.forEach(each -> transaction.delete(namespace.stored(), each.getKey()));
+                for (Map.Entry<String, Change> each : changed) {
+                  store.write(transaction, namespace, each.getKey(), each.getValue(), Direct.WHOLE);
+                  made.add(Map.entry(namespace, each.getValue()));
+                }
+              });
+          return made;
+        });
+  }
+
+  @Override
+  public void close() {
+    written.forEach(
+        (namespace, own) ->
+            own.keySet()
+                .forEach(key -> store.claims.remove(List.of(namespace.stored(), key), this)));
+    snapshot.close();
+    memory.close();
+  }
+}

@@ -1,0 +1,97 @@
+package dev.pinfold.mongo.values;
+
+import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.bson.BsonDocument;
+
+/// MongoDB's codes of errors. Drivers and tools decide by them.
+public enum Code {
+  INTERNAL_ERROR(1),
+  BAD_VALUE(2),
+  FAILED_TO_PARSE(9),
+  USER_NOT_FOUND(11),
+  UNAUTHORIZED(13),
+  TYPE_MISMATCH(14),
+  OVERFLOW(15),
+  AUTHENTICATION_FAILED(18),
+  LOCK_TIMEOUT(24),
+  NAMESPACE_NOT_FOUND(26),
+  INDEX_NOT_FOUND(27),
+  PATH_NOT_VIABLE(28),
+  ROLE_NOT_FOUND(31),
+  CONFLICTING_UPDATE_OPERATORS(40),
+  CURSOR_NOT_FOUND(43),
+  NAMESPACE_EXISTS(48),
+  MAX_TIME_M_S_EXPIRED(50),
+  DOLLAR_PREFIXED_FIELD_NAME(52),
+  INVALID_ID_FIELD(53),
+  EMPTY_FIELD_NAME(56),
+  COMMAND_NOT_FOUND(59),
+  IMMUTABLE_FIELD(66),
+  CANNOT_CREATE_INDEX(67),
+  INVALID_OPTIONS(72),
+  INVALID_NAMESPACE(73),
+  UNKNOWN_REPL_WRITE_CONCERN(79),
+  INDEX_OPTIONS_CONFLICT(85),
+  INDEX_KEY_SPECS_CONFLICT(86),
+  UNSATISFIABLE_WRITE_CONCERN(100),
+  WRITE_CONFLICT(112),
+  DOCUMENT_VALIDATION_FAILURE(121),
+  EXCEEDED_MEMORY_LIMIT(146),
+  INVALID_PIPELINE_OPERATOR(168),
+  CANNOT_INDEX_PARALLEL_ARRAYS(171),
+  INCOMPLETE_TRANSACTION_HISTORY(217),
+  TRANSACTION_TOO_OLD(225),
+  NOT_IMPLEMENTED(238),
+  SNAPSHOT_TOO_OLD(239),
+  CONVERSION_FAILURE(241),
+  NO_SUCH_TRANSACTION(251),
+  TRANSACTION_COMMITTED(256),
+  INVALID_RESUME_TOKEN(260),
+  TOO_MANY_LOGICAL_SESSIONS(261),
+  OPERATION_NOT_SUPPORTED_IN_TRANSACTION(263),
+  CHANGE_STREAM_FATAL_ERROR(280),
+  CHANGE_STREAM_HISTORY_LOST(286),
+  MECHANISM_UNAVAILABLE(334),
+  B_S_O_N_OBJECT_TOO_LARGE(10_334),
+  DUPLICATE_KEY(11_000),
+  OUT_OF_DISK_SPACE(14_031),
+  UNKNOWN_STAGE(40_324),
+  MISSING_FIELD(40_414),
+  UNKNOWN_FIELD(40_415),
+  USER_EXISTS(51_003);
+
+  /// Those from here on have no name at MongoDB.
+  private static final int NAMELESS = 15_000;
+
+  private final int number;
+
+  Code(int number) {
+    this.number = number;
+  }
+
+  public int number() {
+    return number;
+  }
+
+  String codeName() {
+    return number >= NAMELESS
+        ? "Location" + number
+        : Stream.of(name().split("_", -1))
+            .map(word -> word.charAt(0) + word.substring(1).toLowerCase(Locale.ROOT))
+            .collect(Collectors.joining());
+  }
+
+  /// A failure to be thrown.
+  public CommandException of(String message) {
+    return new CommandException(this, message, new BsonDocument());
+  }
+
+  /// Fails unless something holds.
+  public void unless(boolean holds, String message) {
+    if (!holds) {
+      throw of(message);
+    }
+  }
+}

@@ -1,0 +1,127 @@
+package dev.pinfold.mongo.values;
+
+import dev.pinfold.documents.value.CodePoints;
+import java.text.Normalizer;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.bson.BsonBinary;
+import org.bson.BsonDocument;
+import org.bson.BsonMinKey;
+import org.bson.BsonNumber;
+import org.bson.BsonValue;
+
+/// The order of all values. Types come in MongoDB's order, numbers by value, documents member by
+/// member.
+///
+/// @param strength 0 for texts by code points; 1 by their letters, 2 by accents too, 3 by case too
+public record Collation(int strength) implements Comparator<BsonValue> {
+  public static final Collation SIMPLE = new Collation(0);
+
+  private static final Pattern ACCENTS = Pattern.compile("\\p{M}");
+
+  /// The places of types, by their numbers.
+  private static final int[] RANKS = {
+    0, 3, 4, 5, 6, 7, 1, 8, 9, 10, 2, 12, 13, 14, 4, 15, 3, 11, 3, 3
+  };
+
+  public static Collation parse(BsonDocument given) {
+    Fields fields = Fields.of("collation", given, "locale strength");
+    if (given.isEmpty() || fields.text("locale").equals("simple")) {
+      return SIMPLE;
+    }
+    Code.NOT_IMPLEMENTED.unless(
+        fields.text("locale").matches("en(_US)?"), "Pinfold collates by the locales simple and en");
+    return new Collation(Math.clamp(fields.count("strength", 3), 1, 3));
+  }
+
+  /// The place of a value's type; ranges of filters hold within one.
+  public static int rank(BsonValue value) {
+    int type = value.getBsonType().getValue();
+    if (type < RANKS.length) {
+      return RANKS[type];
+    }
+    return value instanceof BsonMinKey ? 0 : RANKS.length;
+  }
+
+  /// Whether two values are the same in types and order, too.
+  public static boolean areIdentical(BsonValue a, BsonValue b) {
+    return a.equals(b) && SIMPLE.compare(a, b) == 0;
+  }
+
+  /// Values without those that equal an earlier one.
+  public List<BsonValue> distinct(List<BsonValue> values) {
+    return values.stream().filter(new TreeSet<>(this)::add).toList();
+  }
+
+  public Set<BsonValue> set(List<BsonValue> values) {
+    Set<BsonValue> set = new TreeSet<>(this);
+    set.addAll(values);
+    return set;
+  }
+
+  @Override
+  public int compare(BsonValue a, BsonValue b) {
+    if (rank(a) != rank(b)) {
+      return Integer.compare(rank(a), rank(b));
+    }
+    return switch (a.getBsonType()) {
+      case INT32, INT64, DOUBLE, DECIMAL128 -> Numbers.compare((BsonNumber) a, (BsonNumber) b);
+      case STRING, SYMBOL -> texts(text(a), text(b));
+      case DOCUMENT ->
+          inTurn(
+              a.asDocument().entrySet().iterator(),
+              b.asDocument().entrySet().iterator(),
+              this::members);
+      case ARRAY -> inTurn(a.asArray().iterator(), b.asArray().iterator(), this);
+      case BINARY ->
+          Comparator.<BsonBinary>comparingInt(binary -> binary.getData().length)
+              .thenComparingInt(binary -> binary.getType() & 0xFF)
+              .thenComparing(BsonBinary::getData, Arrays::compareUnsigned)
+              .compare(a.asBinary(), b.asBinary());
+      case OBJECT_ID -> a.asObjectId().compareTo(b.asObjectId());
+      case BOOLEAN -> a.asBoolean().compareTo(b.asBoolean());
+      case DATE_TIME -> a.asDateTime().compareTo(b.asDateTime());
+      case TIMESTAMP -> a.asTimestamp().compareTo(b.asTimestamp());
+      default -> a.equals(b) ? 0 : a.toString().compareTo(b.toString());
+    };
+  }
+
+  private static String text(BsonValue value) {
+    return value.isString() ? Values.text(value) : value.asSymbol().getSymbol();
+  }
+
+  private int members(Map.Entry<String, BsonValue> a, Map.Entry<String, BsonValue> b) {
+    int order = Integer.compare(rank(a.getValue()), rank(b.getValue()));
+    order = order != 0 ? order : CodePoints.ORDER.compare(a.getKey(), b.getKey());
+    return order != 0 ? order : compare(a.getValue(), b.getValue());
+  }
+
+  private static <T> int inTurn(Iterator<T> a, Iterator<T> b, Comparator<T> items) {
+    while (a.hasNext() && b.hasNext()) {
+      int order = items.compare(a.next(), b.next());
+      if (order != 0) {
+        return order;
+      }
+    }
+    return Boolean.compare(a.hasNext(), b.hasNext());
+  }
+
+  private int texts(String a, String b) {
+    if (strength == 0) {
+      return CodePoints.ORDER.compare(a, b);
+    }
+    String x = Normalizer.normalize(a, Normalizer.Form.NFD);
+    String y = Normalizer.normalize(b, Normalizer.Form.NFD);
+    int order =
+        ACCENTS.matcher(x).replaceAll("").compareToIgnoreCase(ACCENTS.matcher(y).replaceAll(""));
+    order = order != 0 || strength == 1 ? order : x.compareToIgnoreCase(y);
+    // Lower case comes first.
+    return order != 0 || strength < 3 ? order : y.compareTo(x);
+  }
+}

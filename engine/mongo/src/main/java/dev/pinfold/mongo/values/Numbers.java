@@ -1,0 +1,147 @@
+package dev.pinfold.mongo.values;
+
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
+import java.util.function.BinaryOperator;
+import java.util.function.DoubleBinaryOperator;
+import org.bson.BsonDecimal128;
+import org.bson.BsonDouble;
+import org.bson.BsonInt32;
+import org.bson.BsonInt64;
+import org.bson.BsonNumber;
+import org.bson.BsonValue;
+import org.bson.types.Decimal128;
+
+/// Arithmetic whose result has the widest type of its operands, or a wider one that it needs: int,
+/// long, double, decimal.
+public final class Numbers {
+  public static final BsonValue ZERO = new BsonInt32(0);
+
+  private Numbers() {}
+
+  public static BsonValue add(BsonValue a, BsonValue b) {
+    return combine(a, b, Double::sum, BigDecimal::add);
+  }
+
+  public static BsonValue subtract(BsonValue a, BsonValue b) {
+    return combine(a, b, (x, y) -> x - y, BigDecimal::subtract);
+  }
+
+  public static BsonValue multiply(BsonValue a, BsonValue b) {
+    return combine(a, b, (x, y) -> x * y, BigDecimal::multiply);
+  }
+
+  public static BsonValue divide(BsonValue a, BsonValue b) {
+    Code.BAD_VALUE.unless(real(b) != 0, "nothing can be divided by zero");
+    return a.isDecimal128() || b.isDecimal128()
+        ? combine(a, b, (x, y) -> x / y, (x, y) -> x.divide(y, MathContext.DECIMAL128))
+        : new BsonDouble(real(a) / real(b));
+  }
+
+  public static BsonValue remainder(BsonValue a, BsonValue b) {
+    Code.BAD_VALUE.unless(real(b) != 0, "nothing can be divided by zero");
+    return combine(a, b, (x, y) -> x % y, BigDecimal::remainder);
+  }
+
+  private static BsonValue combine(
+      BsonValue a, BsonValue b, DoubleBinaryOperator reals, BinaryOperator<BigDecimal> exact) {
+    double real = reals.applyAsDouble(real(a), real(b));
+    if (a.isDecimal128() || b.isDecimal128()) {
+      return isFinite(a) && isFinite(b)
+          ? decimal(exact.apply(toDecimal(a), toDecimal(b)))
+          : new BsonDecimal128(Decimal128.parse(Double.toString(real)));
+    }
+    return a.isDouble() || b.isDouble()
+        ? new BsonDouble(real)
+        : integer(exact.apply(exact(a), exact(b)), a.isInt32() && b.isInt32());
+  }
+
+  private static BsonValue integer(BigDecimal value, boolean narrow) {
+    if (value.toBigInteger().bitLength() >= Long.SIZE) {
+      return new BsonDouble(value.doubleValue());
+    }
+    return narrow ? narrow(value.longValue()) : new BsonInt64(value.longValue());
+  }
+
+  /// An int if it fits one.
+  public static BsonValue narrow(long value) {
+    return value == (int) value ? new BsonInt32((int) value) : new BsonInt64(value);
+  }
+
+  public static BsonValue decimal(BigDecimal value) {
+    return new BsonDecimal128(new Decimal128(value.round(MathContext.DECIMAL128)));
+  }
+
+  /// Rounded to so many places, in its own type.
+  public static BsonValue round(BsonValue value, long places, RoundingMode mode) {
+    Code.BAD_VALUE.unless(
+        places >= -20 && places <= 100, "numbers are rounded to between -20 and 100 places");
+    if (!isFinite(value)) {
+      return value;
+    }
+    BigDecimal rounded = exact(value).setScale((int) places, mode);
+    if (value.isDouble()) {
+      return new BsonDouble(Math.copySign(rounded.doubleValue(), real(value)));
+    }
+    return value.isDecimal128() ? decimal(rounded) : integer(rounded, value.isInt32());
+  }
+
+  public static double real(BsonValue value) {
+    if (value instanceof BsonNumber number) {
+      return number.doubleValue();
+    }
+    throw Code.TYPE_MISMATCH.of(
+        "a number is needed, not a value of type " + Values.typeName(value.getBsonType()));
+  }
+
+  public static boolean isFinite(BsonValue value) {
+    return value instanceof BsonDecimal128 decimal
+        ? decimal.getValue().isFinite() && !decimal.getValue().isNaN()
+        : Double.isFinite(real(value));
+  }
+
+  public static boolean isNaN(BsonValue value) {
+    return value instanceof BsonNumber number && Double.isNaN(number.doubleValue());
+  }
+
+  /// A finite number without any loss.
+  public static BigDecimal exact(BsonValue value) {
+    return switch (value) {
+      case BsonDecimal128 decimal -> new BigDecimal(decimal.getValue().toString());
+      case BsonDouble real -> new BigDecimal(real.getValue());
+      default -> BigDecimal.valueOf(value.asNumber().longValue());
+    };
+  }
+
+  /// A finite number among decimals, where a double has fifteen digits.
+  public static BigDecimal toDecimal(BsonValue value) {
+    BigDecimal exact = exact(value);
+    return value.isDouble() && exact.signum() != 0
+        ? exact.setScale(exact.scale() + 15 - exact.precision(), RoundingMode.HALF_EVEN)
+        : exact;
+  }
+
+  public static long whole(BsonValue value) {
+    Code.BAD_VALUE.unless(real(value) % 1 == 0, "a whole number is needed");
+    return ((BsonNumber) value).longValue();
+  }
+
+  /// A whole number that is not negative.
+  public static long count(BsonValue value) {
+    Code.BAD_VALUE.unless(whole(value) >= 0, "a number that is not negative is needed");
+    return whole(value);
+  }
+
+  static int compare(BsonNumber a, BsonNumber b) {
+    double x = a.doubleValue();
+    double y = b.doubleValue();
+    if (Double.isNaN(x) || Double.isNaN(y)) {
+      return Boolean.compare(Double.isNaN(y), Double.isNaN(x));
+    }
+    if (x != y) {
+      return x < y ? -1 : 1;
+    }
+    return a.equals(b) || !isFinite(a) || !isFinite(b) ? 0 : exact(a).compareTo(exact(b));
+  }
+}

@@ -1,0 +1,139 @@
+package dev.pinfold.mongo;
+
+import static dev.pinfold.mongo.Served.assertCode;
+import static dev.pinfold.mongo.Served.json;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.mongodb.MongoSecurityException;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
+import com.mongodb.client.MongoDatabase;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.documents.Database;
+import dev.pinfold.mongo.access.Login;
+import dev.pinfold.mongo.access.Users;
+import dev.pinfold.mongo.commands.Commands;
+import dev.pinfold.mongo.values.CommandException;
+import dev.pinfold.mongo.values.Values;
+import java.net.InetSocketAddress;
+import java.net.URLEncoder;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import javax.net.ssl.SSLContext;
+import org.bson.BsonDocument;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class AccessTest {
+  @TempDir Path directory;
+
+  private static MongoClient as(Served served, String credentials) {
+    return MongoClients.create(served.server.uri().replace("//", "//" + credentials + "@"));
+  }
+
+  @Test
+  void aUserHasHerDatabasesUntilSheIsDropped() {
+    try (Served served = new Served(directory, Served.HERE.secured(null, "пароль"));
+        MongoClient root = as(served, "root:" + URLEncoder.encode("пароль", UTF_8));
+        MongoClient wrong = as(served, "root:guess");
+        MongoClient alice = as(served, "alice:hers")) {
+      assertCode(13, () -> served.collection("c").find().first());
+      assertThrows(MongoSecurityException.class, () -> wrong.listDatabaseNames().first());
+      root.getDatabase("shop")
+          .runCommand(
+              json(
+                  "{createUser: 'alice', pwd: 'hers', roles: ['readWrite', {role: 'read', db: 'news'}]}"));
+      root.getDatabase("secret").runCommand(json("{insert: 'c', documents: [{}, {}]}"));
+      long cursor =
+          root.getDatabase("secret")
+              .runCommand(json("{find: 'c', batchSize: 1}"), BsonDocument.class)
+              .getDocument("cursor")
+              .getInt64("id")
+              .getValue();
+      MongoDatabase shop = alice.getDatabase("shop");
+      shop.runCommand(json("{insert: 'c', documents: [{}]}"));
+      assertEquals(List.of("shop"), alice.listDatabaseNames().into(new ArrayList<>()));
+      assertCode(13, () -> alice.getDatabase("secret").getCollection("c").countDocuments());
+      assertCode(13, () -> alice.getDatabase("news").drop());
+      assertCode(43, () -> shop.runCommand(json("{getMore: " + cursor + ", collection: 'c'}")));
+      for (String command :
+          List.of(
+              "{renameCollection: 'secret.c', to: 'shop.d'}",
+              "{aggregate: 'c', pipeline: [{$out: {db: 'news', coll: 'c'}}], cursor: {}}",
+              "{aggregate: 1, pipeline: [{$changeStream: {allChangesForCluster: true}}], cursor: {}}",
+              "{updateUser: 'alice', roles: []}")) {
+        assertCode(13, () -> shop.runCommand(json(command)));
+      }
+      root.getDatabase("shop").runCommand(json("{dropUser: 'alice'}"));
+      assertCode(13, () -> shop.getCollection("c").find().first());
+    }
+  }
+
+  @Test
+  void nobodyIsListenedForBeyondThisMachineWithoutBothGuards() throws Exception {
+    MongoServer.Options wide = MongoServer.Options.at(new InetSocketAddress(0));
+    try (Database database = Database.open(directory)) {
+      for (MongoServer.Options half :
+          List.of(wide.secured(null, "password"), wide.secured(SSLContext.getDefault(), null))) {
+        assertEquals(
+            "open_listener",
+            assertThrows(ProblemException.class, () -> MongoServer.start(database, half))
+                .problem()
+                .code());
+      }
+    }
+  }
+
+  @Test
+  void aWriteThatIsSentAgainIsNotMadeTwiceEvenAfterARestart() {
+    String write =
+        "{findAndModify: 'c', update: {$inc: {n: 1}}, upsert: true, new: true, $db: 'test', lsid: {id: UUID('00000000-0000-4000-8000-000000000001')}, txnNumber: ";
+    List<Integer> told = new ArrayList<>();
+    for (List<Integer> numbers : List.of(List.of(1, 1), List.of(1, 2, 1))) {
+      try (Database database = Database.open(directory)) {
+        Users users = new Users(database, null);
+        Commands commands = new Commands(database, users, Map.of(), () -> 0, Clock.systemUTC());
+        for (int number : numbers) {
+          BsonDocument answer =
+              commands.answer(json(write + number + "}"), new Login(users, _ -> null));
+          told.add(
+              (answer.containsKey("code")
+                      ? answer.getInt32("code")
+                      : answer.getDocument("value").getInt32("n"))
+                  .getValue());
+        }
+      }
+    }
+    assertEquals(List.of(1, 1, 217, 2, 225), told);
+  }
+
+  @Test
+  void aDamagedMessageIsReadOrRefused() {
+    byte[] whole =
+        new Message(ByteBuffer.allocate(32))
+            .answer(Values.document("insert", "c", "documents", new Chance(2).documents(12)))
+            .toByteArray();
+    SplittableRandom random = new SplittableRandom(28);
+    int refused = 0;
+    for (int i = 0; i < 5_000; i++) {
+      byte[] damaged = whole.clone();
+      damaged[random.nextInt(Message.HEADER_BYTES, damaged.length)] =
+          (byte) (random.nextBoolean() ? random.nextInt() : random.nextInt(20));
+      try {
+        new Message(ByteBuffer.wrap(damaged).order(ByteOrder.LITTLE_ENDIAN)).command();
+      } catch (CommandException _) {
+        refused++;
+      }
+    }
+    assertTrue(refused > 500 && refused < 4_500, "" + refused);
+  }
+}
