@@ -152,7 +152,7 @@ final class ReplicatedNode implements Deployment, Tenant {
             config, Listeners.none(), clock, new SecureRandom(), new Node.Seat(metrics, tenure));
     closing.add("node", node::close);
     Map<String, Api> apis = made.apis(node.parts(), membership);
-    Running running = new Running(tenure, new SingleNode(node, made));
+    Running running = new Running(tenure, new SingleNode(node, made, null));
     switch (tenure) {
       case Leadership leadership -> {
         DocumentPinStore.expectRelayed(tenure.database());

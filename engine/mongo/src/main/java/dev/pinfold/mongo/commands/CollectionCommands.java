@@ -20,7 +20,7 @@ import org.bson.BsonValue;
 
 /// Commands on databases, collections and indexes.
 final class CollectionCommands {
-  private static final String VALIDATION = "validator validationLevel validationAction";
+  private static final String CHANGEABLE = "validator validationLevel validationAction changeStreamPreAndPostImages";
 
   private CollectionCommands() {}
 
@@ -30,12 +30,12 @@ final class CollectionCommands {
     commands.define(
         "create",
         Needs.WRITE,
-        "capped collation " + VALIDATION,
+        "capped collation " + CHANGEABLE,
         ServerCommands.doing(CollectionCommands::create));
     commands.define(
         "collMod",
         Needs.WRITE,
-        VALIDATION,
+        CHANGEABLE,
         ServerCommands.doing(
             request ->
                 catalog.setOptions(
@@ -101,16 +101,12 @@ final class CollectionCommands {
   private static BsonDocument options(Request request, BsonDocument before) {
     Fields command = request.command;
     Code.NOT_IMPLEMENTED.unless(!command.flag("capped"), "Pinfold has no capped collections");
-    Map.of("validationLevel", "strict", "validationAction", "error")
-        .forEach(
-            (name, only) ->
-                Code.NOT_IMPLEMENTED.unless(
-                    !command.has(name) || command.text(name).equals(only),
-                    "the " + name + " of Pinfold is " + only));
+    command.choice("validationLevel", "strict");
+    command.choice("validationAction", "error");
     Predicate<BsonDocument> _ =
         new Filters(request.context(command)).compile(command.document("validator"));
     BsonDocument options = Values.copy(before);
-    Stream.of("validator", "collation")
+    Stream.of("validator", "collation", "changeStreamPreAndPostImages")
         .filter(command::has)
         .forEach(name -> options.put(name, command.value(name)));
     return options;

@@ -36,9 +36,9 @@ record Output(Request request, Pipeline pipeline) {
             name,
             merges && given.isDocument() ? given : Values.document("into", given),
             "into on whenMatched whenNotMatched");
-    String matched = choice(options, "whenMatched", "merge", "replace", "keepExisting", "fail");
-    boolean inserts = choice(options, "whenNotMatched", "insert", "discard").equals("insert");
-    choice(options, "on", "_id");
+    String matched = options.choice("whenMatched", "merge", "replace", "keepExisting", "fail");
+    boolean inserts = options.choice("whenNotMatched", "insert", "discard").equals("insert");
+    options.choice("on", "_id");
     Namespace into = target(options.value("into"));
     request.server.requireWritable(request.account, into.database());
     Consumer<BsonDocument> check = Statements.validator(request, into, pipeline.context());
@@ -71,15 +71,6 @@ record Output(Request request, Pipeline pipeline) {
       transaction.commit(null);
     }
     return Stream.empty();
-  }
-
-  /// One of some words, the first unless another is given.
-  private static String choice(Fields options, String name, String... known) {
-    BsonValue given = options.all().get(name, Values.of(known[0]));
-    Code.NOT_IMPLEMENTED.unless(
-        given.isString() && List.of(known).contains(Values.text(given)),
-        "for " + name + " Pinfold has " + String.join(", ", known));
-    return Values.text(given);
   }
 
   private Namespace target(BsonValue given) {

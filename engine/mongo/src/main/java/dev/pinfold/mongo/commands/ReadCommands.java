@@ -169,7 +169,7 @@ final class ReadCommands {
         Fields.of(
             "$changeStream",
             given,
-            "fullDocument resumeAfter startAfter startAtOperationTime allChangesForCluster showExpandedEvents");
+            "fullDocument fullDocumentBeforeChange resumeAfter startAfter startAtOperationTime allChangesForCluster showExpandedEvents");
     Pipeline.Stage rest = pipeline.compile(stages);
     Code.INVALID_OPTIONS.unless(
         stages.stream().map(Values::onlyName).allMatch(OF_CHANGES::contains)

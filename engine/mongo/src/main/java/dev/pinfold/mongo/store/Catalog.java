@@ -1,5 +1,6 @@
 package dev.pinfold.mongo.store;
 
+import dev.pinfold.mongo.values.Values;
 import dev.pinfold.documents.Collection;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.value.Path;
@@ -69,6 +70,11 @@ public final class Catalog {
   /// Those of `create`.
   public BsonDocument options(Namespace namespace) {
     return Objects.requireNonNullElseGet(note(namespace, ""), BsonDocument::new);
+  }
+
+  /// Whether the events of a collection have its documents before and after.
+  boolean keepsImages(Namespace namespace) {
+    return Values.isTrue(Values.at(options(namespace), List.of("changeStreamPreAndPostImages", "enabled")));
   }
 
   public void setOptions(Namespace namespace, BsonDocument options) {

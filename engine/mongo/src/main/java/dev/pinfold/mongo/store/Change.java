@@ -18,13 +18,16 @@ public record Change(
   }
 
   /// As a change stream tells it, without its place there.
-  BsonDocument event(Namespace namespace) {
+  BsonDocument event(Namespace namespace, boolean withImages) {
     BsonDocument event =
         Values.document(
             "ns",
             namespace.toDocument(),
             "documentKey",
             Values.document("_id", Ids.of(Objects.requireNonNull(after == null ? before : after))));
+    if (withImages && before != null) {
+      event.putAll(Values.document("before", before, "after", replaces ? null : after));
+    }
     if (after == null) {
       return event.append("operationType", Values.of("delete"));
     }

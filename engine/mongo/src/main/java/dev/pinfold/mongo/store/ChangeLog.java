@@ -52,9 +52,9 @@ public final class ChangeLog {
     }
   }
 
-  void record(DatabaseTransaction transaction, List<Map.Entry<Namespace, Change>> changes) {
+  void record(DatabaseTransaction transaction, List<Map.Entry<Namespace, Change>> changes, Catalog catalog) {
     if (clock.millis() < recordsUntil) {
-      changes.forEach(change -> put(transaction, change.getValue().event(change.getKey())));
+      changes.forEach(change -> put(transaction, change.getValue().event(change.getKey(), catalog.keepsImages(change.getKey()))));
     }
   }
 
@@ -79,7 +79,7 @@ public final class ChangeLog {
 
   private void put(DatabaseTransaction transaction, BsonDocument event) {
     if (Values.size(event) > EVENT_BYTES_MAX) {
-      event.remove("fullDocument");
+      List.of("fullDocument", "before", "after").forEach(event::remove);
       if (event.remove("updateDescription") != null) {
         event.put("operationType", Values.of("replace"));
       }

@@ -1,5 +1,6 @@
 package dev.pinfold.mongo.store;
 
+import org.bson.BsonValue;
 import dev.pinfold.documents.transaction.CommittedChanges;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Fields;
@@ -24,7 +25,8 @@ public final class ChangeStream {
 
   private final Store store;
   private final Namespace watched;
-  private final boolean looksUp;
+  private final String before;
+  private final String after;
   private long position;
   private int told;
   private @Nullable CommittedChanges commit;
@@ -34,13 +36,11 @@ public final class ChangeStream {
 
   /// @param watched with an empty name for all collections, or all databases
   public ChangeStream(Store store, Namespace watched, Fields options) {
-    String full = options.has("fullDocument") ? options.text("fullDocument") : "default";
-    Code.NOT_IMPLEMENTED.unless(
-        full.matches("default|updateLookup") && !options.flag("showExpandedEvents"),
-        "Pinfold keeps no images of documents, and has no expanded events");
+    Code.NOT_IMPLEMENTED.unless(!options.flag("showExpandedEvents"), "Pinfold has no expanded events");
     this.store = store;
     this.watched = watched;
-    this.looksUp = full.equals("updateLookup");
+    this.before = options.choice("fullDocumentBeforeChange", "off", "whenAvailable", "required");
+    this.after = options.choice("fullDocument", "default", "updateLookup", "whenAvailable", "required");
     store.changes().watch();
     this.position =
         options.has("startAtOperationTime")
@@ -127,16 +127,21 @@ public final class ChangeStream {
       invalidation = Values.copy(whole);
     }
     whole.putAll(event);
-    if (event
-            .getString("operationType")
-            .getValue()
-            .matches(looksUp ? "insert|replace|update" : "insert|replace")
-        && !event.containsKey("fullDocument")) {
-      whole.put(
-          "fullDocument",
-          Objects.requireNonNullElse(
-              store.get(of, Ids.key(Ids.of(event.getDocument("documentKey")))), BsonNull.VALUE));
+    String operation = event.getString("operationType").getValue();
+    image(whole, "after", "fullDocument", operation.equals("update") ? after : "off");
+    image(whole, "before", "fullDocumentBeforeChange", operation.matches("update|replace|delete") ? before : "off");
+    if (operation.matches(after.equals("updateLookup") ? "insert|replace|update" : "insert|replace") && !event.containsKey("fullDocument")) {
+      whole.put("fullDocument", Objects.requireNonNullElse(store.get(of, Ids.key(Ids.of(event.getDocument("documentKey")))), BsonNull.VALUE));
     }
     return whole;
+  }
+
+  /// Shows a recorded image under its name, if it is wanted.
+  private static void image(BsonDocument event, String recorded, String shown, String wanted) {
+    BsonValue image = event.remove(recorded);
+    Code.NO_MATCHING_DOCUMENT.unless(image != null || !wanted.equals("required"), "the image of this change was not kept");
+    if (wanted.matches("whenAvailable|required")) {
+      event.put(shown, Objects.requireNonNullElse(image, BsonNull.VALUE));
+    }
   }
 }

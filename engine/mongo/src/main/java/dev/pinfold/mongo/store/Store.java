@@ -104,7 +104,7 @@ public final class Store {
         durability,
         transaction -> {
           List<Map.Entry<Namespace, Change>> made = body.apply(transaction);
-          changes.record(transaction, made);
+          changes.record(transaction, made, catalog);
           if (receipt != null && !made.isEmpty()) {
             receipts.put(
                 transaction,

@@ -1,5 +1,6 @@
 package dev.pinfold.mongo.values;
 
+import java.util.List;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
@@ -52,5 +53,12 @@ public record Fields(String of, BsonDocument all) {
   /// A whole number that is not negative.
   public long count(String name, long otherwise) {
     return has(name) ? Numbers.count(value(name)) : otherwise;
+  }
+
+  /// One of some words, the first unless another is given.
+  public String choice(String name, String... known) {
+    BsonValue given = has(name) ? value(name) : Values.of(known[0]);
+    Code.NOT_IMPLEMENTED.unless(given.isString() && List.of(known).contains(Values.text(given)), "for " + name + " Pinfold has " + String.join(", ", known));
+    return Values.text(given);
   }
 }
