@@ -14,6 +14,10 @@
   <name>Pinfold tests of feeds</name>
   <description>One suite for all sinks, with the real systems.</description>
 
+  <properties>
+    <jar.skipIfEmpty>true</jar.skipIfEmpty>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.pinfold</groupId>

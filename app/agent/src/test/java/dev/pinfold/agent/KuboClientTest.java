@@ -24,10 +24,12 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The client against a real daemon.
+@Tag("daemons")
 final class KuboClientTest {
 
   private static final KuboTimeouts TIMEOUTS =

@@ -45,6 +45,8 @@ public final class MongoServer implements AutoCloseable {
   /// The part of the heap that large messages share, as they come.
   private static final int HEAP_SHARE = 40;
 
+  /// How a server is started.
+  ///
   /// @param tls null for none
   /// @param password of the user `root`; null if there is none
   /// @param tokens finds the holder of a token

@@ -127,7 +127,7 @@ final class DocumentsTest {
       Chance chance = new Chance(seed);
       things.drop();
       things.insertMany(chance.documents(60));
-      Stream.of("{a: 1}", "{'b.x': 1}", "{n: 1, d: -1}", "{d: 1}")
+      Stream.of("{a: 1}", "{'b.x': 1, 'b.y': 1}", "{n: 1, d: -1}", "{d: 1}")
           .forEach(key -> things.createIndex(json(key)));
       for (int i = 0; i < 80; i++) {
         List<BsonDocument> stages =
@@ -144,6 +144,7 @@ final class DocumentsTest {
             stages::toString);
       }
     }
+    things.insertOne(json("{b: [{x: 1, y: 1}, {x: 2, y: 2}]}"));
     String plan =
         things
             .find(json("{d: {$gt: ISODate('2026-01-31T10:00:00Z')}}"))

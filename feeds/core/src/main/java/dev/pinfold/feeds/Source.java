@@ -27,6 +27,8 @@ public interface Source {
   /// @throws dev.pinfold.base.ProblemException `changes_gone`
   Changes changes(long after, int max);
 
+  /// A page of changes.
+  ///
   /// @param keys with the time of their last change
   /// @param last the position to go on behind
   record Changes(Map<String, Instant> keys, long last) {}

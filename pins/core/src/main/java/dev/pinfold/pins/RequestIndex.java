@@ -19,6 +19,8 @@ public interface RequestIndex {
   /// @param behind null to begin with the newest
   @Nullable Found list(RequestQuery query, int max, @Nullable RequestId behind);
 
+  /// A page.
+  ///
   /// @param next the id to go on behind; null if there are no more
   record Found(List<PinRequest> requests, @Nullable RequestId next) {}
 

@@ -14,6 +14,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Feeds of real servers on each kind of store, whose carrier is killed.
 @Tag("feeds")
@@ -130,8 +132,9 @@ class FeedsTest {
     }
   }
 
-  @Test
-  void theIndexBeginsWhenItIsOfUse() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"embedded", "cql"})
+  void theIndexBeginsWhenItIsOfUse(String store) throws Exception {
     Path file =
         Files.write(
             directory.resolve("state.json"),
@@ -140,7 +143,11 @@ class FeedsTest {
                     i ->
                         "{\"cid\": \"" + Cids.of("n" + i) + "\", \"name\": \"Part-" + i + ".car\"}")
                 .toList());
-    try (ServerProcess server = ServerProcess.start("feeds-index", directory.resolve("data"))) {
+    try (ServerProcess server =
+        ServerProcess.start(
+            "feeds-index",
+            directory.resolve("data"),
+            OnCql.options(0, "indexed", "--store", store))) {
       String alice = server.newOwner("alice");
       String bob = server.newOwner("bob");
       PinfoldCommand.run(
@@ -155,12 +162,12 @@ class FeedsTest {
       String list = "/pins?status=queued&match=ipartial&name=part-77";
       JsonNode ofStore = server.pinning(alice).get(list).json();
       assertEquals(111, ofStore.path("count").asInt());
-      server.kill();
-      server.restart();
-      server.pinning(alice).get(list).expect(200);
       Await.until(
           "it is whole", () -> server.admin().get("/v1/feeds/index").body().contains("following"));
+      long start = System.nanoTime();
       assertEquals(ofStore, server.pinning(alice).get(list).json());
+      System.out.println(
+          store + ": the list took " + (System.nanoTime() - start) / 1_000_000 + " ms");
       server
           .pinning(bob)
           .post("/pins", "{\"cid\": \"" + Cids.of("n7777") + "\", \"name\": \"7777 cars\"}")

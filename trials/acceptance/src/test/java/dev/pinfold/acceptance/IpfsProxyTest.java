@@ -1,10 +1,12 @@
 package dev.pinfold.acceptance;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A program for IPFS daemons that is given the proxy in the place of one.
+@Tag("daemons")
 class IpfsProxyTest {
 
   @TempDir Path directory;

@@ -1,11 +1,9 @@
 package dev.pinfold.acceptance;
 
-import java.io.File;
+import dev.pinfold.acceptance.released.Program;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /// The `pinfold` command as a process of its own.
 final class PinfoldCommand {
@@ -34,7 +32,7 @@ final class PinfoldCommand {
                 // As the program has it for servers.
                 "-Djdk.virtualThreadScheduler.parallelism=16",
                 "--enable-native-access=ALL-UNNAMED"));
-    command.addAll(classes());
+    command.addAll(Program.classes());
     command.add(MAIN_CLASS);
     command.addAll(arguments);
     ProcessBuilder program = new ProcessBuilder(command);
@@ -48,25 +46,5 @@ final class PinfoldCommand {
     List<String> shown = new ArrayList<>(List.of("pinfold"));
     shown.addAll(List.of(arguments));
     return Programs.run(of(List.of(arguments)), shown);
-  }
-
-  /// The jar with the archive of its classes if the build has made one; else the class path.
-  private static List<String> classes() {
-    String archive = System.getProperty("pinfold.classes");
-    return archive == null
-        ? List.of("-cp", classPath())
-        : List.of(
-            "-XX:SharedArchiveFile=" + archive,
-            "-Xlog:disable",
-            "-Xlog:all=warning,aot*=off,cds*=off:stderr",
-            "-cp",
-            Path.of(archive).resolveSibling("pinfold.jar").toString());
-  }
-
-  /// Without the classes of the tests and what only they need to run.
-  private static String classPath() {
-    return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-        .filter(entry -> !entry.endsWith("test-classes") && !entry.contains("junit"))
-        .collect(Collectors.joining(File.pathSeparator));
   }
 }

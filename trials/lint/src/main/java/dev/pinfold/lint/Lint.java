@@ -1,5 +1,6 @@
 package dev.pinfold.lint;
 
+import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,7 +38,6 @@ public final class Lint {
   private static final List<String> PRODUCT =
       List.of(
           "-Xlint:all,-processing,-serial,-path",
-          "-Werror",
           ERROR_PRONE
               + NULLS
               + " -Xep:ArrayRecordComponent:OFF -Xep:StatementSwitchToExpressionSwitch:OFF"
@@ -92,7 +92,11 @@ public final class Lint {
                 COMMON, rules, List.of("-cp", classes, "-processorpath", target.toString()), files)
             .flatMap(List::stream)
             .toArray(String[]::new);
-    if (ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments) != 0) {
+    // With -Werror it would stop at the first class that has a warning.
+    ByteArrayOutputStream said = new ByteArrayOutputStream();
+    int status = ToolProvider.getSystemJavaCompiler().run(null, said, said, arguments);
+    said.writeTo(System.err);
+    if (status != 0 || (rules.equals(PRODUCT) && said.size() > 0)) {
       return false;
     }
     Files.setLastModifiedTime(Files.write(stamp, new byte[0]), begun);

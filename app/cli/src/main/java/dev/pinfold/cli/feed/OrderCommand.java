@@ -31,6 +31,8 @@ abstract class OrderCommand implements Callable<Integer> {
   @Option(names = "--no-wait", description = "Give the order, and end.")
   boolean noWait;
 
+  /// Gives it, and waits.
+  ///
   /// @param isDone takes the feed's state
   /// @param stuck states in which it never will be
   /// @return the last status

@@ -47,6 +47,7 @@ public record FeedConfig(
     if (where != null && where.isEmpty()) {
       reader.wrong(keys.where, "it names nobody", "some owners, or null for all");
     }
+    String name = reader.get(keys.name);
     String what = reader.get(keys.what);
     Path authorities = reader.get(keys.caFile);
     Bucket bucket = bucket(reader, keys, url, authorities);
@@ -56,8 +57,7 @@ public record FeedConfig(
             to,
             url,
             Objects.requireNonNullElse(
-                reader.get(keys.name),
-                what.equals("pins") ? to.usualName : keys.feed.replace('-', '_')),
+                name, what.equals("pins") ? to.usualName : keys.feed.replace('-', '_')),
             what.equals("pins") ? null : what.substring(what.indexOf('/') + 1),
             Objects.requireNonNullElse(where, List.of()),
             reader.get(keys.user),

@@ -12,7 +12,6 @@ import dev.pinfold.mongo.values.Fields;
 import dev.pinfold.mongo.values.Numbers;
 import dev.pinfold.mongo.values.Values;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
@@ -20,7 +19,8 @@ import org.bson.BsonValue;
 
 /// Commands on databases, collections and indexes.
 final class CollectionCommands {
-  private static final String CHANGEABLE = "validator validationLevel validationAction changeStreamPreAndPostImages";
+  private static final String CHANGEABLE =
+      "validator validationLevel validationAction changeStreamPreAndPostImages";
 
   private CollectionCommands() {}
 

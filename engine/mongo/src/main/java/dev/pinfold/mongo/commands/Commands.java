@@ -110,7 +110,8 @@ public final class Commands implements AutoCloseable {
           && Set.of(Code.WRITE_CONFLICT, Code.NO_SUCH_TRANSACTION, Code.LOCK_TIMEOUT)
               .contains(failure.code())) {
         answer.put("errorLabels", Values.of(List.of("TransientTransactionError")));
-      } else if (Set.of(Code.CHANGE_STREAM_FATAL_ERROR, Code.CHANGE_STREAM_HISTORY_LOST).contains(failure.code())) {
+      } else if (Set.of(Code.CHANGE_STREAM_FATAL_ERROR, Code.CHANGE_STREAM_HISTORY_LOST)
+          .contains(failure.code())) {
         answer.put("errorLabels", Values.of(List.of("NonResumableChangeStreamError")));
       }
     }

@@ -15,8 +15,12 @@ import org.bson.BsonValue;
 /// Changes the values that a path of an update names, in a copy of all that is on the way.
 ///
 /// @param filters of elements by their names in paths, such as `$[]` and `$[big]`
+/// @param unsets whether a path may lead into what has no members, and then changes nothing
 record Place(
-    List<String> path, Map<String, Predicate<BsonValue>> filters, UnaryOperator<BsonValue> change) {
+    List<String> path,
+    Map<String, Predicate<BsonValue>> filters,
+    UnaryOperator<BsonValue> change,
+    boolean unsets) {
   private static final int PADDING_MAX = 1_500_000;
 
   BsonDocument in(BsonDocument document) {
@@ -40,7 +44,7 @@ record Place(
       return inArray(array, Values.position(name), depth);
     }
     BsonValue changed = in(Values.at(value, List.of(name)), depth + 1);
-    if (!value.isDocument() && Values.isMissing(changed)) {
+    if (!value.isDocument() && Values.isMissing(changed) && (unsets || Values.isMissing(value))) {
       return value;
     }
     if (!value.isDocument() && !Values.isMissing(value)) {

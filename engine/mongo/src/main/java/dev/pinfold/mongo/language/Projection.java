@@ -48,6 +48,8 @@ public final class Projection implements UnaryOperator<BsonDocument> {
     this.filter = filter;
   }
 
+  /// Compiles one that includes or excludes.
+  ///
   /// @param filter that of a `find`; null in a pipeline
   public static UnaryOperator<BsonDocument> of(
       BsonDocument given, @Nullable BsonDocument filter, Context context) {
@@ -172,11 +174,11 @@ public final class Projection implements UnaryOperator<BsonDocument> {
           (name, member) -> Values.put(left, name, keep(below.rules().get(name), member, whole)));
       return left;
     }
-    if (rule instanceof Below && value instanceof BsonArray array) {
+    if (rule instanceof Below below && value instanceof BsonArray array) {
       return new BsonArray(
           array.stream()
               .map(each -> keep(rule, each, whole))
-              .filter(each -> !Values.isMissing(each))
+              .filter(each -> !Values.isMissing(each) || below.computes())
               .toList());
     }
     return includes ? Values.MISSING : value;

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 public final class Pulled {
   private Pulled() {}
 
+  /// Makes one.
+  ///
   /// @param next gives null at the end, and is not asked again
   public static <T> Stream<T> stream(Supplier<@Nullable T> next) {
     return StreamSupport.stream(

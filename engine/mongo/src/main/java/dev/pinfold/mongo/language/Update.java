@@ -24,9 +24,11 @@ public final class Update {
 
   /// @param change of the document as it was before all steps
   private record Step(
-      List<String> path,
-      boolean onInsert,
-      Function<BsonDocument, UnaryOperator<BsonValue>> change) {}
+      List<String> path, String operator, Function<BsonDocument, UnaryOperator<BsonValue>> change) {
+    boolean onInsert() {
+      return operator.equals("$setOnInsert");
+    }
+  }
 
   private final BsonValue given;
   private final BsonDocument filter;
@@ -93,12 +95,12 @@ public final class Update {
   private void addStep(String operator, String dotted, BsonValue value) {
     UnaryOperator<BsonValue> change = new Modifiers(context).compile(operator, value);
     List<String> path = Values.path(dotted);
-    add(new Step(path, operator.equals("$setOnInsert"), _ -> change));
+    add(new Step(path, operator, _ -> change));
     if (operator.equals("$rename")) {
       add(
           new Step(
               Values.path(Values.text(value)),
-              false,
+              operator,
               before -> {
                 BsonValue moved = Values.at(before, path);
                 Code.BAD_VALUE.unless(
@@ -177,7 +179,11 @@ public final class Update {
       if (inserts || !step.onInsert()) {
         context.tick().run();
         after =
-            new Place(resolved(step.path(), before), elementFilters, step.change().apply(before))
+            new Place(
+                    resolved(step.path(), before),
+                    elementFilters,
+                    step.change().apply(before),
+                    step.operator().equals("$unset"))
                 .in(after);
       }
     }

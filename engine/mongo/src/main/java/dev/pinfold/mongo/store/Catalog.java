@@ -1,10 +1,10 @@
 package dev.pinfold.mongo.store;
 
-import dev.pinfold.mongo.values.Values;
 import dev.pinfold.documents.Collection;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.value.Path;
 import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.Values;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -74,7 +74,8 @@ public final class Catalog {
 
   /// Whether the events of a collection have its documents before and after.
   boolean keepsImages(Namespace namespace) {
-    return Values.isTrue(Values.at(options(namespace), List.of("changeStreamPreAndPostImages", "enabled")));
+    return Values.isTrue(
+        Values.at(options(namespace), List.of("changeStreamPreAndPostImages", "enabled")));
   }
 
   public void setOptions(Namespace namespace, BsonDocument options) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public record Change(
     @Nullable BsonDocument before, @Nullable BsonDocument after, boolean replaces) {
   public boolean isNone() {
-    return before == null || after == null
+    return (before == null || after == null)
         ? Objects.equals(before, after)
         : Collation.areIdentical(before, after);
   }

@@ -52,9 +52,16 @@ public final class ChangeLog {
     }
   }
 
-  void record(DatabaseTransaction transaction, List<Map.Entry<Namespace, Change>> changes, Catalog catalog) {
+  void record(
+      DatabaseTransaction transaction,
+      List<Map.Entry<Namespace, Change>> changes,
+      Catalog catalog) {
     if (clock.millis() < recordsUntil) {
-      changes.forEach(change -> put(transaction, change.getValue().event(change.getKey(), catalog.keepsImages(change.getKey()))));
+      changes.forEach(
+          change ->
+              put(
+                  transaction,
+                  change.getValue().event(change.getKey(), catalog.keepsImages(change.getKey()))));
     }
   }
 
@@ -111,7 +118,8 @@ public final class ChangeLog {
                                 () ->
                                     Code.CHANGE_STREAM_HISTORY_LOST.of(
                                         "changes are kept for a day")));
-              } else if (!change.collection().contains("$")) {
+              } else if (!change.collection().contains("$")
+                  && database.collectionNumber(change.collection()) >= 0) {
                 operations.merge(
                     List.of(change.collection(), change.id()),
                     operation,

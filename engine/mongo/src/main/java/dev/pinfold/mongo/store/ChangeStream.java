@@ -1,6 +1,5 @@
 package dev.pinfold.mongo.store;
 
-import org.bson.BsonValue;
 import dev.pinfold.documents.transaction.CommittedChanges;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Fields;
@@ -15,6 +14,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonNull;
 import org.bson.BsonString;
 import org.bson.BsonTimestamp;
+import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /// Follows the changes of a collection, a database or all. A token is the database, the last commit
@@ -36,11 +36,13 @@ public final class ChangeStream {
 
   /// @param watched with an empty name for all collections, or all databases
   public ChangeStream(Store store, Namespace watched, Fields options) {
-    Code.NOT_IMPLEMENTED.unless(!options.flag("showExpandedEvents"), "Pinfold has no expanded events");
+    Code.NOT_IMPLEMENTED.unless(
+        !options.flag("showExpandedEvents"), "Pinfold has no expanded events");
     this.store = store;
     this.watched = watched;
     this.before = options.choice("fullDocumentBeforeChange", "off", "whenAvailable", "required");
-    this.after = options.choice("fullDocument", "default", "updateLookup", "whenAvailable", "required");
+    this.after =
+        options.choice("fullDocument", "default", "updateLookup", "whenAvailable", "required");
     store.changes().watch();
     this.position =
         options.has("startAtOperationTime")
@@ -129,9 +131,17 @@ public final class ChangeStream {
     whole.putAll(event);
     String operation = event.getString("operationType").getValue();
     image(whole, "after", "fullDocument", operation.equals("update") ? after : "off");
-    image(whole, "before", "fullDocumentBeforeChange", operation.matches("update|replace|delete") ? before : "off");
-    if (operation.matches(after.equals("updateLookup") ? "insert|replace|update" : "insert|replace") && !event.containsKey("fullDocument")) {
-      whole.put("fullDocument", Objects.requireNonNullElse(store.get(of, Ids.key(Ids.of(event.getDocument("documentKey")))), BsonNull.VALUE));
+    image(
+        whole,
+        "before",
+        "fullDocumentBeforeChange",
+        operation.matches("update|replace|delete") ? before : "off");
+    if (operation.matches(after.equals("updateLookup") ? "insert|replace|update" : "insert|replace")
+        && !event.containsKey("fullDocument")) {
+      whole.put(
+          "fullDocument",
+          Objects.requireNonNullElse(
+              store.get(of, Ids.key(Ids.of(event.getDocument("documentKey")))), BsonNull.VALUE));
     }
     return whole;
   }
@@ -139,7 +149,8 @@ public final class ChangeStream {
   /// Shows a recorded image under its name, if it is wanted.
   private static void image(BsonDocument event, String recorded, String shown, String wanted) {
     BsonValue image = event.remove(recorded);
-    Code.NO_MATCHING_DOCUMENT.unless(image != null || !wanted.equals("required"), "the image of this change was not kept");
+    Code.NO_MATCHING_DOCUMENT.unless(
+        image != null || !wanted.equals("required"), "the image of this change was not kept");
     if (wanted.matches("whenAvailable|required")) {
       event.put(shown, Objects.requireNonNullElse(image, BsonNull.VALUE));
     }

@@ -12,9 +12,11 @@ import dev.pinfold.mongo.values.Fields;
 import dev.pinfold.mongo.values.Values;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
@@ -117,13 +119,20 @@ public record Indexes(Catalog catalog) {
                   "Pinfold has no text, geospatial or wildcard indexes");
               paths.add(Ids.path(Values.path(path)));
             });
+    if (!index.flag("unique")) {
+      // Two paths into one array would be refused as parallel; the first finds well enough.
+      Set<Path.Segment> members = new HashSet<>();
+      paths.removeIf(path -> !members.add(path.segments().getFirst()));
+    }
     boolean sparse = isSparse(namespace, index);
     catalog.note(namespace, name, index.all());
     // What an interrupted build has left. The index is listed only when both are whole.
     collection.dropIndex(name + ENDS);
     if (index.has("expireAfterSeconds")) {
       Code.CANNOT_CREATE_INDEX.unless(
-          paths.size() == 1 && !index.has("partialFilterExpression") && !index.flag("unique"),
+          index.document("key").size() == 1
+              && !index.has("partialFilterExpression")
+              && !index.flag("unique"),
           "an index by which documents end has one path, and is neither partial nor unique");
       collection.createIndex(
           name + ENDS,

@@ -125,7 +125,9 @@ record Pushdown(Schema schema, Collation collation, BooleanSupplier hasIds) {
         FilterParser.parse(
             new String(
                 StoredJson.write(
-                    new BsonDocument(path.toString().replaceFirst("^\\$id", "\"$0\""), new BsonDocument(operator, value))),
+                    new BsonDocument(
+                        path.toString().replaceFirst("^\\$id", "\"$0\""),
+                        new BsonDocument(operator, value))),
                 UTF_8)));
   }
 

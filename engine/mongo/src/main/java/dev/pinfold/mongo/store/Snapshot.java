@@ -98,7 +98,16 @@ final class Snapshot implements AutoCloseable {
       Namespace namespace, Selection selection, Explanation plan, Stream<BsonDocument> documents) {
     IndexScan ids = plan.plan().equals("scan") ? ids(namespace) : null;
     if (ids != null) {
-      documents.close();
+      // A scan is several times as fast as the index of ids, and may find only a few.
+      try (documents) {
+        List<BsonValue> first =
+            selection.filter().isEmpty()
+                ? null
+                : selection.matching(documents).limit(FEW + 1).map(Ids::of).toList();
+        if (first != null && first.size() <= FEW) {
+          return ofIds(first, key -> get(namespace, key));
+        }
+      }
       IndexCursor cursor = guarded(ids::open);
       return selection.matching(
           stream(() -> cursor.next() ? get(namespace, cursor.id()) : null, cursor::close));

@@ -30,6 +30,8 @@ public interface Workspace {
   /// Changes a document, if it is there and matches; else returns null.
   @Nullable Change edit(Namespace namespace, BsonValue id, Edit edit);
 
+  /// What is to become of a document.
+  ///
   /// @param update null to delete
   /// @param check refuses a result; null if nobody looks at the whole of it
   record Edit(

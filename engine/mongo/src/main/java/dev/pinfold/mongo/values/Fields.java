@@ -58,7 +58,9 @@ public record Fields(String of, BsonDocument all) {
   /// One of some words, the first unless another is given.
   public String choice(String name, String... known) {
     BsonValue given = has(name) ? value(name) : Values.of(known[0]);
-    Code.NOT_IMPLEMENTED.unless(given.isString() && List.of(known).contains(Values.text(given)), "for " + name + " Pinfold has " + String.join(", ", known));
+    Code.NOT_IMPLEMENTED.unless(
+        given.isString() && List.of(known).contains(Values.text(given)),
+        "for " + name + " Pinfold has " + String.join(", ", known));
     return Values.text(given);
   }
 }

@@ -52,13 +52,6 @@ public final class ClickHouseSink implements Sink.Rebuildable {
       placements Array(Tuple(peer String, status String, attempts Int32, error String, since DateTime64(3, 'UTC')))
       """;
 
-  private static final String TABLE =
-      """
-      CREATE TABLE IF NOT EXISTS %s (%s, stamp Int64, removed UInt8, progress String)
-      ENGINE = ReplacingMergeTree(stamp) ORDER BY %s
-      SETTINGS index_granularity = 1024, fsync_after_insert = 1, fsync_part_directory = 1
-      """;
-
   private static final String PRESENT =
       "SELECT * EXCEPT (stamp, removed, progress) FROM %s FINAL WHERE removed = 0";
 
@@ -116,10 +109,15 @@ public final class ClickHouseSink implements Sink.Rebuildable {
 
   private Copy table(String suffix) throws IOException {
     run(
-        TABLE.formatted(
-            name + suffix,
-            kind == Row.Kind.PINS ? PINS : "id String, document String",
-            kind.key()));
+        """
+      CREATE TABLE IF NOT EXISTS %s (%s, stamp Int64, removed UInt8, progress String)
+      ENGINE = ReplacingMergeTree(stamp) ORDER BY %s
+      SETTINGS index_granularity = 1024, fsync_after_insert = 1, fsync_part_directory = 1
+      """
+            .formatted(
+                name + suffix,
+                kind == Row.Kind.PINS ? PINS : "id String, document String",
+                kind.key()));
     return new Rows(name + suffix);
   }
 

@@ -62,7 +62,22 @@ public final class Feed implements AutoCloseable {
     thread = Thread.ofPlatform().name("feed-" + plan.name()).daemon().start(() -> run(isShared));
   }
 
+  /// Keeps the lease during a step that takes longer than it lasts.
+  private void keepLease(BooleanSupplier isShared) {
+    while (!closed) {
+      try {
+        if (isShared.getAsBoolean()) {
+          lease.keep(status);
+        }
+      } catch (ProblemException e) {
+        status = status.with(status.state(), Copies.reason(e));
+      }
+      LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+    }
+  }
+
   private void run(BooleanSupplier isShared) {
+    Thread keeper = Thread.startVirtualThread(() -> keepLease(isShared));
     try {
       while (!closed) {
         long wait = Math.min(LOOK_AGAIN.toNanos(), step(isShared.getAsBoolean()));
@@ -71,6 +86,9 @@ public final class Feed implements AutoCloseable {
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
     } finally {
+      closed = true;
+      LockSupport.unpark(keeper);
+      Threads.join(keeper);
       end();
     }
   }

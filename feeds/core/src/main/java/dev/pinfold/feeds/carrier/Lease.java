@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// Says which of the servers of a store carries a feed, and tells the others how it is. It is taken
 /// over when it has not changed for a while, so clocks need not agree.
 ///
-/// Used by one thread.
+/// Safe for use by many threads.
 final class Lease {
   private static final String KIND = "leases";
   private static final Duration RENEW = Duration.ofSeconds(2);
@@ -32,7 +32,7 @@ final class Lease {
   /// Takes or renews it.
   ///
   /// @return null if it is this server's; else the status that its holder tells
-  @Nullable FeedStatus claim(FeedStatus status) {
+  synchronized @Nullable FeedStatus claim(FeedStatus status) {
     long now = System.nanoTime();
     Stored last = seen;
     if (last == null || now - askedNanos >= RENEW.toNanos()) {
@@ -47,6 +47,13 @@ final class Lease {
     return last.holder().equals(self) ? null : last.status();
   }
 
+  /// Renews it, if it is this server's.
+  synchronized void keep(FeedStatus status) {
+    if (seen != null && seen.holder().equals(self)) {
+      claim(status);
+    }
+  }
+
   private boolean isFree(Stored stored, long now) {
     return stored.holder().isEmpty()
         || stored.holder().equals(self)
@@ -54,7 +61,7 @@ final class Lease {
   }
 
   /// Lets another server take it at once.
-  void release() {
+  synchronized void release() {
     if (seen != null && seen.holder().equals(self)) {
       seen = replace(seen, "", seen.status());
     }

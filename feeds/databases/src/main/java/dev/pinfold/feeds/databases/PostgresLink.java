@@ -11,6 +11,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.regex.Pattern;
 import org.postgresql.Driver;
@@ -42,8 +43,9 @@ final class PostgresLink implements Closeable {
     }
     try {
       this.connection =
-          new Driver()
-              .connect("jdbc:postgresql:" + remote.url().getRawSchemeSpecificPart(), options);
+          Objects.requireNonNull(
+              new Driver()
+                  .connect("jdbc:postgresql:" + remote.url().getRawSchemeSpecificPart(), options));
       connection.setAutoCommit(false);
     } catch (SQLException e) {
       throw new IOException(remote + ": " + e.getMessage(), e);

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The `pinfold` command of the class path, which may be that of a release, as a process.
-final class Program {
+public final class Program {
 
   private Program() {}
 
@@ -24,10 +24,9 @@ final class Program {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-Xmx512m",
-                "--enable-native-access=ALL-UNNAMED",
-                "-cp",
-                classPath(),
-                "dev.pinfold.cli.Pinfold"));
+                "--enable-native-access=ALL-UNNAMED"));
+    command.addAll(classes());
+    command.add("dev.pinfold.cli.Pinfold");
     command.addAll(arguments);
     ProcessBuilder program = new ProcessBuilder(command);
     // What somebody has set for a server of their own is not for these.
@@ -53,6 +52,19 @@ final class Program {
     } finally {
       Files.delete(errors);
     }
+  }
+
+  /// The jar with the archive of its classes if the build has made one; else the class path.
+  public static List<String> classes() {
+    String archive = System.getProperty("pinfold.classes");
+    return archive == null
+        ? List.of("-cp", classPath())
+        : List.of(
+            "-XX:SharedArchiveFile=" + archive,
+            "-Xlog:disable",
+            "-Xlog:all=warning,aot*=off,cds*=off:stderr",
+            "-cp",
+            Path.of(archive).resolveSibling("pinfold.jar").toString());
   }
 
   /// Without the classes of the tests and what only they need to run.

@@ -35,12 +35,11 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.neo4j.driver.GraphDatabase;
 
 /// A first copy to each system, against one client that sends rows from memory in the largest
@@ -165,14 +164,12 @@ record SinksPart(Plan plan, PinSets sets, Report report) {
   }
 
   private static double bulk(Source source, Sink sink) throws IOException {
+    List<Page<Row>> pages = new ArrayList<>(List.of(source.page(null, sink.pace().most())));
+    while (pages.getLast().next() != null) {
+      pages.add(source.page(pages.getLast().next(), sink.pace().most()));
+    }
     List<List<Row>> batches =
-        Stream.iterate(
-                source.page(null, sink.pace().most()),
-                Objects::nonNull,
-                page -> page.next() == null ? null : source.page(page.next(), sink.pace().most()))
-            .map(Page::items)
-            .filter(rows -> !rows.isEmpty())
-            .toList();
+        pages.stream().map(Page::items).filter(rows -> !rows.isEmpty()).toList();
     long start = System.nanoTime();
     try (sink;
         Copy copy = sink.open()) {
