@@ -50,7 +50,7 @@ quick_tests() {
     NICENESS=5 run_tests -T 2 test -pl "$others" </dev/null &
   fi
   jobs+=($!)
-  NICENESS=5 lint -Dlint.productOnly=true </dev/null &
+  NICENESS=5 lint -Dlint.quick=true -XX:TieredStopAtLevel=1 </dev/null &
   jobs+=($!)
   set +m
   trap 'kill -- "${jobs[@]/#/-}" 2>/dev/null' INT TERM

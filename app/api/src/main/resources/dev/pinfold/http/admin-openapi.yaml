@@ -2147,7 +2147,7 @@ paths:
                       properties:
                         key: {type: string}
                         reason: {type: string}
-                        row: {type: object}
+                        row: {type: string, contentMediaType: application/json}
         default:
           $ref: "#/components/responses/Problem"
   /v1/feeds/{name}/pause:

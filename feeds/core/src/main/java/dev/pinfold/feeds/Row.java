@@ -30,6 +30,11 @@ public sealed interface Row permits PinRow, DocumentRow {
   /// Writes its members, without braces around them.
   void members(JsonGenerator json) throws IOException;
 
+  /// An object of its members.
+  default String json() {
+    return RowJson.tree(this::members).toString();
+  }
+
   /// Writes its members for a table with fixed columns.
   default void columns(JsonGenerator json) throws IOException {
     members(json);

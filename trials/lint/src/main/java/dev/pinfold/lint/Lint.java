@@ -44,6 +44,11 @@ public final class Lint {
               + " -Xep:RefactorSwitch:OFF -Xep:EnumOrdinal:OFF -Xep:NonApiType:OFF"
               + " -Xep:IntLongMath:OFF");
 
+  /// For the quick tests: the other checks of Error Prone take most of the time.
+  private static final List<String> QUICK =
+      List.of(
+          PRODUCT.getFirst(), ERROR_PRONE + " -XepDisableAllChecks -Xep:GuardedBy:ERROR" + NULLS);
+
   private static final List<String> BENCHMARKS =
       List.of("-Xlint:none", ERROR_PRONE + " -XepDisableAllWarnings" + NULLS);
 
@@ -60,13 +65,13 @@ public final class Lint {
   /// Checks modules that are compiled, and have their `target/classpath`.
   public static void main(String[] modules) throws IOException {
     boolean passed = true;
-    boolean all = !Boolean.getBoolean("lint.productOnly");
+    boolean all = !Boolean.getBoolean("lint.quick");
     for (String module : modules) {
-      if (all || !module.matches("(trials|testbeds)/.*|.*/(verify|testkit)")) {
-        passed &= check(Path.of(module), "main", module.endsWith("/bench") ? BENCHMARKS : PRODUCT);
-      }
       if (all) {
+        passed &= check(Path.of(module), "main", module.endsWith("/bench") ? BENCHMARKS : PRODUCT);
         passed &= check(Path.of(module), "test", TESTS);
+      } else if (!module.matches("(trials|testbeds)/.*|.*/(verify|testkit)")) {
+        passed &= check(Path.of(module), "main", QUICK);
       }
     }
     System.exit(passed ? 0 : 1);
@@ -96,10 +101,12 @@ public final class Lint {
     ByteArrayOutputStream said = new ByteArrayOutputStream();
     int status = ToolProvider.getSystemJavaCompiler().run(null, said, said, arguments);
     said.writeTo(System.err);
-    if (status != 0 || (rules.equals(PRODUCT) && said.size() > 0)) {
+    if (status != 0 || (rules.contains(PRODUCT.getFirst()) && said.size() > 0)) {
       return false;
     }
-    Files.setLastModifiedTime(Files.write(stamp, new byte[0]), begun);
+    if (!rules.equals(QUICK)) {
+      Files.setLastModifiedTime(Files.write(stamp, new byte[0]), begun);
+    }
     return true;
   }
 

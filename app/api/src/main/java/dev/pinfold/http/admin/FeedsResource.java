@@ -1,7 +1,6 @@
 package dev.pinfold.http.admin;
 
 import dev.pinfold.feeds.Row;
-import dev.pinfold.feeds.RowJson;
 import dev.pinfold.feeds.carrier.Feed;
 import dev.pinfold.feeds.carrier.FeedStatus;
 import dev.pinfold.http.Exchange;
@@ -14,7 +13,6 @@ import dev.pinfold.pins.service.AuditEvent;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -88,9 +86,7 @@ record FeedsResource(Supplier<Feeds> feeds, Clock clock, Audit audit) {
                     json.beginObject().text("key", refused.key()).text("reason", refused.reason());
                     Row row = refused.row();
                     if (row != null) {
-                      json.name("row")
-                          .value(
-                              RowJson.MAPPER.convertValue(RowJson.tree(row::members), Map.class));
+                      json.text("row", row.json());
                     }
                     json.endObject();
                   });

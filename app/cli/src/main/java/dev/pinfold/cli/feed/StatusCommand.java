@@ -60,7 +60,12 @@ final class StatusCommand implements Callable<Integer> {
       output.thing(
           refused,
           key,
-          "refused:  " + key + ": " + refused.path("reason").asText() + " " + refused.path("row"));
+          "refused:  "
+              + key
+              + ": "
+              + refused.path("reason").asText()
+              + " "
+              + refused.path("row").asText());
     }
     return (feed.has("failure") || !feed.path("alerts").isEmpty()
             ? ExitCode.NOT_FOUND

@@ -19,7 +19,7 @@ record RunningServer(HttpProbe probe, AdminConfig admin) {
   /// Enough for as many peers as a server takes.
   private static final JsonLimits LIMITS = new JsonLimits(64 << 20, 32, 1 << 18);
 
-  /// How its cluster, its peers and its backup are.
+  /// How its cluster, its peers, its backup and its feeds are.
   List<Finding> examine(boolean replicated) {
     List<Finding> findings = new ArrayList<>();
     if (replicated) {
@@ -32,6 +32,7 @@ record RunningServer(HttpProbe probe, AdminConfig admin) {
     }
     if (ask("/v1/peers", PeerCheck.SUBJECT, "pinfold peer ls", PeerCheck::judge, findings)) {
       ask("/v1/backup", BackupCheck.SUBJECT, "pinfold backup status", BackupCheck::judge, findings);
+      ask("/v1/feeds", FeedCheck.SUBJECT, "pinfold feed ls", FeedCheck::judge, findings);
     }
     return findings;
   }

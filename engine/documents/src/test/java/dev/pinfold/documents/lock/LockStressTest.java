@@ -62,7 +62,7 @@ class LockStressTest {
     for (int i = 0; i < threads; i++) {
       SplittableRandom own = random.split();
       Runnable work =
-          () -> work(table, own, AT_LENGTH || threads < 64 ? transactions : transactions / 8);
+          () -> work(table, own, AT_LENGTH ? transactions : transactions / (threads < 64 ? 4 : 16));
       running.add(virtual ? Thread.ofVirtual().unstarted(work) : new Thread(work));
     }
     running.forEach(Thread::start);

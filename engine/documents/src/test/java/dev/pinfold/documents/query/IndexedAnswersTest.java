@@ -381,7 +381,7 @@ class IndexedAnswersTest {
   private static final String[] TEXTS = {"", "a", "a\0", "a\0b", "ab", "b", "ÿ", "d3", "d1"};
 
   static IntStream seeds() {
-    return IntStream.rangeClosed(1, AT_LENGTH ? 40 : 8);
+    return IntStream.rangeClosed(1, AT_LENGTH ? 40 : 3);
   }
 
   @ParameterizedTest

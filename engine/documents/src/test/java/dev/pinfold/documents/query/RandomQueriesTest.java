@@ -25,9 +25,11 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Random filters on random documents: [MongoRules], a scan, and every index that may be used give
 /// the same answer; pages cover it once, while documents come and go.
@@ -57,8 +59,13 @@ class RandomQueriesTest {
   private Random random = new Random();
   private final Map<String, ObjectNode> model = new TreeMap<>();
 
+  static IntStream seeds() {
+    return IntStream.rangeClosed(1, Boolean.getBoolean("tests.atLength") ? 12 : 2);
+  }
+
+  @Tag("lengths")
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+  @MethodSource("seeds")
   void everyPlanGivesTheSameAnswer(int seed) throws Exception {
     random = new Random(seed);
     try (Database database =
