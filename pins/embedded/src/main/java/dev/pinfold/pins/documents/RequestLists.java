@@ -44,6 +44,9 @@ final class RequestLists {
   /// The newest documents to search for a part of a name, before the index of names.
   private static final int LOOK_MAX = 500;
 
+  /// With so many matches among each [#LOOK_MAX], a long page is filled sooner by reading on.
+  private static final int COMMON = 50;
+
   private final Database database;
 
   RequestLists(Database database) {
@@ -172,8 +175,10 @@ final class RequestLists {
       }
     }
     try (Newest newest = Leading.open(view, query, behind)) {
-      if (page.addAll(newest, LOOK_MAX)) {
-        return;
+      for (int rounds = 0; page.found.size() >= rounds * COMMON; rounds++) {
+        if (page.addAll(newest, LOOK_MAX)) {
+          return;
+        }
       }
     }
     Newest.Place last = page.last == null ? behind : page.last;

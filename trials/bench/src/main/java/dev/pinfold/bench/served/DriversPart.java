@@ -3,6 +3,7 @@ package dev.pinfold.bench.served;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
+import de.bwaldvogel.mongo.MongoVersion;
 import de.bwaldvogel.mongo.backend.memory.MemoryBackend;
 import dev.pinfold.bench.InTurn;
 import dev.pinfold.bench.Report;
@@ -40,6 +41,19 @@ record DriversPart(Plan plan, PinSets sets, Report report) {
     void run(int client) throws SQLException;
   }
 
+  /// The oldest version that the driver speaks to.
+  private record Accepted() implements MongoVersion {
+    @Override
+    public List<Integer> getVersionArray() {
+      return List.of(4, 2, 0);
+    }
+
+    @Override
+    public int getWireVersion() {
+      return 8;
+    }
+  }
+
   private static Document fields(int count) {
     Document document = new Document();
     IntStream.range(0, count).forEach(field -> document.put("f" + field, field));
@@ -48,7 +62,7 @@ record DriversPart(Plan plan, PinSets sets, Report report) {
 
   void run() throws Exception {
     de.bwaldvogel.mongo.MongoServer inMemory =
-        new de.bwaldvogel.mongo.MongoServer(new MemoryBackend());
+        new de.bwaldvogel.mongo.MongoServer(new MemoryBackend().version(new Accepted()));
     inMemory.bind("127.0.0.1", 0);
     try (Database database = Database.open(sets.empty("documents"));
         MongoServer server =

@@ -40,14 +40,20 @@ record SearchPart(Plan plan, PinSets sets, Report report) {
             "");
       }
       String token = server.token(PinSets.OWNER);
+      LongFunction<byte[]> words =
+          new ListKinds("", n -> "q=DATASET+" + n + ".c").requests("/v1/search?", "", pins);
+      // All kinds in turn, so that none has its code compiled anew while it is measured.
+      for (int round = 0; round < 4; round++) {
+        warm(server.adminPort(), words);
+        for (ListKinds kind : kinds) {
+          warm(server.pinningPort(), kind.requests("/pins?", token, pins));
+        }
+      }
       for (ListKinds kind : kinds) {
         medians.put(
             kind, time(kind.words(), server.pinningPort(), kind.requests("/pins?", token, pins)));
       }
-      time(
-          "search, two words",
-          server.adminPort(),
-          new ListKinds("", n -> "q=DATASET+" + n + ".c").requests("/v1/search?", "", pins));
+      time("search, two words", server.adminPort(), words);
     }
     report.figure(
         Plan.Part.SEARCH,
@@ -91,9 +97,14 @@ record SearchPart(Plan plan, PinSets sets, Report report) {
     return nanos.stream().sorted().toList().get(nanos.size() / 2) / 1e6;
   }
 
+  private void warm(int port, LongFunction<byte[]> requests)
+      throws IOException, InterruptedException {
+    new OpenLoop(port, 1, 0, plan.phase().dividedBy(6)).run(index -> requests.apply(-1 - index));
+  }
+
   private double time(String words, int port, LongFunction<byte[]> requests)
       throws IOException, InterruptedException {
-    new OpenLoop(port, 1, 0, plan.phase().dividedBy(2)).run(index -> requests.apply(-1 - index));
+
     OpenLoop.Result result = new OpenLoop(port, 8, 50, plan.phase()).run(requests);
     report.figure(
         Plan.Part.SEARCH,

@@ -177,17 +177,26 @@ record Entry(String key, PinRequest request) {
     return SipHash.hash(seed, 0, bytes, 0, bytes.length);
   }
 
-  /// Tests a value for what terms leave open.
+  /// Tests of a value for what terms leave open. Without any, values are not read.
   ///
   /// @param outdated hashes of the CIDs whose documents do not count
-  static Predicate<BytesRef> residual(RequestQuery query, Set<Long> outdated) {
-    Predicate<String> named = query.name() == null ? _ -> true : query.name().matcher();
-    List<Byte> letters = query.priorities().stream().map(Entry::letter).toList();
-    return value ->
-        (letters.isEmpty() || letters.contains(value.bytes[value.offset + PRIORITY_AT]))
-            && named.test(
-                new String(value.bytes, value.offset + NAME_AT, value.length - NAME_AT, UTF_8))
-            && !outdated.contains(ByteBuffer.wrap(value.bytes).getLong(value.offset));
+  static List<Predicate<BytesRef>> residual(RequestQuery query, Set<Long> outdated) {
+    List<Predicate<BytesRef>> tests = new ArrayList<>();
+    if (!query.priorities().isEmpty()) {
+      List<Byte> letters = query.priorities().stream().map(Entry::letter).toList();
+      tests.add(value -> letters.contains(value.bytes[value.offset + PRIORITY_AT]));
+    }
+    if (query.name() != null) {
+      Predicate<String> named = query.name().matcher();
+      tests.add(
+          value ->
+              named.test(
+                  new String(value.bytes, value.offset + NAME_AT, value.length - NAME_AT, UTF_8)));
+    }
+    if (!outdated.isEmpty()) {
+      tests.add(value -> !outdated.contains(ByteBuffer.wrap(value.bytes).getLong(value.offset)));
+    }
+    return tests;
   }
 
   /// Hands terms to the writer as they are.

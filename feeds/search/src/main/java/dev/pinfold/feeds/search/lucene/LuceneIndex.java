@@ -107,7 +107,7 @@ public final class LuceneIndex implements RequestIndex {
       if (recent == null) {
         return null;
       }
-      Predicate<BytesRef> residual = Entry.residual(query, recent.keySet());
+      List<Predicate<BytesRef>> residual = Entry.residual(query, recent.keySet());
       List<Matches> segments = new ArrayList<>();
       for (LeafReaderContext leaf : moment.reader().leaves()) {
         segments.add(new Matches(leaf.reader(), query, range, residual));

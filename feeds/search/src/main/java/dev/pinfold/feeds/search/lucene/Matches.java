@@ -36,12 +36,12 @@ final class Matches {
   private final LeafReader segment;
   private final @Nullable Bits live;
   private final BinaryDocValues values;
-  private final Predicate<BytesRef> residual;
+  private final List<Predicate<BytesRef>> residual;
   private final DocIdSetIterator candidates;
   private final int first;
   private final int end;
 
-  Matches(LeafReader segment, RequestQuery query, IdRange range, Predicate<BytesRef> residual)
+  Matches(LeafReader segment, RequestQuery query, IdRange range, List<Predicate<BytesRef>> residual)
       throws IOException {
     this.segment = segment;
     this.live = segment.getLiveDocs();
@@ -57,13 +57,22 @@ final class Matches {
     for (int document = candidates.docID() < 0 ? candidates.advance(first) : candidates.nextDoc();
         document < end;
         document = candidates.nextDoc()) {
-      if ((live == null || live.get(document))
-          && values.advanceExact(document)
-          && residual.test(values.binaryValue())) {
+      if ((live == null || live.get(document)) && (residual.isEmpty() || passes(document))) {
         return true;
       }
     }
     return false;
+  }
+
+  private boolean passes(int document) throws IOException {
+    values.advance(document);
+    BytesRef value = values.binaryValue();
+    for (Predicate<BytesRef> test : residual) {
+      if (!test.test(value)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   RequestId id() throws IOException {
