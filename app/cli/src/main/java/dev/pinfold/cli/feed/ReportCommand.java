@@ -116,6 +116,13 @@ public final class ReportCommand implements Callable<Integer> {
     ParquetFiles files = Sinks.files(feed());
     try (Target _ = files.target();
         Report report = Report.over(files, days.getFirst(), days.getLast())) {
+      if (!files.areWhole()) {
+        common
+            .output()
+            .note(
+                Json.object("whole", false),
+                "the answer may lack pins: the feed has not copied all yet, or files are missing");
+      }
       List<String> columns = report.ask(select);
       if (to == null) {
         table(report, columns);

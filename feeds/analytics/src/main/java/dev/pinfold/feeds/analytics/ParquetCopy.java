@@ -30,9 +30,6 @@ import org.jspecify.annotations.Nullable;
 final class ParquetCopy implements Copy {
   private static final long LINES_BYTES_MAX = 256 << 20;
 
-  /// @param files how many there were: with fewer, the progress does not hold
-  record Saved(String progress, int files) {}
-
   private final ParquetFiles files;
   private final Row.Kind kind;
   private final Path scratch;
@@ -58,21 +55,15 @@ final class ParquetCopy implements Copy {
     this.duck = new Duck(scratch, 1, "512MB");
   }
 
-  private String progressName() {
-    return "_feeds/" + files.folder() + ".json";
-  }
-
   @Override
   public @Nullable String progress() throws IOException {
-    byte[] json = files.target().get(progressName());
-    Saved saved = json == null ? null : RowJson.read(json, Saved.class);
-    return saved == null || files.names().size() < saved.files() ? null : saved.progress();
+    return files.progress();
   }
 
   @Override
   public void save(String progress, long stamp) throws IOException {
     flush();
-    files.target().put(progressName(), RowJson.write(new Saved(progress, count)));
+    files.save(progress, count);
   }
 
   @Override

@@ -3,6 +3,8 @@ package dev.pinfold.feeds.analytics;
 import dev.pinfold.backup.targets.DirectoryTarget;
 import dev.pinfold.backup.targets.Target;
 import dev.pinfold.feeds.Row;
+import dev.pinfold.feeds.RowJson;
+import dev.pinfold.feeds.carrier.Feed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -10,6 +12,7 @@ import java.nio.file.Path;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// The files of a feed: `FOLDER/DAY-STAMP.parquet`, never changed once they are there.
 public record ParquetFiles(Target target, String folder) {
@@ -38,6 +41,29 @@ public record ParquetFiles(Target target, String folder) {
 
   List<String> names() throws IOException {
     return target.list(folder).keySet().stream().filter(NAME.asMatchPredicate()).toList();
+  }
+
+  /// @param files how many there were: with fewer, the progress does not hold
+  record Saved(String progress, int files) {}
+
+  private String progressName() {
+    return "_feeds/" + folder + ".json";
+  }
+
+  void save(String progress, int files) throws IOException {
+    target.put(progressName(), RowJson.write(new Saved(progress, files)));
+  }
+
+  @Nullable String progress() throws IOException {
+    byte[] json = target.get(progressName());
+    Saved saved = json == null ? null : RowJson.read(json, Saved.class);
+    return saved == null || names().size() < saved.files() ? null : saved.progress();
+  }
+
+  /// Whether their feed has copied all rows, and none of its files is missing.
+  public boolean areWhole() throws IOException {
+    String progress = progress();
+    return progress != null && Feed.isWhole(progress);
   }
 
   /// A file on this machine: where it lies, or a copy in a directory.

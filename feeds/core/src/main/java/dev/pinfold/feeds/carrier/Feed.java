@@ -148,6 +148,11 @@ public final class Feed implements AutoCloseable {
     }
   }
 
+  /// Whether the progress that a sink has is that of a copy with all rows.
+  public static boolean isWhole(String progress) {
+    return Progress.parse(progress).whole();
+  }
+
   public FeedPlan plan() {
     return plan;
   }

@@ -1,7 +1,9 @@
 package dev.pinfold.feeds.verify;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.base.ProblemException;
@@ -90,5 +92,8 @@ final class ReportTest extends WithPins {
             assertThrows(ProblemException.class, () -> report.ask(sql)).problem().code());
       }
     }
+    assertTrue(sink.files().areWhole());
+    Files.delete(lake.resolve(sink.files().target().list("pins").firstKey()));
+    assertFalse(sink.files().areWhole());
   }
 }

@@ -27,6 +27,7 @@ record CachesPart(Plan plan, PinSets sets, Report report) {
       List<String> cql =
           List.of(
               "--store=cql",
+              "--instant-peers=2",
               "--set=cql.development=true",
               "--cql-hosts=" + node.getAddress().getHostAddress() + ":" + node.getPort());
       String[] cached =
