@@ -48,6 +48,8 @@ final class AgainstMongoTest {
         Stream.of("{a: 1}", "{'b.x': 1}", "{n: 1, d: -1}", "{d: 1}")
             .forEach(key -> both.getLast().getCollection("c").createIndex(BsonDocument.parse(key)));
         reads(chance);
+        // Both refuse a document with arrays at two paths of an index.
+        both.getFirst().getCollection("c").createIndex(BsonDocument.parse("{n: 1, d: -1}"));
         writes(chance);
       }
       assertEquals(List.of(), ours.database.check(false, _ -> {}).findings());
@@ -144,10 +146,16 @@ final class AgainstMongoTest {
             .map(found -> found.asDocument().toJson(TYPED))
             .toList();
       }
+      // MongoDB counts a NaN that stays one as changed. The documents are compared in any case.
+      boolean computes = command.contains("$mul") || command.contains("$inc");
       return List.of(
           answer.containsKey("writeErrors")
               ? "fails"
-              : answer.get("n") + " " + answer.get("nModified") + " " + answer.get("upserted"));
+              : answer.get("n")
+                  + " "
+                  + (computes ? "" : answer.get("nModified"))
+                  + " "
+                  + answer.get("upserted"));
     } catch (MongoCommandException e) {
       return List.of(e.getCode() == 1 ? "a defect" : "fails");
     }
