@@ -20,8 +20,8 @@ import dev.pinfold.documents.transaction.Part;
 import dev.pinfold.documents.transaction.PartReader;
 import dev.pinfold.documents.transaction.Transaction;
 import dev.pinfold.documents.value.JsonWriter;
-import dev.pinfold.documents.value.NodeNames;
 import dev.pinfold.documents.value.Path;
+import dev.pinfold.documents.value.ValueReader;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -147,6 +147,12 @@ public final class Collection {
 
   /// The document as JSON, or null. Costs one look-up if the document is one record.
   public byte @Nullable [] get(String id) {
+    ValueReader document = read(id);
+    return document == null ? null : document.json();
+  }
+
+  /// The document as it is stored, or null.
+  public @Nullable ValueReader read(String id) {
     byte[] key = engine.documentKey(state(), id);
     byte[] packed = engine.store().documents().get(key);
     if (packed == null) {
@@ -161,7 +167,7 @@ public final class Collection {
         }
       }
     }
-    return JsonWriter.toJson(packed, 0, NodeNames.ROOT, state().schema());
+    return new ValueReader(packed, state().schema());
   }
 
   /// A part of a document as JSON, or null. A path that no document has costs no look-up.

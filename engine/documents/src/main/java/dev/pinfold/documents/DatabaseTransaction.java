@@ -13,8 +13,8 @@ import dev.pinfold.documents.transaction.Part;
 import dev.pinfold.documents.transaction.Transaction;
 import dev.pinfold.documents.value.DocumentBody;
 import dev.pinfold.documents.value.JsonWriter;
-import dev.pinfold.documents.value.NodeNames;
 import dev.pinfold.documents.value.Path;
+import dev.pinfold.documents.value.ValueReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -47,9 +47,15 @@ public final class DatabaseTransaction {
 
   /// The document as JSON, or null.
   public byte @Nullable [] get(String collection, String id) {
+    ValueReader document = read(collection, id);
+    return document == null ? null : document.json();
+  }
+
+  /// The document as it is stored, or null.
+  public @Nullable ValueReader read(String collection, String id) {
     CollectionState state = collection(collection);
     byte[] packed = transaction.get(state, id);
-    return packed == null ? null : JsonWriter.toJson(packed, 0, NodeNames.ROOT, state.schema());
+    return packed == null ? null : new ValueReader(packed, state.schema());
   }
 
   /// A part of a document as JSON, or null.

@@ -1,8 +1,7 @@
 package dev.pinfold.documents;
 
 import dev.pinfold.documents.storage.RecordCursor;
-import dev.pinfold.documents.value.JsonWriter;
-import dev.pinfold.documents.value.NodeNames;
+import dev.pinfold.documents.value.ValueReader;
 
 /// Cursor over whole documents in key order, see [ReadView#scan].
 ///
@@ -42,8 +41,13 @@ public final class DocumentCursor implements AutoCloseable {
 
   /// The document as JSON.
   public byte[] json() {
+    return read().json();
+  }
+
+  /// The document as it is stored.
+  public ValueReader read() {
     check();
-    return JsonWriter.toJson(documents.value(), 0, NodeNames.ROOT, source.names());
+    return new ValueReader(documents.value(), source.names());
   }
 
   @Override

@@ -14,8 +14,7 @@ import dev.pinfold.documents.storage.Store;
 import dev.pinfold.documents.storage.Table;
 import dev.pinfold.documents.transaction.CollectionState;
 import dev.pinfold.documents.transaction.Engine;
-import dev.pinfold.documents.value.JsonWriter;
-import dev.pinfold.documents.value.NodeNames;
+import dev.pinfold.documents.value.ValueReader;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -50,12 +49,18 @@ public final class ReadView implements AutoCloseable {
 
   /// The document as JSON, or null.
   public byte @Nullable [] get(String collection, String id) {
+    ValueReader document = read(collection, id);
+    return document == null ? null : document.json();
+  }
+
+  /// The document as it is stored, or null.
+  public @Nullable ValueReader read(String collection, String id) {
     CollectionState state = engine.find(collection);
     if (state == null) {
       return null;
     }
     byte[] packed = DocumentLayout.read(view, engine.documentKey(state, id));
-    return packed == null ? null : JsonWriter.toJson(packed, 0, NodeNames.ROOT, state.schema());
+    return packed == null ? null : new ValueReader(packed, state.schema());
   }
 
   /// The documents of some ids as JSON, in their order, null for missing ones. Cheaper than one by
@@ -63,10 +68,19 @@ public final class ReadView implements AutoCloseable {
   ///
   /// @throws ProblemException `invalid_id`
   public List<byte @Nullable []> get(String collection, List<String> ids) {
-    CollectionState state = engine.find(collection);
     List<byte @Nullable []> documents = new ArrayList<>(ids.size());
+    for (ValueReader document : read(collection, ids)) {
+      documents.add(document == null ? null : document.json());
+    }
+    return documents;
+  }
+
+  /// The documents of some ids as they are stored, likewise.
+  public List<@Nullable ValueReader> read(String collection, List<String> ids) {
+    CollectionState state = engine.find(collection);
+    List<@Nullable ValueReader> documents = new ArrayList<>(ids.size());
     for (int first = 0; first < ids.size(); first += GET_MAX) {
-      List<byte[]> keys = new ArrayList<>(GET_MAX);
+      List<byte[]> keys = new ArrayList<>();
       for (String id : ids.subList(first, Math.min(ids.size(), first + GET_MAX))) {
         if (state == null) {
           documents.add(null);
@@ -81,18 +95,15 @@ public final class ReadView implements AutoCloseable {
     return documents;
   }
 
-  private void get(CollectionState state, List<byte[]> keys, List<byte @Nullable []> documents) {
+  private void get(
+      CollectionState state, List<byte[]> keys, List<@Nullable ValueReader> documents) {
     List<byte @Nullable []> records = view.get(keys);
     for (int i = 0; i < keys.size(); i++) {
       byte[] record = records.get(i);
       documents.add(
           record == null
               ? null
-              : JsonWriter.toJson(
-                  DocumentLayout.whole(view, keys.get(i), record),
-                  0,
-                  NodeNames.ROOT,
-                  state.schema()));
+              : new ValueReader(DocumentLayout.whole(view, keys.get(i), record), state.schema()));
     }
   }
 

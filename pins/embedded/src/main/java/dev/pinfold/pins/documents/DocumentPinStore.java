@@ -7,6 +7,7 @@ import dev.pinfold.documents.Database;
 import dev.pinfold.documents.ReadView;
 import dev.pinfold.documents.transaction.Change;
 import dev.pinfold.documents.transaction.CommittedChanges;
+import dev.pinfold.documents.value.ValueReader;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
@@ -157,7 +158,7 @@ public final class DocumentPinStore implements MovablePinStore {
     Rounds.checkSize(operations.size(), "operations");
     List<@Nullable Outcome> outcomes = new ArrayList<>(operations.size());
     try (ReadView view = database.readView()) {
-      Map<String, Iterator<byte @Nullable []>> documents = new HashMap<>();
+      Map<String, Iterator<@Nullable ValueReader>> documents = new HashMap<>();
       operations.stream()
           .collect(
               Collectors.groupingBy(
@@ -165,9 +166,9 @@ public final class DocumentPinStore implements MovablePinStore {
                   Collectors.mapping(OperationDocument::key, Collectors.toList())))
           .forEach(
               (collection, keys) ->
-                  documents.put(collection, view.get(collection, keys).iterator()));
+                  documents.put(collection, view.read(collection, keys).iterator()));
       for (Operation operation : operations) {
-        byte[] first =
+        ValueReader first =
             Objects.requireNonNull(documents.get(OperationDocument.collection(operation))).next();
         outcomes.add(first == null ? null : Writing.repeat(first, operation));
       }
@@ -182,7 +183,7 @@ public final class DocumentPinStore implements MovablePinStore {
 
   @Override
   public @Nullable Pin pin(Cid cid) {
-    byte[] document = database.collection(PINS).get(cid.toString());
+    ValueReader document = database.collection(PINS).read(cid.toString());
     return document == null ? null : PinDocument.decode(cid, document);
   }
 
@@ -190,9 +191,10 @@ public final class DocumentPinStore implements MovablePinStore {
   public List<@Nullable Pin> pins(List<Cid> cids) {
     List<@Nullable Pin> pins = new ArrayList<>(cids.size());
     try (ReadView view = database.readView()) {
-      List<byte @Nullable []> documents = view.get(PINS, cids.stream().map(Cid::toString).toList());
+      List<@Nullable ValueReader> documents =
+          view.read(PINS, cids.stream().map(Cid::toString).toList());
       for (int i = 0; i < cids.size(); i++) {
-        byte[] document = documents.get(i);
+        ValueReader document = documents.get(i);
         pins.add(document == null ? null : PinDocument.decode(cids.get(i), document));
       }
     }
@@ -201,7 +203,7 @@ public final class DocumentPinStore implements MovablePinStore {
 
   @Override
   public @Nullable PinRequest request(RequestId id) {
-    byte[] document = database.collection(REQUESTS).get(RequestKey.of(id));
+    ValueReader document = database.collection(REQUESTS).read(RequestKey.of(id));
     return document == null ? null : RequestDocument.decode(id, document);
   }
 
@@ -297,7 +299,7 @@ public final class DocumentPinStore implements MovablePinStore {
 
   @Override
   public List<PinEvent> events(Cid cid, int max) {
-    byte[] document = database.collection(EVENTS).get(cid.toString());
+    ValueReader document = database.collection(EVENTS).read(cid.toString());
     if (document == null) {
       return List.of();
     }

@@ -1,11 +1,8 @@
 package dev.pinfold.pins.documents;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
+import dev.pinfold.documents.value.ValueReader;
 import dev.pinfold.documents.value.ValueWriter;
 import dev.pinfold.pins.PinEvent;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,31 +46,27 @@ final class EventsDocument {
     out.end();
   }
 
-  static List<PinEvent> decode(byte[] document) {
+  static List<PinEvent> decode(ValueReader document) {
     List<PinEvent> events = new ArrayList<>();
-    try (JsonParser json = PinDocument.JSON.createParser(document)) {
-      json.nextToken();
-      while (json.nextToken() != JsonToken.END_OBJECT) {
-        String member = json.currentName();
-        json.nextToken();
-        if (!member.equals("events")) {
-          json.skipChildren();
-          continue;
-        }
-        while (json.nextToken() != JsonToken.END_ARRAY) {
+    for (ValueReader member = document.children(); member.next(); ) {
+      if (member.name().equals("events")) {
+        for (ValueReader event = member.children(); event.next(); ) {
+          ValueReader parts = event.children();
           events.add(
               new PinEvent(
-                  Instant.ofEpochMilli(json.nextLongValue(0)),
-                  PinEvent.Kind.of(json.nextIntValue(0)),
-                  json.nextIntValue(0),
-                  json.nextTextValue(),
-                  json.nextTextValue()));
-          json.nextToken();
+                  Instant.ofEpochMilli(next(parts).integer()),
+                  PinEvent.Kind.of((int) next(parts).integer()),
+                  (int) next(parts).integer(),
+                  next(parts).string(),
+                  next(parts).string()));
         }
       }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
     return events;
+  }
+
+  private static ValueReader next(ValueReader parts) {
+    parts.next();
+    return parts;
   }
 }

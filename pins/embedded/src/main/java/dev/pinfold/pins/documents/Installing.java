@@ -5,6 +5,7 @@ import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseTransaction;
 import dev.pinfold.documents.IndexCursor;
 import dev.pinfold.documents.ReadView;
+import dev.pinfold.documents.value.ValueReader;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.RequestRef;
@@ -67,7 +68,7 @@ final class Installing {
 
   private static boolean install(DatabaseTransaction transaction, PinImage image) {
     String id = image.cid().toString();
-    byte[] document = transaction.get(DocumentPinStore.PINS, id);
+    ValueReader document = transaction.read(DocumentPinStore.PINS, id);
     Pin before = document == null ? null : PinDocument.decode(image.cid(), document);
     if (before != null && before.version() >= image.version()) {
       return false;
@@ -124,7 +125,7 @@ final class Installing {
           transaction -> {
             for (PastOperation past : some) {
               String key = OperationDocument.key(past.operation());
-              if (transaction.get(DocumentPinStore.OPERATIONS, key) == null) {
+              if (transaction.read(DocumentPinStore.OPERATIONS, key) == null) {
                 transaction.put(
                     DocumentPinStore.OPERATIONS,
                     key,
@@ -152,8 +153,8 @@ final class Installing {
         if (found.size() == max) {
           return new OperationPage(found, Lists.token(last));
         }
-        byte[] document =
-            Objects.requireNonNull(view.get(DocumentPinStore.OPERATIONS, cursor.id()));
+        ValueReader document =
+            Objects.requireNonNull(view.read(DocumentPinStore.OPERATIONS, cursor.id()));
         OperationDocument.Stored stored = OperationDocument.decode(document);
         found.add(
             new PastOperation(

@@ -8,6 +8,7 @@ import dev.pinfold.documents.DocumentCursor;
 import dev.pinfold.documents.IndexCursor;
 import dev.pinfold.documents.ReadView;
 import dev.pinfold.documents.value.Path;
+import dev.pinfold.documents.value.ValueReader;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
@@ -72,7 +73,7 @@ final class Lists {
 
     @Override
     public @Nullable Pin next() {
-      return cursor.next() ? PinDocument.decode(Cid.parse(cursor.id()), cursor.json()) : null;
+      return cursor.next() ? PinDocument.decode(Cid.parse(cursor.id()), cursor.read()) : null;
     }
 
     @Override
@@ -93,7 +94,7 @@ final class Lists {
         DocumentCursor cursor =
             view.scan(DocumentPinStore.PINS, after == null ? null : after.toString())) {
       while (pins.size() < max && cursor.next()) {
-        pins.add(PinDocument.decode(Cid.parse(cursor.id()), cursor.json()));
+        pins.add(PinDocument.decode(Cid.parse(cursor.id()), cursor.read()));
       }
     }
     return pins;
@@ -119,7 +120,8 @@ final class Lists {
                 .behind(behind)
                 .open()) {
           while (cursor.next()) {
-            byte[] document = Objects.requireNonNull(view.get(DocumentPinStore.PINS, cursor.id()));
+            ValueReader document =
+                Objects.requireNonNull(view.read(DocumentPinStore.PINS, cursor.id()));
             Pin pin = PinDocument.decode(Cid.parse(cursor.id()), document);
             // A pin has an entry for each of its peers: it is listed for the first that matches.
             if (queue.peer().equals(first(pin, only, statuses))) {
@@ -127,7 +129,7 @@ final class Lists {
                 return new PinPage(pins, token(last));
               }
               pins.add(pin);
-              bytes += document.length;
+              bytes += SpecFields.bytes(document, pin.spec());
               last = cursor.position();
             }
           }
@@ -213,9 +215,9 @@ final class Lists {
         }
         for (int from = 0; from < ids.size(); from += WORK_READ) {
           List<String> some = ids.subList(from, Math.min(ids.size(), from + WORK_READ));
-          List<byte @Nullable []> documents = view.get(DocumentPinStore.PINS, some);
+          List<@Nullable ValueReader> documents = view.read(DocumentPinStore.PINS, some);
           for (int i = 0; i < some.size(); i++) {
-            byte[] document = Objects.requireNonNull(documents.get(i));
+            ValueReader document = Objects.requireNonNull(documents.get(i));
             work.add(PinDocument.decode(Cid.parse(some.get(i)), document).withoutMetadata());
           }
         }
@@ -236,7 +238,7 @@ final class Lists {
         PinRequest request =
             RequestDocument.decode(
                 RequestKey.parse(id),
-                Objects.requireNonNull(view.get(DocumentPinStore.REQUESTS, id)));
+                Objects.requireNonNull(view.read(DocumentPinStore.REQUESTS, id)));
         // The index has milliseconds only.
         if (!Objects.requireNonNull(request.spec().expireAt()).isAfter(by)) {
           due.add(request);

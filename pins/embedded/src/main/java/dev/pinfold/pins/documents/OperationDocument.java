@@ -1,7 +1,6 @@
 package dev.pinfold.pins.documents;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
+import dev.pinfold.documents.value.ValueReader;
 import dev.pinfold.documents.value.ValueWriter;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
@@ -9,8 +8,6 @@ import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.Objects;
@@ -84,31 +81,26 @@ final class OperationDocument {
     }
   }
 
-  static Stored decode(byte[] document) {
+  static Stored decode(ValueReader document) {
     byte[] hash = {};
     Instant at = Instant.EPOCH;
     Cid cid = null;
     PinRequest request = null;
     Pin pin = null;
     RequestId id = null;
-    try (JsonParser json = PinDocument.JSON.createParser(document)) {
-      json.nextToken();
-      while (json.nextToken() != JsonToken.END_OBJECT) {
-        String member = json.currentName();
-        json.nextToken();
-        switch (member) {
-          case "hash" -> hash = HexFormat.of().parseHex(json.getText());
-          case "at" -> at = Instant.ofEpochMilli(json.getLongValue());
-          case "cid" -> cid = Cid.parse(json.getText());
-          case "request" -> id = RequestKey.parse(json.getText());
-          case "made" -> request = RequestDocument.decode(Objects.requireNonNull(id), json);
-          case "pin" -> pin = PinDocument.decode(Objects.requireNonNull(cid), json);
-          default -> json.skipChildren();
-        }
+
+    for (ValueReader member = document.children(); member.next(); ) {
+      switch (member.name()) {
+        case "hash" -> hash = HexFormat.of().parseHex(member.string());
+        case "at" -> at = Instant.ofEpochMilli(member.integer());
+        case "cid" -> cid = Cid.parse(member.string());
+        case "request" -> id = RequestKey.parse(member.string());
+        case "made" -> request = RequestDocument.decode(Objects.requireNonNull(id), member);
+        case "pin" -> pin = PinDocument.decode(Objects.requireNonNull(cid), member);
+        default -> {}
       }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
     }
+
     return new Stored(hash, at, Objects.requireNonNull(cid), pin, request);
   }
 }

@@ -1,9 +1,6 @@
 package dev.pinfold.pins.documents;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.util.JsonRecyclerPools;
+import dev.pinfold.documents.value.ValueReader;
 import dev.pinfold.documents.value.ValueWriter;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
@@ -14,8 +11,6 @@ import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.Priority;
 import dev.pinfold.model.RequestRef;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,14 +33,10 @@ import java.util.TreeMap;
 /// last update.
 final class PinDocument {
 
-  static final JsonFactory JSON =
-      JsonFactory.builder()
-          // The default pool is per thread, and virtual threads do not live long enough.
-          .recyclerPool(JsonRecyclerPools.sharedConcurrentDequePool())
-          .build();
-
   /// Separates the parts of an entry of the work queue; no peer's name contains it.
   static final char SEPARATOR = '|';
+
+  private static final long AS_OBSERVED = Long.MIN_VALUE;
 
   private PinDocument() {}
 
@@ -203,57 +194,36 @@ final class PinDocument {
     return "0".repeat(Math.max(0, 12 - digits.length())) + digits;
   }
 
-  static Pin decode(Cid cid, byte[] document) {
-    try (JsonParser json = JSON.createParser(document)) {
-      json.nextToken();
-      return decode(cid, json);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  /// Reads a pin; the parser is at its beginning.
-  static Pin decode(Cid cid, JsonParser json) throws IOException {
+  static Pin decode(Cid cid, ValueReader document) {
     SpecFields.Reader spec = new SpecFields.Reader();
     String name = "";
     List<RequestRef> requests = new ArrayList<>(2);
     List<String> allocations = List.of();
-    Map<String, Stored> placements = new TreeMap<>();
+    ValueReader placements = null;
     PinStatus status = PinStatus.QUEUED;
     long size = 0;
     long updated = 0;
     long version = 0;
-    while (json.nextToken() != JsonToken.END_OBJECT) {
-      String member = json.currentName();
-      json.nextToken();
-      switch (member) {
-        case "name" -> name = json.getText();
+    for (ValueReader member = document.children(); member.next(); ) {
+      switch (member.name()) {
+        case "name" -> name = member.string();
         case "requests" -> {
-          while (json.nextToken() != JsonToken.END_ARRAY) {
-            requests.add(ref(json.getText()));
+          for (ValueReader each = member.children(); each.next(); ) {
+            requests.add(ref(each.string()));
           }
         }
-        case "allocations" -> allocations = SpecFields.readStrings(json);
-        case "placements" -> {
-          while (json.nextToken() != JsonToken.END_OBJECT) {
-            String peer = json.currentName();
-            placements.put(peer, Stored.read(json));
-          }
-        }
-        case "status" -> status = PinStatus.of(json.getIntValue());
-        case "size" -> size = json.getLongValue();
-        case "updated" -> updated = json.getLongValue();
-        case "version" -> version = json.getLongValue();
-        default -> {
-          if (!spec.read(member, json)) {
-            json.skipChildren();
-          }
-        }
+        case "allocations" -> allocations = SpecFields.readStrings(member);
+        case "placements" -> placements = member.children();
+        case "status" -> status = PinStatus.of((int) member.integer());
+        case "size" -> size = member.integer();
+        case "updated" -> updated = member.integer();
+        case "version" -> version = member.integer();
+        default -> spec.read(member);
       }
     }
     TreeMap<String, Placement> read = new TreeMap<>();
-    for (Map.Entry<String, Stored> entry : placements.entrySet()) {
-      read.put(entry.getKey(), entry.getValue().placement(updated, version));
+    while (placements != null && placements.next()) {
+      read.put(placements.name(), placement(placements, updated, version));
     }
     return new Pin(
         cid,
@@ -269,52 +239,37 @@ final class PinDocument {
         version);
   }
 
-  /// The stored part of a placement.
-  private static final class Stored {
-    private static final long AS_OF_PIN = Long.MIN_VALUE;
-
-    private PlacementStatus status = PlacementStatus.QUEUED;
-    private long epoch = AS_OF_PIN;
-    private long assigned = AS_OF_PIN;
-    private long observed = AS_OF_PIN;
-    private long due = AS_OF_PIN;
-    private int attempts;
-    private String error = "";
-
-    static Stored read(JsonParser json) throws IOException {
-      Stored stored = new Stored();
-      json.nextToken();
-      while (json.nextToken() != JsonToken.END_OBJECT) {
-        String member = json.currentName();
-        json.nextToken();
-        switch (member) {
-          case "status" -> stored.status = PlacementStatus.of(json.getIntValue());
-          case "epoch" -> stored.epoch = json.getLongValue();
-          case "assigned" -> stored.assigned = json.getLongValue();
-          case "observed" -> stored.observed = json.getLongValue();
-          case "due" -> stored.due = json.getLongValue();
-          case "attempts" -> stored.attempts = json.getIntValue();
-          case "error" -> stored.error = json.getText();
-          default -> json.skipChildren();
-        }
+  private static Placement placement(ValueReader stored, long updated, long version) {
+    PlacementStatus status = PlacementStatus.QUEUED;
+    long epoch = version;
+    long assigned = updated;
+    long observed = updated;
+    long due = AS_OBSERVED;
+    int attempts = 0;
+    String error = "";
+    for (ValueReader member = stored.children(); member.next(); ) {
+      switch (member.name()) {
+        case "status" -> status = PlacementStatus.of((int) member.integer());
+        case "epoch" -> epoch = member.integer();
+        case "assigned" -> assigned = member.integer();
+        case "observed" -> observed = member.integer();
+        case "due" -> due = member.integer();
+        case "attempts" -> attempts = (int) member.integer();
+        case "error" -> error = member.string();
+        default -> {}
       }
-      return stored;
     }
-
-    Placement placement(long updated, long version) {
-      long seen = observed == AS_OF_PIN ? updated : observed;
-      Instant next =
-          status.isSettled() || due == -1
-              ? null
-              : Instant.ofEpochMilli(due == AS_OF_PIN ? seen : due);
-      return new Placement(
-          status,
-          epoch == AS_OF_PIN ? version : epoch,
-          attempts,
-          error,
-          Instant.ofEpochMilli(assigned == AS_OF_PIN ? updated : assigned),
-          Instant.ofEpochMilli(seen),
-          next);
-    }
+    Instant next =
+        status.isSettled() || due == -1
+            ? null
+            : Instant.ofEpochMilli(due == AS_OBSERVED ? observed : due);
+    return new Placement(
+        status,
+        epoch,
+        attempts,
+        error,
+        Instant.ofEpochMilli(assigned),
+        Instant.ofEpochMilli(observed),
+        next);
   }
 }

@@ -1,15 +1,12 @@
 package dev.pinfold.pins.documents;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
+import dev.pinfold.documents.value.ValueReader;
 import dev.pinfold.documents.value.ValueWriter;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.RequestQuery.NameMatch;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -52,17 +49,7 @@ final class RequestDocument {
     out.end();
   }
 
-  static PinRequest decode(RequestId id, byte[] document) {
-    try (JsonParser json = PinDocument.JSON.createParser(document)) {
-      json.nextToken();
-      return decode(id, json);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  /// Reads a request; the parser is at its beginning.
-  static PinRequest decode(RequestId id, JsonParser json) throws IOException {
+  static PinRequest decode(RequestId id, ValueReader document) {
     SpecFields.Reader spec = new SpecFields.Reader();
     @Nullable Cid cid = null;
     @Nullable String name = null;
@@ -70,21 +57,15 @@ final class RequestDocument {
     boolean keyed = false;
     PinStatus status = PinStatus.QUEUED;
     long version = 0;
-    while (json.nextToken() != JsonToken.END_OBJECT) {
-      String member = json.currentName();
-      json.nextToken();
-      switch (member) {
-        case "cid" -> cid = Cid.parse(json.getText());
-        case "search" -> search = json.getText();
-        case "name" -> name = json.getText();
-        case "keyed" -> keyed = json.getBooleanValue();
-        case "status" -> status = PinStatus.of(json.getIntValue());
-        case "version" -> version = json.getLongValue();
-        default -> {
-          if (!spec.read(member, json)) {
-            json.skipChildren();
-          }
-        }
+    for (ValueReader member = document.children(); member.next(); ) {
+      switch (member.name()) {
+        case "cid" -> cid = Cid.parse(member.string());
+        case "search" -> search = member.string();
+        case "name" -> name = member.string();
+        case "keyed" -> keyed = member.bool();
+        case "status" -> status = PinStatus.of((int) member.integer());
+        case "version" -> version = member.integer();
+        default -> spec.read(member);
       }
     }
     return new PinRequest(

@@ -7,6 +7,7 @@ import dev.pinfold.documents.IndexCursor;
 import dev.pinfold.documents.IndexScan;
 import dev.pinfold.documents.ReadView;
 import dev.pinfold.documents.value.OrderedKey;
+import dev.pinfold.documents.value.ValueReader;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
@@ -150,7 +151,7 @@ final class RequestLists {
       ReadView view, RequestQuery query, Newest.@Nullable Place behind) {
     TreeSet<Newest.Place> places = new TreeSet<>();
     for (Cid cid : query.cids()) {
-      byte[] document = view.get(DocumentPinStore.PINS, cid.toString());
+      ValueReader document = view.read(DocumentPinStore.PINS, cid.toString());
       if (document == null) {
         continue;
       }
@@ -307,12 +308,12 @@ final class RequestLists {
       List<Newest.Place> ordered = List.copyOf(places);
       for (int from = 0; from < ordered.size() && !more; ) {
         List<Newest.Place> some = ordered.subList(from, Math.min(ordered.size(), from + reading));
-        List<byte @Nullable []> documents =
-            view.get(DocumentPinStore.REQUESTS, some.stream().map(Newest.Place::key).toList());
+        List<@Nullable ValueReader> documents =
+            view.read(DocumentPinStore.REQUESTS, some.stream().map(Newest.Place::key).toList());
         long read = 1;
         for (int i = 0; i < some.size() && !more; i++) {
-          byte[] document = documents.get(i);
-          read += document == null ? 0 : document.length;
+          ValueReader document = documents.get(i);
+          read += document == null ? 0 : document.size();
           add(some.get(i), document);
         }
         from += some.size();
@@ -321,7 +322,7 @@ final class RequestLists {
       }
     }
 
-    private void add(Newest.Place place, byte @Nullable [] document) {
+    private void add(Newest.Place place, @Nullable ValueReader document) {
       if (document != null) {
         PinRequest request = RequestDocument.decode(RequestKey.parse(place.key()), document);
         if (query.matches(request)) {
@@ -330,7 +331,7 @@ final class RequestLists {
             return;
           }
           found.add(request);
-          bytes += document.length;
+          bytes += SpecFields.bytes(document, request.spec());
         }
       }
       last = place;

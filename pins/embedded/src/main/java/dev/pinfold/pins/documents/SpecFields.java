@@ -1,16 +1,14 @@
 package dev.pinfold.pins.documents;
 
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
+import dev.pinfold.documents.value.ValueReader;
 import dev.pinfold.documents.value.ValueWriter;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinType;
 import dev.pinfold.model.Priority;
-import java.io.IOException;
-import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoField;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -94,7 +92,7 @@ final class SpecFields {
   static void writeTime(String name, Instant time, ValueWriter out) {
     long millis = time.toEpochMilli();
     out.name(name).integer(millis);
-    long rest = Duration.between(Instant.ofEpochMilli(millis), time).toNanos();
+    long rest = time.get(ChronoField.NANO_OF_SECOND) % 1_000_000;
     if (rest != 0) {
       out.name(name + "Nanos").integer(rest);
     }
@@ -112,33 +110,29 @@ final class SpecFields {
     private @Nullable Long at;
     private long atNanos;
 
-    /// Reads the member `name`; the parser is at its value.
-    ///
-    /// @return whether it is one of these members; the parser then stands at the value's end
-    boolean read(String name, JsonParser json) throws IOException {
-      switch (name) {
-        case "type" -> spec.type(PinType.of(json.getText()).orElseThrow());
-        case "mode" -> mode = PinMode.of(json.getText());
-        case "min" -> min = json.getIntValue();
-        case "max" -> max = json.getIntValue();
-        case "shardSize" -> spec.shardSize(json.getLongValue());
-        case "userAllocations" -> spec.userAllocations(readStrings(json));
-        case "expires" -> expires = json.getLongValue();
-        case "expiresNanos" -> expiresNanos = json.getLongValue();
-        case "at" -> at = json.getLongValue();
-        case "atNanos" -> atNanos = json.getLongValue();
-        case "meta" -> spec.metadata(readMap(json));
-        case "pinUpdate" -> spec.pinUpdate(Cid.parse(json.getText()));
-        case "origins" -> spec.origins(readStrings(json));
-        case "maxDepth" -> maxDepth = json.getIntValue();
-        case "reference" -> spec.reference(Cid.parse(json.getText()));
-        case "tags" -> spec.tags(readStrings(json));
-        case "priority" -> spec.priority(Priority.valueOf(json.getText().toUpperCase(Locale.ROOT)));
-        default -> {
-          return false;
-        }
+    /// Takes a member, if it is one of these.
+    void read(ValueReader member) {
+      switch (member.name()) {
+        case "type" -> spec.type(PinType.of(member.string()).orElseThrow());
+        case "mode" -> mode = PinMode.of(member.string());
+        case "min" -> min = (int) member.integer();
+        case "max" -> max = (int) member.integer();
+        case "shardSize" -> spec.shardSize(member.integer());
+        case "userAllocations" -> spec.userAllocations(readStrings(member));
+        case "expires" -> expires = member.integer();
+        case "expiresNanos" -> expiresNanos = member.integer();
+        case "at" -> at = member.integer();
+        case "atNanos" -> atNanos = member.integer();
+        case "meta" -> spec.metadata(readMap(member));
+        case "pinUpdate" -> spec.pinUpdate(Cid.parse(member.string()));
+        case "origins" -> spec.origins(readStrings(member));
+        case "maxDepth" -> maxDepth = (int) member.integer();
+        case "reference" -> spec.reference(Cid.parse(member.string()));
+        case "tags" -> spec.tags(readStrings(member));
+        case "priority" ->
+            spec.priority(Priority.valueOf(member.string().toUpperCase(Locale.ROOT)));
+        default -> {}
       }
-      return true;
     }
 
     PinSpec spec(String name) {
@@ -160,21 +154,24 @@ final class SpecFields {
     }
   }
 
-  static List<String> readStrings(JsonParser json) throws IOException {
+  static List<String> readStrings(ValueReader array) {
     List<String> strings = new ArrayList<>();
-    while (json.nextToken() != JsonToken.END_ARRAY) {
-      strings.add(json.getText());
+    for (ValueReader each = array.children(); each.next(); ) {
+      strings.add(each.string());
     }
     return strings;
   }
 
-  private static Map<String, String> readMap(JsonParser json) throws IOException {
+  private static Map<String, String> readMap(ValueReader object) {
     Map<String, String> map = new HashMap<>();
-    while (json.nextToken() != JsonToken.END_OBJECT) {
-      String name = json.currentName();
-      json.nextToken();
-      map.put(name, json.getText());
+    for (ValueReader member = object.children(); member.next(); ) {
+      map.put(member.name(), member.string());
     }
     return map;
+  }
+
+  /// What a document counts in a page. Keys of metadata may be in the schema, and not in it.
+  static int bytes(ValueReader document, PinSpec spec) {
+    return Math.max(document.size(), spec.textLength());
   }
 }

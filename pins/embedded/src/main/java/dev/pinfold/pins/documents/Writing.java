@@ -5,6 +5,7 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Access;
 import dev.pinfold.documents.DatabaseTransaction;
 import dev.pinfold.documents.value.Path;
+import dev.pinfold.documents.value.ValueReader;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
@@ -71,7 +72,7 @@ final class Writing {
   /// The answer to a repeated operation.
   ///
   /// @param document of the collection `operations`
-  static Outcome repeat(byte[] document, Operation operation) {
+  static Outcome repeat(ValueReader document, Operation operation) {
     OperationDocument.Stored first = OperationDocument.decode(document);
     if (!Arrays.equals(first.hash(), operation.hash())) {
       return new Outcome.Refused(
@@ -87,8 +88,8 @@ final class Writing {
   Outcome apply(DatabaseTransaction transaction, Submission submission) {
     Operation operation = submission.operation();
     if (operation != null) {
-      byte[] first =
-          transaction.get(
+      ValueReader first =
+          transaction.read(
               OperationDocument.collection(operation), OperationDocument.key(operation));
       if (first != null) {
         return repeat(first, operation);
@@ -96,7 +97,7 @@ final class Writing {
     }
     Cid cid = submission.command().cid();
     String id = cid.toString();
-    byte[] document = transaction.get(DocumentPinStore.PINS, id);
+    ValueReader document = transaction.read(DocumentPinStore.PINS, id);
     Pin pin = document == null ? null : PinDocument.decode(cid, document);
     long version = versions.next();
     Instant now = Instant.ofEpochMilli(clock.millis());
@@ -116,7 +117,7 @@ final class Writing {
   }
 
   static @Nullable PinRequest request(DatabaseTransaction transaction, RequestId id) {
-    byte[] document = transaction.get(DocumentPinStore.REQUESTS, RequestKey.of(id));
+    ValueReader document = transaction.read(DocumentPinStore.REQUESTS, RequestKey.of(id));
     return document == null ? null : RequestDocument.decode(id, document);
   }
 
@@ -190,7 +191,7 @@ final class Writing {
 
   private static void audit(
       DatabaseTransaction transaction, String id, List<PinEvent> events, boolean gone) {
-    byte[] document = transaction.get(DocumentPinStore.EVENTS, id);
+    ValueReader document = transaction.read(DocumentPinStore.EVENTS, id);
     List<PinEvent> all = new ArrayList<>();
     if (document != null) {
       all.addAll(EventsDocument.decode(document));

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.schema.Schema;
 import dev.pinfold.documents.value.DocumentBody;
-import dev.pinfold.documents.value.JsonWriter;
 import dev.pinfold.documents.value.NodeNames;
 import dev.pinfold.documents.value.TypeCounts;
 import dev.pinfold.documents.value.ValueLimits;
+import dev.pinfold.documents.value.ValueReader;
 import dev.pinfold.documents.value.ValueWriter;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
@@ -208,19 +208,19 @@ class RoundTripTest {
   }
 
   /// The document as readers get it.
-  private static byte[] json(DocumentBody body) {
+  private static ValueReader stored(DocumentBody body) {
     Schema schema = new Schema("test", 1 << 20, ValueLimits.DEFAULT.nameBytesMax());
     ValueWriter out =
         new ValueWriter(ValueLimits.DEFAULT, NodeNames.ROOT, schema, new TypeCounts(), 0);
     body.write(out);
-    return JsonWriter.toJson(out.toDocument(), 0, NodeNames.ROOT, schema);
+    return new ValueReader(out.toDocument(), schema);
   }
 
   @Test
   void pins() {
     for (int i = 0; i < (AT_LENGTH ? 3_000 : 300); i++) {
       Pin pin = pin();
-      assertEquals(pin, PinDocument.decode(pin.cid(), json(out -> PinDocument.write(pin, out))));
+      assertEquals(pin, PinDocument.decode(pin.cid(), stored(out -> PinDocument.write(pin, out))));
     }
   }
 
@@ -230,7 +230,7 @@ class RoundTripTest {
       PinRequest request = request();
       assertEquals(
           request,
-          RequestDocument.decode(request.id(), json(out -> RequestDocument.write(request, out))));
+          RequestDocument.decode(request.id(), stored(out -> RequestDocument.write(request, out))));
     }
   }
 
@@ -241,12 +241,13 @@ class RoundTripTest {
       Instant at = Instant.ofEpochMilli(random.nextLong(1L << 45));
       events.add(new PinEvent(at, kind, random.nextInt(), text(), text()));
       assertEquals(
-          events, EventsDocument.decode(json(out -> EventsDocument.write(events, false, out))));
+          events, EventsDocument.decode(stored(out -> EventsDocument.write(events, false, out))));
       assertEquals(
-          events, EventsDocument.decode(json(out -> EventsDocument.write(events, true, out))));
+          events, EventsDocument.decode(stored(out -> EventsDocument.write(events, true, out))));
     }
     assertEquals(
-        List.of(), EventsDocument.decode(json(out -> EventsDocument.write(List.of(), false, out))));
+        List.of(),
+        EventsDocument.decode(stored(out -> EventsDocument.write(List.of(), false, out))));
   }
 
   @Test
@@ -274,12 +275,13 @@ class RoundTripTest {
     try (Database database = Database.open(directory)) {
       pins.forEach(
           (cid, pin) -> {
-            byte[] document = database.collection(DocumentPinStore.PINS).get(cid.toString());
+            ValueReader document = database.collection(DocumentPinStore.PINS).read(cid.toString());
             assertEquals(pin, PinDocument.decode(cid, document));
           });
       requests.forEach(
           (id, request) -> {
-            byte[] document = database.collection(DocumentPinStore.REQUESTS).get(RequestKey.of(id));
+            ValueReader document =
+                database.collection(DocumentPinStore.REQUESTS).read(RequestKey.of(id));
             assertEquals(request, RequestDocument.decode(id, document));
           });
     }
