@@ -70,10 +70,10 @@ final class Copies {
       fulfil.accept(given -> given.withRebuild(0));
       return 0;
     }
-    return Math.min(wait, rebuild(twice, orders));
+    return Math.min(wait, rebuild(live, twice, orders));
   }
 
-  private long rebuild(Sink.Rebuildable twice, Orders orders) throws IOException {
+  private long rebuild(Retrying first, Sink.Rebuildable twice, Orders orders) throws IOException {
     if (next == null) {
       next =
           connect(new SetAside(notes), orders.rebuild(), () -> openNext(twice, orders.rebuild()));
@@ -81,6 +81,12 @@ final class Copies {
     Retrying second = next;
     long wait = second.step(orders);
     if (second.failure() != null || !second.carrier().isCurrent()) {
+      return wait;
+    }
+    // It may not have seen yet that the store lacks nearly all of its rows.
+    first.hurry();
+    first.step(orders);
+    if (first.carrier().isHeld()) {
       return wait;
     }
     second.leave();

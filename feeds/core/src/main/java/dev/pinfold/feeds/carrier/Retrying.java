@@ -47,6 +47,11 @@ final class Retrying {
     return failure;
   }
 
+  /// Makes the next step due, whatever pause there is.
+  void hurry() {
+    dueNanos = System.nanoTime();
+  }
+
   /// Does a step, if one is due or the orders are new.
   ///
   /// @return nanoseconds until the next

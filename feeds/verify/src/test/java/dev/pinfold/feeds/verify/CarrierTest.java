@@ -128,6 +128,32 @@ final class CarrierTest extends WithPins {
   }
 
   @Test
+  void aRebuildNeedsTheYesTooIfTheSinkWasAwayAtFirst() throws IOException {
+    heartbeat = Duration.ofSeconds(30);
+    pins.change(50, 50);
+    LuceneSink index = new LuceneSink(directory.resolve("index"));
+    carry(feed(pins.source, index));
+    List<String> before = keys();
+    pins.close();
+    pins.open(directory.resolve("another"));
+    pins.want(1_000, 1, "the only one");
+    Feed feed = feed(pins.source, new AwayAtFirst(index));
+    feed.rebuild();
+    feed.catchUp();
+    assertEquals(FeedStatus.State.HELD, feed.catchUp().state());
+    assertSameLines(before, keys());
+    feed.resume(true);
+    carry(feed);
+    assertEqual();
+  }
+
+  private List<String> keys() throws IOException {
+    try (Copy copy = flaky().open()) {
+      return copy.keys(null, 10_000).items();
+    }
+  }
+
+  @Test
   void refusedRowsAreListedStopNothingAndAreTriedAgain() throws IOException {
     pins.change(1_100, 100_000_000);
     Flaky sink = flaky();
