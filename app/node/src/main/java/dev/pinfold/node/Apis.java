@@ -184,14 +184,8 @@ final class Apis {
   }
 
   private static @Nullable Principal holder(Token token, boolean confined) {
-    String right = token.right();
-    if (right == null) {
-      return token.owner() == null ? null : new Principal(token.caller(), Right.PIN, confined);
-    }
-    // A right that only a later version knows is none here.
-    return Right.of(right)
-        .map(known -> new Principal(token.caller(), known, confined))
-        .orElse(null);
+    Right right = Right.ofToken(token.right(), token.owner() != null);
+    return right == Right.NONE ? null : new Principal(token.caller(), right, confined);
   }
 
   Api admin(Router routes) {

@@ -3,6 +3,7 @@ package dev.pinfold.node.documents;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.tls.PemContext;
 import dev.pinfold.documents.Database;
+import dev.pinfold.http.auth.Right;
 import dev.pinfold.mongo.MongoServer;
 import dev.pinfold.mongo.access.Account;
 import dev.pinfold.node.config.NodeConfig;
@@ -59,8 +60,8 @@ public final class DocumentsListener implements AutoCloseable {
   }
 
   /// A token is for pins, unless it is an administrator's.
-  private static @Nullable Account account(@Nullable Token token) {
-    if (token == null) {
+  static @Nullable Account account(@Nullable Token token) {
+    if (token == null || Right.ofToken(token.right(), token.owner() != null) == Right.NONE) {
       return null;
     }
     String name = "token " + token.id();

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.pinfold.node.documents;
+
+import org.jspecify.annotations.NullMarked;
