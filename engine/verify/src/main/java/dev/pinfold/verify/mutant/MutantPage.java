@@ -7,7 +7,7 @@ import dev.pinfold.verify.protocol.Want;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The page of all broken variants and their stories, in Markdown.
+/// The page of all broken variants and how they fail, in Markdown.
 public final class MutantPage {
 
   private MutantPage() {}
@@ -21,8 +21,8 @@ public final class MutantPage {
         # Broken variants
 
         Each differs from the protocol in one point, and each is found by the same search that finds nothing in the
-        protocol itself. A story that ends is the shortest there is: no way with fewer steps leads to that failure. `A` is the
-        oldest transaction. A diagram shows only locks that somebody waited for.
+        protocol itself. A diagram has the shortest way to the failure, with the locks that somebody waited for; `A` is the
+        oldest transaction. `./dev verify --story VARIANT` prints every step.
 
         | variant | breaks | states | steps |
         |---|---|---|---|
@@ -55,10 +55,7 @@ public final class MutantPage {
       }
       out.append("- " + Story.name(t) + " wants " + String.join(", ", wants) + "\n");
     }
-    out.append('\n');
-    for (String line : text(mutant, prey)) {
-      out.append(line).append('\n');
-    }
+
     out.append("\n```mermaid\n")
         .append(
             Story.diagram(configuration, new Queued(configuration), whole(prey), end(mutant, prey)))
