@@ -1,9 +1,9 @@
 package dev.pinfold.cql.pins;
 
-import java.util.ArrayList;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import com.github.benmanes.caffeine.cache.LoadingCache;
 import java.util.Collection;
 import java.util.List;
-import java.util.TreeSet;
 import java.util.concurrent.locks.ReentrantLock;
 
 /// Local locks on slots, so that this node does not compete with itself: a lost conditional write
@@ -12,15 +12,9 @@ import java.util.concurrent.locks.ReentrantLock;
 /// Locks are taken in the order of their numbers.
 final class SlotLocks {
 
-  private static final int STRIPES = 1 << 14;
-
-  private final ReentrantLock[] stripes = new ReentrantLock[STRIPES];
-
-  SlotLocks() {
-    for (int i = 0; i < STRIPES; i++) {
-      stripes[i] = new ReentrantLock();
-    }
-  }
+  /// One for each slot in use. With shared ones any two batches of an import would meet.
+  private final LoadingCache<Integer, ReentrantLock> bySlot =
+      Caffeine.newBuilder().weakValues().executor(Runnable::run).build(_ -> new ReentrantLock());
 
   /// Locks in use. Closed by the thread that took them.
   interface Held extends AutoCloseable {
@@ -29,13 +23,8 @@ final class SlotLocks {
   }
 
   Held lock(Collection<Integer> slots) {
-    TreeSet<Integer> numbers = new TreeSet<>();
-    slots.forEach(slot -> numbers.add(slot % STRIPES));
-    List<ReentrantLock> locks = new ArrayList<>(numbers.size());
-    for (int number : numbers) {
-      stripes[number].lock();
-      locks.add(stripes[number]);
-    }
+    List<ReentrantLock> locks = slots.stream().sorted().distinct().map(bySlot::get).toList();
+    locks.forEach(ReentrantLock::lock);
     return () -> locks.reversed().forEach(ReentrantLock::unlock);
   }
 }
