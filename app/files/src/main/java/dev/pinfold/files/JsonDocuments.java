@@ -415,6 +415,9 @@ public final class JsonDocuments {
     // How deep a list may be; 0 if there can be none.
     int listDepth = mayList ? 1 : 0;
     while (at < end || fill()) {
+      if (inString && !escaped && skipPlain(depth <= listDepth)) {
+        continue;
+      }
       byte b = buffer[at];
       if (inString) {
         if (b == '\n') {
@@ -439,7 +442,10 @@ public final class JsonDocuments {
           nameLength = 0;
         }
         case ':' -> {
-          if (depth == 1 && listDepth > 0 && name().equalsIgnoreCase(wrapping.unless())) {
+          if (depth == 1
+              && listDepth > 0
+              && nameLength == wrapping.unless().length()
+              && name().equalsIgnoreCase(wrapping.unless())) {
             listDepth = 0;
           }
         }
@@ -470,6 +476,22 @@ public final class JsonDocuments {
       }
     }
     return Scan.CUT;
+  }
+
+  /// Steps over what means nothing to the splitting in a string, as far as it is in the buffer.
+  ///
+  /// @param isName whether the string may be the name of a list
+  /// @return whether the buffer has ended
+  private boolean skipPlain(boolean isName) {
+    int to = at;
+    while (to < end && buffer[to] != '"' && buffer[to] != '\\' && buffer[to] != '\n') {
+      to++;
+    }
+    for (int i = at; isName && i < to && nameLength < NAME_BYTES_MAX; i++) {
+      name[nameLength++] = buffer[i];
+    }
+    at = to;
+    return at == end;
   }
 
   /// True if an object may stand behind `before` in what is open.

@@ -9,6 +9,7 @@ import dev.pinfold.documents.storage.DocumentLayout;
 import dev.pinfold.documents.storage.Keys;
 import dev.pinfold.documents.storage.RecordCursor;
 import dev.pinfold.documents.storage.Records;
+import dev.pinfold.documents.storage.Store;
 import dev.pinfold.documents.storage.Table;
 import dev.pinfold.documents.transaction.CollectionState;
 import dev.pinfold.documents.transaction.Engine;
@@ -219,14 +220,14 @@ final class CollectionSource implements DocumentSource {
 
   /// Scans the documents behind `after` in the slots from `fromSlot` (inclusive) to `toSlot`
   /// (exclusive).
-  RecordCursor documents(int fromSlot, int toSlot, byte @Nullable [] after) {
+  RecordCursor documents(Store.View view, int fromSlot, int toSlot, byte @Nullable [] after) {
     byte[] from = Keys.slotStart(collection.id(), fromSlot);
     byte[] to = Keys.slotStart(collection.id(), toSlot);
     if (after != null) {
       byte[] behind = Keys.afterDocument(full(after));
       from = Arrays.compareUnsigned(behind, from) > 0 ? behind : from;
     }
-    return new Whole(records.scan(Arrays.compareUnsigned(from, to) < 0 ? from : to, to));
+    return new Whole(view.scanUncached(Arrays.compareUnsigned(from, to) < 0 ? from : to, to));
   }
 
   @Override

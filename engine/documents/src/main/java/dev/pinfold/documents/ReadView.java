@@ -130,7 +130,8 @@ public final class ReadView implements AutoCloseable {
     }
     CollectionSource source = source(collection);
     return new DocumentCursor(
-        source, source.documents(fromSlot, toSlot, after == null ? null : source.keyOf(after)));
+        source,
+        source.documents(view, fromSlot, toSlot, after == null ? null : source.keyOf(after)));
   }
 
   /// Begins a scan of an index.

@@ -24,6 +24,9 @@ public final class Rounds {
   /// @return an outcome for each of the batch, in their order
   public static <T> List<Outcome> apply(
       List<T> batch, Function<T, Cid> cid, int max, Function<List<T>, List<Outcome>> round) {
+    if (batch.size() == 1) {
+      return round.apply(batch);
+    }
     Outcome[] outcomes = new Outcome[batch.size()];
     for (List<Integer> places : places(batch.stream().map(cid).toList(), max)) {
       List<Outcome> answers = round.apply(places.stream().map(batch::get).toList());

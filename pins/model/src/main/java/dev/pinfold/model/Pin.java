@@ -50,7 +50,8 @@ public record Pin(
 
   private int widest(boolean min) {
     int widest = 0;
-    for (RequestRef request : requests) {
+    for (int i = 0; i < requests.size(); i++) {
+      RequestRef request = requests.get(i);
       int wanted = min ? request.replicationMin() : request.replicationMax();
       if (wanted < 0) {
         return -1;

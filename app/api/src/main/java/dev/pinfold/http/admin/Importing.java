@@ -259,15 +259,15 @@ final class Importing {
       Listed entry = done.entries.get(i);
       Result result = results.get(i);
       Failure failure = failure(result.refusal());
-      String cid = ImportStep.cid(entry).toString();
+      Cid cid = ImportStep.cid(entry);
       if (failure != null) {
-        told.add(Told.refused(entry.line(), cid, failure));
+        told.add(Told.refused(entry.line(), cid.toString(), failure));
         continue;
       }
       effects.merge(result.effect(), 1L, Long::sum);
       if (result.effect() == Effect.DIFFERENT || result.effect() == Effect.MISSING) {
         String what = result.effect().name().toLowerCase(Locale.ROOT);
-        told.add(new Told(entry.line(), what, cid, null));
+        told.add(new Told(entry.line(), what, cid.toString(), null));
       }
     }
     told.sort(Comparator.comparingLong(Told::line));

@@ -232,6 +232,9 @@ public record ClusterLine(Overrides overrides, InstantSource undated) {
               .with("found", ids.size())
               .with("allowed", ALLOCATIONS_MAX));
     }
+    if (ids.isEmpty()) {
+      return List.of();
+    }
     Set<String> peers = new LinkedHashSet<>();
     ids.forEach(id -> peers.add(PeerIdRule.check(field, id)));
     return List.copyOf(peers);

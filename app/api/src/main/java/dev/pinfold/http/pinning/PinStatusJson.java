@@ -33,7 +33,14 @@ final class PinStatusJson {
 
   /// `PinStatus`
   byte[] one(PinRequest request) {
-    Map<Cid, Pin> pins = pins(List.of(request));
+    return one(request, null);
+  }
+
+  /// `PinStatus`
+  ///
+  /// @param known the pin that the request is on; null if it has to be read
+  byte[] one(PinRequest request, @Nullable Pin known) {
+    Map<Cid, Pin> pins = known == null ? pins(List.of(request)) : Map.of(known.cid(), known);
     return Json.document(json -> write(request, pins, json));
   }
 

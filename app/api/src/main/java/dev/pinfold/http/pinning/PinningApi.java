@@ -174,7 +174,7 @@ public final class PinningApi {
   }
 
   private void accepted(Exchange exchange, Outcome.Done done) {
-    exchange.answer(202, JSON, json.one(requests.made(done)));
+    exchange.answer(202, JSON, json.one(requests.made(done), done.repeated() ? null : done.pin()));
   }
 
   private PinObject body(Exchange exchange) {

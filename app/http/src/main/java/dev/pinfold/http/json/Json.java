@@ -49,7 +49,6 @@ public final class Json {
 
     private static JsonFactory make(JsonLimits limits) {
       return new JsonFactoryBuilder()
-          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
           .disable(StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION)
           .disable(JsonFactory.Feature.CHARSET_DETECTION)
           // Names come from outside: interning them is a gift to whoever sends many.

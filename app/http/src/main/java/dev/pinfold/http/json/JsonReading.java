@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// Reads one document into values. The depth that the parser allows bounds the recursion here.
 final class JsonReading {
 
+  /// Room for those of a pin.
+  private static final int ROOT_MEMBERS = 24;
+
   private final JsonFactory factory;
   private final JsonLimits limits;
 
@@ -64,9 +67,14 @@ final class JsonReading {
   }
 
   private JsonValue object(JsonParser in, String place) throws IOException {
-    Map<String, JsonValue> members = new LinkedHashMap<>();
+    Map<String, JsonValue> members =
+        LinkedHashMap.newLinkedHashMap(
+            in.getParsingContext().getNestingDepth() == 1 ? ROOT_MEMBERS : 4);
     for (JsonToken token = in.nextToken(); token != JsonToken.END_OBJECT; token = in.nextToken()) {
       String name = text(in, in.currentName());
+      if (members.containsKey(name)) {
+        throw malformed("Duplicate field '" + name + "'", in.currentTokenLocation());
+      }
       members.put(name, value(in, in.nextToken(), place + "." + name));
     }
     return new JsonValue.JsonObject(place, members);
@@ -81,6 +89,10 @@ final class JsonReading {
   }
 
   private JsonValue number(JsonParser in, String place) throws IOException {
+    if (in.hasToken(JsonToken.VALUE_NUMBER_INT)
+        && in.getNumberType() == JsonParser.NumberType.INT) {
+      return new JsonValue.JsonNumber(place, BigDecimal.valueOf(in.getIntValue()));
+    }
     BigDecimal number = in.getDecimalValue();
     // 1e999999999 is short to write and endless to expand.
     if (Math.abs((long) number.scale()) > 1000) {

@@ -5,6 +5,7 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.value.NodeNames;
 import dev.pinfold.documents.value.OrderedKey;
 import dev.pinfold.documents.value.Packed;
+import dev.pinfold.documents.value.PackedBuffer;
 import dev.pinfold.documents.value.Path;
 import dev.pinfold.documents.value.ValueType;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +14,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Definition of a secondary index over one or several paths.
 ///
@@ -117,6 +119,39 @@ public record IndexDefinition(int id, String name, List<Path> paths, boolean spa
   ///
   /// @throws ProblemException `index_parallel_arrays`, `index_too_many_entries`
   public List<byte[]> entriesOf(byte[] packed, NodeNames names) {
+    List<byte[]> plain = plainEntries(packed, names);
+    return plain != null ? plain : anyEntries(packed, names);
+  }
+
+  /// The common case, without a walk: each path is a field of the document itself, and no array.
+  ///
+  /// @return null if that is not so
+  private @Nullable List<byte[]> plainEntries(byte[] packed, NodeNames names) {
+    if (Packed.type(packed, 0) != ValueType.OBJECT
+        || names.findEntry(NodeNames.ROOT) != NodeNames.NONE) {
+      return null;
+    }
+    PackedBuffer entry = new PackedBuffer(64);
+    for (int i = 0; i < paths.size(); i++) {
+      List<Path.Segment> segments = paths.get(i).segments();
+      if (segments.size() != 1 || !(segments.get(0) instanceof Path.Name(String field))) {
+        return null;
+      }
+      int node = names.findField(NodeNames.ROOT, field);
+      int at = node == NodeNames.NONE ? -1 : Packed.findField(packed, 0, NodeNames.ROOT, node);
+      if (at < 0) {
+        return sparse ? List.of() : null;
+      }
+      if (Packed.type(packed, at) == ValueType.ARRAY) {
+        return null;
+      }
+      OrderedKey.append(packed, at, node, names, entry);
+    }
+    return List.of(entry.toBytes());
+  }
+
+  /// The same for any paths and values.
+  List<byte[]> anyEntries(byte[] packed, NodeNames names) {
     List<List<byte[]>> keysOfPaths = new ArrayList<>(paths.size());
     for (Path path : paths) {
       List<byte[]> keys = keys(path, packed, names);

@@ -10,9 +10,11 @@ import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompressionOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.HistogramType;
+import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
@@ -42,6 +44,9 @@ final class RocksOptions implements AutoCloseable {
 
   private static final long DELETIONS = 2_048;
   private static final double DELETIONS_OF_FILE = 0.5;
+
+  /// The fastest: most of a pin is a hash, which no level makes shorter.
+  private static final int ZSTD_LEVEL = 1;
 
   private static final int SHARDS_BY_SIZE = -1;
 
@@ -100,6 +105,10 @@ final class RocksOptions implements AutoCloseable {
             .setBlockCache(blockCache)
             .setBlockSize(table == Table.DOCUMENTS ? DOCUMENTS_BLOCK : BLOCK)
             .setFormatVersion(5)
+            // In parts, so that a miss of the cache reads a block and not a file's whole filter.
+            .setIndexType(IndexType.kTwoLevelIndexSearch)
+            .setPartitionFilters(true)
+            .setMetadataBlockSize(BLOCK)
             .setCacheIndexAndFilterBlocks(true)
             .setCacheIndexAndFilterBlocksWithHighPriority(true)
             .setPinL0FilterAndIndexBlocksInCache(true);
@@ -121,6 +130,8 @@ final class RocksOptions implements AutoCloseable {
             .setTableFormatConfig(blocks)
             .setCompressionType(CompressionType.LZ4_COMPRESSION)
             .setBottommostCompressionType(CompressionType.ZSTD_COMPRESSION)
+            .setBottommostCompressionOptions(
+                keep(new CompressionOptions().setLevel(ZSTD_LEVEL).setEnabled(true)))
             .setLevelCompactionDynamicLevelBytes(true)
             .setWriteBufferSize(large ? options.writeBufferBytes() : SMALL_BUFFER)
             .setMaxWriteBufferNumber(4)

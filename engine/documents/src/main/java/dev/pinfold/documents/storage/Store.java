@@ -387,6 +387,20 @@ public final class Store implements Tables, AutoCloseable {
     };
   }
 
+  /// Several of them, null for missing ones. Cheaper than one by one.
+  public List<byte @Nullable []> documents(List<byte[]> keys) {
+    return documents(latest, keys);
+  }
+
+  private List<byte @Nullable []> documents(ReadOptions options, List<byte[]> keys) {
+    List<ColumnFamilyHandle> tables = Collections.nCopies(keys.size(), handle(Table.DOCUMENTS));
+    try {
+      return new ArrayList<>(open().multiGetAsList(options, tables, keys));
+    } catch (RocksDBException e) {
+      throw unread(e);
+    }
+  }
+
   /// Scans a snapshot of a table, taken now.
   @Override
   public RecordCursor scan(Table table, byte[] from, byte[] to) {
@@ -422,12 +436,7 @@ public final class Store implements Tables, AutoCloseable {
 
     /// Reads several document records, null for missing ones. Cheaper than one by one.
     public List<byte @Nullable []> get(List<byte[]> keys) {
-      List<ColumnFamilyHandle> tables = Collections.nCopies(keys.size(), handle(Table.DOCUMENTS));
-      try {
-        return new ArrayList<>(open().multiGetAsList(options, tables, keys));
-      } catch (RocksDBException e) {
-        throw unread(e);
-      }
+      return documents(options, keys);
     }
 
     @Override
@@ -438,6 +447,11 @@ public final class Store implements Tables, AutoCloseable {
     @Override
     public RecordCursor scan(Table table, byte[] from, byte[] to) {
       return new Scan(table, moment, from, to);
+    }
+
+    /// Scans documents without keeping their blocks, which would push all others out of the cache.
+    public RecordCursor scanUncached(byte[] from, byte[] to) {
+      return new Scan(Table.DOCUMENTS, moment, from, to, false);
     }
 
     /// Scans in descending order, from the greatest key below `to` down to `from`.
@@ -466,9 +480,17 @@ public final class Store implements Tables, AutoCloseable {
     boolean moved;
 
     Scan(Table table, @Nullable Snapshot moment, byte[] from, byte[] to) {
+      this(table, moment, from, to, true);
+    }
+
+    Scan(Table table, @Nullable Snapshot moment, byte[] from, byte[] to, boolean cached) {
       this.bound = new Slice(to);
       this.lowerBound = new Slice(from);
-      this.options = new ReadOptions().setIterateUpperBound(bound).setIterateLowerBound(lowerBound);
+      this.options =
+          new ReadOptions()
+              .setIterateUpperBound(bound)
+              .setIterateLowerBound(lowerBound)
+              .setFillCache(cached);
       if (moment != null) {
         options.setSnapshot(moment);
       }

@@ -71,7 +71,8 @@ public final class WriteBuffer {
 
   private void ensure(int more) {
     if (b.length - length < more) {
-      b = Arrays.copyOf(b, Math.max(length + more, b.length * 2));
+      // Most commits are small, and the others far larger.
+      b = Arrays.copyOf(b, Math.max(length + more, b.length * (b.length < 1 << 18 ? 4 : 2)));
     }
   }
 
@@ -145,7 +146,7 @@ public final class WriteBuffer {
     length = HEADER;
     count = 0;
     change = null;
-    if (b.length > 1 << 20) {
+    if (b.length > 4 << 20) {
       b = new byte[512];
     }
   }

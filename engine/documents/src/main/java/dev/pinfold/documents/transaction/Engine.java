@@ -538,7 +538,7 @@ public final class Engine implements AutoCloseable {
       T result;
       try {
         locks.acquire(owner, plan);
-        transaction.locks().holds(requests);
+        transaction.begin(requests);
         result = body.apply(transaction);
         transaction.commit();
         committed.increment();

@@ -2,7 +2,7 @@ package dev.pinfold.documents.transaction;
 
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// several threads.
 final class KeyMap<V> {
 
-  private final Map<Key, V> hashed = new HashMap<>();
+  /// In the order of insertion, which has runs that a sort makes use of.
+  private final Map<Key, V> hashed = new LinkedHashMap<>();
 
   /// The sorted form, since the first range was read.
   private @Nullable TreeMap<byte[], V> ordered;

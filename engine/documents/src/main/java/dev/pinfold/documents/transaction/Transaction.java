@@ -20,6 +20,7 @@ import dev.pinfold.documents.value.Step;
 import dev.pinfold.documents.value.TypeCounts;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +60,15 @@ public final class Transaction {
 
   TransactionLocks locks() {
     return locks;
+  }
+
+  /// Begins under the locks of `requests`. Documents that are to be written are read together,
+  /// which costs less than one by one.
+  void begin(Collection<? extends LockRequest> requests) {
+    List<byte[]> keys = locks.holds(requests);
+    if (keys.size() > 1) {
+      records.readAhead(keys, engine.store()::documents);
+    }
   }
 
   /// Acquires the locks that `requests` need, except those it holds.

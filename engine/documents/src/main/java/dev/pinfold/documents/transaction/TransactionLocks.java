@@ -35,12 +35,17 @@ final class TransactionLocks {
   }
 
   /// Registers the locks that the attempt begins with.
-  void holds(Collection<? extends LockRequest> requests) {
+  ///
+  /// @return the keys of the documents that it holds exclusively
+  List<byte[]> holds(Collection<? extends LockRequest> requests) {
+    List<byte[]> keys = new ArrayList<>(requests.size());
     for (LockRequest request : requests) {
       if (request instanceof LockRequest.WriteDocument(int collection, byte[] id)) {
-        held.put(engine.documentKey(collection, id), Boolean.TRUE);
+        keys.add(engine.documentKey(collection, id));
+        held.put(keys.getLast(), Boolean.TRUE);
       }
     }
+    return keys;
   }
 
   /// The locks that this attempt turned out to need, to be planned for the next.

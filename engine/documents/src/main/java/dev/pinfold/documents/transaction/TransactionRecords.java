@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Records as a transaction sees them: committed records overlaid with its own writes.
@@ -27,6 +28,9 @@ final class TransactionRecords implements Records {
   private static final int SETTLED_MAX = 1_024;
 
   private static final int SETTLED_BYTES_MAX = 8 << 10;
+
+  /// As many as RocksDB looks up together.
+  private static final int READ_AT_ONCE = 32;
 
   /// Cached for a missing record.
   private static final byte[] NONE = {};
@@ -102,13 +106,28 @@ final class TransactionRecords implements Records {
     }
     byte[] before = settled.get(key);
     if (before == null) {
-      byte[] value = committed.get(key);
-      before = value == null ? NONE : value;
-      if (before.length <= SETTLED_BYTES_MAX && settled.size() < SETTLED_MAX) {
-        settled.put(key, before);
-      }
+      before = settle(key, committed.get(key));
     }
     return edited(key, before.length == 0 ? null : before);
+  }
+
+  /// Reads the first records of exclusively locked documents before they are asked for.
+  void readAhead(List<byte[]> keys, Function<List<byte[]>, List<byte @Nullable []>> read) {
+    for (int from = 0; from < Math.min(keys.size(), SETTLED_MAX); from += READ_AT_ONCE) {
+      List<byte[]> some = keys.subList(from, Math.min(keys.size(), from + READ_AT_ONCE));
+      List<byte @Nullable []> values = read.apply(some);
+      for (int i = 0; i < some.size(); i++) {
+        settle(some.get(i), values.get(i));
+      }
+    }
+  }
+
+  private byte[] settle(byte[] key, byte @Nullable [] value) {
+    byte[] record = value == null ? NONE : value;
+    if (record.length <= SETTLED_BYTES_MAX && settled.size() < SETTLED_MAX) {
+      settled.put(key, record);
+    }
+    return record;
   }
 
   private byte @Nullable [] edited(byte[] key, byte @Nullable [] before) {

@@ -1,6 +1,5 @@
 package dev.pinfold.documents.value;
 
-import java.io.ByteArrayOutputStream;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -67,11 +66,16 @@ public final class OrderedKey {
     }
   }
 
-  private final ByteArrayOutputStream out = new ByteArrayOutputStream(32);
+  private final PackedBuffer out;
   private final NodeNames names;
   private final Use use;
 
   private OrderedKey(NodeNames names, Use use) {
+    this(names, use, new PackedBuffer(96));
+  }
+
+  private OrderedKey(NodeNames names, Use use, PackedBuffer out) {
+    this.out = out;
     this.names = names;
     this.use = use;
   }
@@ -81,6 +85,11 @@ public final class OrderedKey {
   /// @param node the value's schema node
   public static byte[] of(byte[] b, int pos, int node, NodeNames names) {
     return of(b, pos, node, names, Use.INDEX);
+  }
+
+  /// Appends that key to a buffer.
+  public static void append(byte[] b, int pos, int node, NodeNames names, PackedBuffer out) {
+    new OrderedKey(names, Use.INDEX, out).value(b, pos, node);
   }
 
   /// The key by which the value at `pos` is sorted. As in MongoDB, objects compare member by member
@@ -97,18 +106,18 @@ public final class OrderedKey {
   private static byte[] of(byte[] b, int pos, int node, NodeNames names, Use use) {
     OrderedKey key = new OrderedKey(names, use);
     key.value(b, pos, node);
-    return key.out.toByteArray();
+    return key.out.toBytes();
   }
 
   /// The key of an array for a comparison, from the keys of its elements.
   public static byte[] wholeArray(List<byte[]> elements) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    out.write(ARRAY);
+    PackedBuffer out = new PackedBuffer(32);
+    out.putByte(ARRAY);
     for (byte[] element : elements) {
       escaped(out, element, 0, element.length);
     }
-    out.write(0);
-    return out.toByteArray();
+    out.putByte(0);
+    return out.toBytes();
   }
 
   /// The key of a missing value.
@@ -118,10 +127,10 @@ public final class OrderedKey {
 
   /// The key of an integer.
   public static byte[] ofInteger(long value) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream(16);
-    out.write(NUMBER);
+    PackedBuffer out = new PackedBuffer(16);
+    out.putByte(NUMBER);
     integer(out, value);
-    return out.toByteArray();
+    return out.toBytes();
   }
 
   /// The key of a boolean.
@@ -244,18 +253,18 @@ public final class OrderedKey {
   /// The key of a string.
   public static byte[] ofString(String text) {
     byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
-    ByteArrayOutputStream out = new ByteArrayOutputStream(utf8.length + 2);
+    PackedBuffer out = new PackedBuffer(utf8.length + 2);
     string(out, utf8, 0, utf8.length, TEXT_BYTES_MAX);
-    return out.toByteArray();
+    return out.toBytes();
   }
 
   /// The prefix of the keys of all strings that begin with `prefix`.
   public static byte[] stringPrefix(String prefix) {
     byte[] utf8 = prefix.getBytes(StandardCharsets.UTF_8);
-    ByteArrayOutputStream out = new ByteArrayOutputStream(utf8.length + 2);
-    out.write(STRING);
+    PackedBuffer out = new PackedBuffer(utf8.length + 2);
+    out.putByte(STRING);
     escaped(out, utf8, 0, Math.min(utf8.length, TEXT_BYTES_MAX));
-    return out.toByteArray();
+    return out.toBytes();
   }
 
   /// Tells whether a key is shortened: different values may have it.
@@ -301,14 +310,14 @@ public final class OrderedKey {
 
   private void value(byte[] b, int pos, int node) {
     switch (Packed.type(b, pos)) {
-      case NULL -> out.write(NULL);
-      case BOOLEAN -> out.write(Packed.booleanAt(b, pos) ? TRUE : FALSE);
+      case NULL -> out.putByte(NULL);
+      case BOOLEAN -> out.putByte(Packed.booleanAt(b, pos) ? TRUE : FALSE);
       case INTEGER -> {
-        out.write(NUMBER);
+        out.putByte(NUMBER);
         integer(out, Packed.integerAt(b, pos));
       }
       case DECIMAL -> {
-        out.write(NUMBER);
+        out.putByte(NUMBER);
         number(
             out,
             new BigDecimal(
@@ -321,24 +330,24 @@ public final class OrderedKey {
       case STRING ->
           string(out, b, Packed.textStart(b, pos), Packed.textLength(b, pos), use.textBytesMax);
       case OBJECT -> {
-        out.write(OBJECT);
+        out.putByte(OBJECT);
         OrderedKey inner = new OrderedKey(names, use);
         if (use.inOrder) {
           inner.membersInOrder(b, pos, node);
         } else {
           inner.members(b, pos, node);
         }
-        container(inner.out.toByteArray());
+        container(inner.out.toBytes());
       }
       case ARRAY -> {
-        out.write(ARRAY);
+        out.putByte(ARRAY);
         OrderedKey inner = new OrderedKey(names, use);
         Packed.Elements elements = new Packed.Elements(b, pos);
         int element = names.findElement(node);
         while (elements.next()) {
           inner.value(b, elements.value(), element);
         }
-        container(inner.out.toByteArray());
+        container(inner.out.toBytes());
       }
     }
   }
@@ -369,7 +378,7 @@ public final class OrderedKey {
       boolean entry = members.isEntry();
       byte[] name =
           entry ? members.name() : names.name(members.node()).getBytes(StandardCharsets.UTF_8);
-      out.write(typeOf(Packed.type(b, members.value())));
+      out.putByte(typeOf(Packed.type(b, members.value())));
       string(out, name, 0, name.length, use.textBytesMax);
       value(b, members.value(), entry ? names.findEntry(node) : members.node());
     }
@@ -392,48 +401,47 @@ public final class OrderedKey {
     if (length < inner.length) {
       hash(out, inner, 0, inner.length);
     }
-    out.write(0);
+    out.putByte(0);
   }
 
-  private static void string(
-      ByteArrayOutputStream out, byte[] b, int start, int length, int bytesMax) {
-    out.write(STRING);
+  private static void string(PackedBuffer out, byte[] b, int start, int length, int bytesMax) {
+    out.putByte(STRING);
     int kept = Math.min(length, bytesMax);
     escaped(out, b, start, kept);
     if (kept < length) {
       hash(out, b, start, length);
     }
-    out.write(0);
+    out.putByte(0);
   }
 
-  private static void escaped(ByteArrayOutputStream out, byte[] b, int start, int length) {
+  private static void escaped(PackedBuffer out, byte[] b, int start, int length) {
     int from = start;
     int end = start + length;
     for (int i = start; i < end; i++) {
       if (b[i] == 0) {
-        out.write(b, from, i - from);
-        out.write(0);
-        out.write(0xFF);
+        out.putBytes(b, from, i);
+        out.putByte(0);
+        out.putByte(0xFF);
         from = i + 1;
       }
     }
-    out.write(b, from, end - from);
+    out.putBytes(b, from, end);
   }
 
   /// 64 bits of FNV-1a as eight bytes none of which is 0.
-  private static void hash(ByteArrayOutputStream out, byte[] b, int start, int length) {
+  private static void hash(PackedBuffer out, byte[] b, int start, int length) {
     long h = 0xcbf29ce484222325L;
     for (int i = start; i < start + length; i++) {
       h = (h ^ (b[i] & 0xFF)) * 0x100000001b3L;
     }
     for (int i = 0; i < 8; i++) {
-      out.write(((int) (h >>> (i * 8)) & 0xFF) | 1);
+      out.putByte(((int) (h >>> (i * 8)) & 0xFF) | 1);
     }
   }
 
-  private static void integer(ByteArrayOutputStream out, long value) {
+  private static void integer(PackedBuffer out, long value) {
     if (value == 0) {
-      out.write(ZERO);
+      out.putByte(ZERO);
       return;
     }
     if (value == Long.MIN_VALUE) {
@@ -458,9 +466,9 @@ public final class OrderedKey {
     digits(out, value < 0, count, significant);
   }
 
-  private static void number(ByteArrayOutputStream out, BigDecimal value) {
+  private static void number(PackedBuffer out, BigDecimal value) {
     if (value.signum() == 0) {
-      out.write(ZERO);
+      out.putByte(ZERO);
       return;
     }
     String text = value.unscaledValue().abs().toString();
@@ -476,18 +484,17 @@ public final class OrderedKey {
   }
 
   /// Writes ±0.d₁d₂d₃… × 10^exponent, d₁ and the last digit not 0.
-  private static void digits(
-      ByteArrayOutputStream out, boolean negative, int exponent, byte[] digits) {
+  private static void digits(PackedBuffer out, boolean negative, int exponent, byte[] digits) {
     int flip = negative ? 0xFF : 0;
-    out.write(negative ? NEGATIVE : POSITIVE);
+    out.putByte(negative ? NEGATIVE : POSITIVE);
     int biased = exponent + EXPONENT_BIAS;
-    out.write(((biased >>> 16) & 0xFF) ^ flip);
-    out.write(((biased >>> 8) & 0xFF) ^ flip);
-    out.write((biased & 0xFF) ^ flip);
+    out.putByte(((biased >>> 16) & 0xFF) ^ flip);
+    out.putByte(((biased >>> 8) & 0xFF) ^ flip);
+    out.putByte((biased & 0xFF) ^ flip);
     for (int i = 0; i < digits.length; i += 2) {
       int pair = digits[i] * 10 + (i + 1 < digits.length ? digits[i + 1] : 0);
       boolean more = i + 2 < digits.length;
-      out.write((pair * 2 + (more ? 1 : 0)) ^ flip);
+      out.putByte((pair * 2 + (more ? 1 : 0)) ^ flip);
     }
   }
 }

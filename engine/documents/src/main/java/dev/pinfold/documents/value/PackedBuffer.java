@@ -95,24 +95,17 @@ public final class PackedBuffer {
   ///
   /// @return false, with nothing written, if it has a lone surrogate
   boolean putString(String text) {
-    int count = text.length();
-    int begin = length;
-    ensure(count + 6);
-    if (count <= Packed.SHORT_STRING_MAX) {
-      putByte(Packed.SHORT_STRING + count);
+    byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
+    // Only ASCII comes back equal. Copying and comparing beats a loop over the characters.
+    if (!new String(utf8, StandardCharsets.ISO_8859_1).equals(text)) {
+      return putString(text.toCharArray(), 0, text.length());
+    }
+    if (utf8.length <= Packed.SHORT_STRING_MAX) {
+      putByte(Packed.SHORT_STRING + utf8.length);
     } else {
-      putByte(Packed.STRING).putVarint(count);
+      putByte(Packed.STRING).putVarint(utf8.length);
     }
-    int at = length;
-    for (int i = 0; i < count; i++) {
-      char c = text.charAt(i);
-      if (c >= 0x80) {
-        length = begin;
-        return putString(text.toCharArray(), 0, count);
-      }
-      b[at++] = (byte) c;
-    }
-    length = at;
+    putBytes(utf8);
     return true;
   }
 

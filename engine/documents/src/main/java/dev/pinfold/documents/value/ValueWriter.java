@@ -319,6 +319,9 @@ public final class ValueWriter {
       }
       return;
     }
+    if (differInLowBits(first)) {
+      return;
+    }
     Integer[] order = new Integer[memberCount - first];
     for (int i = 0; i < order.length; i++) {
       order[i] = (first + i) * 3;
@@ -329,6 +332,15 @@ public final class ValueWriter {
         throw duplicate(b, order[i]);
       }
     }
+  }
+
+  /// Whether all members differ in the low bits of their nodes, as most do.
+  private boolean differInLowBits(int first) {
+    long seen = 0;
+    for (int i = first * 3; i < memberCount * 3; i += 3) {
+      seen |= 1L << members[i];
+    }
+    return Long.bitCount(seen) == memberCount - first;
   }
 
   private int compareMembers(byte[] b, int x, int y) {

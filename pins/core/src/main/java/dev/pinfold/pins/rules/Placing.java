@@ -126,7 +126,7 @@ final class Placing {
 
   /// The peers of a pin, the first choice first. One that all peers should hold names none.
   private static List<String> current(Pin pin) {
-    return pin.allocations().isEmpty()
+    return pin.allocations().isEmpty() && !pin.placements().isEmpty()
         ? peers(pin, placement -> placement.status().intent() == PinIntent.HELD).stream()
             .sorted()
             .toList()
@@ -134,6 +134,9 @@ final class Placing {
   }
 
   private static Set<String> peers(Pin pin, Predicate<Placement> condition) {
+    if (pin.placements().isEmpty()) {
+      return Set.of();
+    }
     Set<String> peers = new HashSet<>();
     pin.placements()
         .forEach(

@@ -77,6 +77,9 @@ final class Requesting {
 
   /// The peers that the leading request prefers, then those of this one.
   private static List<String> preferred(Pin wanted, PinSpec spec) {
+    if (wanted.spec().userAllocations().isEmpty() && spec.userAllocations().isEmpty()) {
+      return List.of();
+    }
     Set<String> preferred = new LinkedHashSet<>(wanted.spec().userAllocations());
     preferred.addAll(spec.userAllocations());
     return List.copyOf(preferred);

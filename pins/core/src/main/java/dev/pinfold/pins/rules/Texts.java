@@ -12,8 +12,12 @@ final class Texts {
   /// @throws ProblemException `invalid_text` if a string is not valid Unicode
   static void check(PinSpec spec) {
     check("name", spec.name());
-    spec.metadata().keySet().forEach(key -> check("metadata", key));
-    spec.metadata().values().forEach(value -> check("metadata", value));
+    spec.metadata()
+        .forEach(
+            (key, value) -> {
+              check("metadata", key);
+              check("metadata", value);
+            });
     spec.userAllocations().forEach(peer -> check("user allocations", peer));
     spec.origins().forEach(origin -> check("origins", origin));
     spec.tags().forEach(tag -> check("tags", tag));

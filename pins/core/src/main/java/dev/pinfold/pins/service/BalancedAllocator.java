@@ -141,11 +141,13 @@ final class BalancedAllocator implements Allocator {
 
   /// The chosen peers with those of the others that keep the pin for now, the first choice first.
   private List<String> ordered(Demand demand, Set<String> chosen) {
-    long lacking =
-        demand.max()
-            - chosen.stream()
-                .filter(peer -> demand.pinned().contains(peer) && candidates.isAlive(peer))
-                .count();
+    if (demand.preferred().isEmpty() && demand.current().isEmpty()) {
+      return List.copyOf(chosen);
+    }
+    int lacking = demand.max();
+    for (String peer : chosen) {
+      lacking -= demand.pinned().contains(peer) && candidates.isAlive(peer) ? 1 : 0;
+    }
     Set<String> ordered = new LinkedHashSet<>();
     for (String peer : demand.preferred()) {
       if (chosen.contains(peer)) {

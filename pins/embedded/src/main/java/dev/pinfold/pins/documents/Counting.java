@@ -3,12 +3,13 @@ package dev.pinfold.pins.documents;
 import dev.pinfold.documents.DatabaseTransaction;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinStatus;
-import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Names of the counters, and the effect of a change on them.
+/// Names of the counters, and the effect of one transaction on them.
 ///
 /// ```
 /// requests/<owner>/<status>      requests of an owner
@@ -19,7 +20,12 @@ final class Counting {
 
   static final String PLACEMENTS = "placements/";
 
-  private Counting() {}
+  private static final PinStatus[] PIN_STATUSES = PinStatus.values();
+  private static final PlacementStatus[] STATUSES = PlacementStatus.values();
+
+  private final Map<Integer, int[]> ofOwners = new HashMap<>();
+  private final Map<String, int[]> ofPeers = new HashMap<>();
+  private final int[] ofAll = new int[STATUSES.length];
 
   static String requests(int owner, PinStatus status) {
     return "requests/" + owner + '/' + status.number();
@@ -29,21 +35,40 @@ final class Counting {
     return PLACEMENTS + (peer == null ? "" : peer) + '/' + status.number();
   }
 
-  /// Counts the placements of a pin after a change instead of those before.
-  static void placements(
-      DatabaseTransaction transaction, @Nullable Pin before, @Nullable Pin after) {
-    count(transaction, before, -1);
-    count(transaction, after, 1);
+  /// Counts requests.
+  void request(int owner, PinStatus status, int delta) {
+    ofOwners.computeIfAbsent(owner, _ -> new int[PIN_STATUSES.length])[status.ordinal()] += delta;
   }
 
-  private static void count(DatabaseTransaction transaction, @Nullable Pin pin, int delta) {
-    if (pin == null) {
-      return;
+  /// Counts the placements of a pin, if there is one.
+  void placed(@Nullable Pin pin, int delta) {
+    if (pin != null) {
+      pin.placements()
+          .forEach(
+              (peer, placement) -> {
+                ofPeers
+                        .computeIfAbsent(peer, _ -> new int[STATUSES.length])[
+                        placement.status().ordinal()] +=
+                    delta;
+                ofAll[placement.status().ordinal()] += delta;
+              });
     }
-    for (Map.Entry<String, Placement> entry : pin.placements().entrySet()) {
-      PlacementStatus status = entry.getValue().status();
-      transaction.add(placements(null, status), delta);
-      transaction.add(placements(entry.getKey(), status), delta);
+  }
+
+  /// Adds what was counted to the counters.
+  void addTo(DatabaseTransaction transaction) {
+    ofOwners.forEach(
+        (owner, deltas) -> add(transaction, deltas, i -> requests(owner, PIN_STATUSES[i])));
+    ofPeers.forEach((peer, deltas) -> add(transaction, deltas, i -> placements(peer, STATUSES[i])));
+    add(transaction, ofAll, i -> placements(null, STATUSES[i]));
+  }
+
+  private static void add(
+      DatabaseTransaction transaction, int[] deltas, IntFunction<String> counter) {
+    for (int i = 0; i < deltas.length; i++) {
+      if (deltas[i] != 0) {
+        transaction.add(counter.apply(i), deltas[i]);
+      }
     }
   }
 }

@@ -105,15 +105,7 @@ public final class DocumentPinStore implements MovablePinStore {
       writing.plan(submission, access);
     }
     try {
-      return database.transact(
-          access,
-          transaction -> {
-            List<Outcome> outcomes = new ArrayList<>(submissions.size());
-            for (Submission submission : submissions) {
-              outcomes.add(writing.apply(transaction, submission));
-            }
-            return outcomes;
-          });
+      return database.transact(access, transaction -> writing.apply(transaction, submissions));
     } catch (ProblemException e) {
       if (submissions.size() > 1 && isOfOne(e.problem().kind())) {
         // One of them was refused, which must not touch the others.

@@ -58,15 +58,18 @@ final class Installing {
     database.transact(
         access,
         transaction -> {
+          Counting counting = new Counting();
           int installed = 0;
           for (PinImage image : images) {
-            installed += install(transaction, image) ? 1 : 0;
+            installed += install(transaction, counting, image) ? 1 : 0;
           }
+          counting.addTo(transaction);
           return installed;
         });
   }
 
-  private static boolean install(DatabaseTransaction transaction, PinImage image) {
+  private static boolean install(
+      DatabaseTransaction transaction, Counting counting, PinImage image) {
     String id = image.cid().toString();
     ValueReader document = transaction.read(DocumentPinStore.PINS, id);
     Pin before = document == null ? null : PinDocument.decode(image.cid(), document);
@@ -77,6 +80,7 @@ final class Installing {
     if (before != null || after != null) {
       Writing.write(
           transaction,
+          counting,
           id,
           new Change(
               before,

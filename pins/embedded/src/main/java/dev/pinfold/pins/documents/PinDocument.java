@@ -13,6 +13,7 @@ import dev.pinfold.model.Priority;
 import dev.pinfold.model.RequestRef;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -190,8 +191,9 @@ final class PinDocument {
 
   /// 12 hexadecimal digits that sort as the number; milliseconds fit for 8,000 years.
   static String hex(long millis) {
-    String digits = Long.toHexString(Math.max(0, millis));
-    return "0".repeat(Math.max(0, 12 - digits.length())) + digits;
+    return millis >>> 48 == 0
+        ? HexFormat.of().toHexDigits(millis, 12)
+        : "%012x".formatted(Math.max(0, millis));
   }
 
   static Pin decode(Cid cid, ValueReader document) {

@@ -85,7 +85,18 @@ final class Writing {
     return new Outcome.Done(first.pin(), first.request(), true);
   }
 
-  Outcome apply(DatabaseTransaction transaction, Submission submission) {
+  /// Applies submissions about different pins.
+  List<Outcome> apply(DatabaseTransaction transaction, List<Submission> submissions) {
+    Counting counting = new Counting();
+    List<Outcome> outcomes = new ArrayList<>(submissions.size());
+    for (Submission submission : submissions) {
+      outcomes.add(apply(transaction, counting, submission));
+    }
+    counting.addTo(transaction);
+    return outcomes;
+  }
+
+  private Outcome apply(DatabaseTransaction transaction, Counting counting, Submission submission) {
     Operation operation = submission.operation();
     if (operation != null) {
       ValueReader first =
@@ -105,7 +116,7 @@ final class Writing {
         rules.apply(
             pin, submission.command(), wanted -> request(transaction, wanted), now, version);
     if (!change.isEmpty()) {
-      write(transaction, id, change, submission.audited());
+      write(transaction, counting, id, change, submission.audited());
     }
     if (operation != null && change.outcome() instanceof Outcome.Done done) {
       transaction.put(
@@ -121,7 +132,12 @@ final class Writing {
     return document == null ? null : RequestDocument.decode(id, document);
   }
 
-  static void write(DatabaseTransaction transaction, String id, Change change, boolean audited) {
+  static void write(
+      DatabaseTransaction transaction,
+      Counting counting,
+      String id,
+      Change change,
+      boolean audited) {
     Pin before = change.before();
     Pin after = change.after();
     if (after == null) {
@@ -129,7 +145,8 @@ final class Writing {
     } else if (change.changesPin()) {
       transaction.put(DocumentPinStore.PINS, id, out -> PinDocument.write(after, out));
     }
-    Counting.placements(transaction, before, after);
+    counting.placed(before, -1);
+    counting.placed(after, 1);
     PinStatus had = before == null ? PinStatus.QUEUED : before.status();
     PinStatus has = after == null ? had : after.status();
     for (PinRequest request : change.put()) {
@@ -147,16 +164,16 @@ final class Writing {
                       "there is a request of that id on another CID")
                   .with("request", request.id()));
         }
-        transaction.add(Counting.requests(request.owner(), had), -1);
+        counting.request(request.owner(), had, -1);
       }
-      transaction.add(Counting.requests(request.owner(), has), 1);
+      counting.request(request.owner(), has, 1);
     }
     for (PinRequest request : change.removed()) {
       transaction.delete(DocumentPinStore.REQUESTS, RequestKey.of(request.id()));
-      transaction.add(Counting.requests(request.owner(), had), -1);
+      counting.request(request.owner(), had, -1);
     }
     if (has != had && after != null) {
-      restate(transaction, change, after, had);
+      restate(transaction, counting, change, after, had);
     }
     if (audited && !change.events().isEmpty()) {
       audit(transaction, id, change.events(), after == null);
@@ -165,7 +182,7 @@ final class Writing {
 
   /// Updates the status of the pin's other requests.
   private static void restate(
-      DatabaseTransaction transaction, Change change, Pin after, PinStatus had) {
+      DatabaseTransaction transaction, Counting counting, Change change, Pin after, PinStatus had) {
     byte[] status = DocumentPinStore.utf8(Integer.toString(after.status().number()));
     for (RequestRef ref : after.requests()) {
       boolean written = false;
@@ -174,8 +191,8 @@ final class Writing {
       }
       if (!written) {
         transaction.set(DocumentPinStore.REQUESTS, RequestKey.of(ref.id()), STATUS, status);
-        transaction.add(Counting.requests(ref.owner(), had), -1);
-        transaction.add(Counting.requests(ref.owner(), after.status()), 1);
+        counting.request(ref.owner(), had, -1);
+        counting.request(ref.owner(), after.status(), 1);
       }
     }
   }

@@ -9,7 +9,7 @@ import java.util.List;
 /// thread, once.
 final class GranuleChain {
 
-  private byte[] key = new byte[48];
+  private byte[] key = new byte[80];
   private int length;
   private int hash;
   private final List<Granule> granules;

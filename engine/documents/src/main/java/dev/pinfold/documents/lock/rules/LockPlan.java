@@ -3,6 +3,7 @@ package dev.pinfold.documents.lock.rules;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -63,9 +64,16 @@ public final class LockPlan implements LockSet {
 
   /// The plan for several requests, escalated above the limits.
   public static LockPlan of(Collection<? extends LockRequest> requests, Limits limits) {
-    List<Lock> locks = new ArrayList<>(requests.size() * 8);
+    List<Lock> locks = new ArrayList<>(requests.size() + 12);
+    Set<Integer> written = new HashSet<>();
     for (LockRequest request : requests) {
-      add(request, locks);
+      if (request instanceof LockRequest.WriteDocument(int collection, byte[] id)
+          && !written.add(collection)) {
+        // All that is above it came with the first.
+        locks.add(new Lock(GranuleChain.document(collection, id, List.of()).getLast(), LockMode.X));
+      } else {
+        add(request, locks);
+      }
     }
     return new LockPlan(escalated(joined(locks), limits), limits);
   }
