@@ -44,8 +44,16 @@ launch() {
   # shellcheck disable=SC2086
   set -- ${PINFOLD_JAVA_OPTS:-} -jar "$folder/pinfold.jar" "$@"
   case "$command" in
-    # More carriers than cores, as calls of RocksDB block the carrier of a virtual thread (docs/adr/0003-virtual-machine.md).
-    serve | demo | agent) set -- -Xmx512m -Djdk.virtualThreadScheduler.parallelism=16 "$@" ;;
+    # The reasons for all of these are in docs/adr/0003-virtual-machine.md.
+    serve | demo | agent)
+      set -- -Xmx512m -Djdk.virtualThreadScheduler.parallelism=16 -XX:CICompilerCount=12 -XX:+UseTransparentHugePages "$@"
+      # Java refuses two collectors, and a larger heap wants the one that Java chooses.
+      case "${PINFOLD_JAVA_OPTS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
+        *GC* | *-Xm* | *Heap* | *RAM* | *@* | *File=*) ;;
+        *) set -- -XX:+UseSerialGC -Xms112m -Xmn80m "$@" ;;
+      esac
+      export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-4}"
+      ;;
     import | export | restore | backup | migrate | events | db | zfs) set -- -XX:+UseSerialGC "$@" ;;
     # What lives for a fraction of a second does not earn back what optimizing costs.
     *) set -- -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData "$@" ;;
