@@ -21,6 +21,7 @@ import java.util.Enumeration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ThreadLocalRandom;
@@ -36,6 +37,7 @@ import java.util.zip.GZIPInputStream;
 public final class EngineBenchmark {
 
   private static final int CACHED = 5_000;
+  private static final String CALLS = "the limit: its calls of RocksDB alone";
 
   private final java.nio.file.Path directory;
   private final double seconds;
@@ -59,8 +61,8 @@ public final class EngineBenchmark {
         case "put" -> benchmark.put();
         case "get" -> benchmark.get();
         case "fields" -> {
-          benchmark.fields(20, Documents.twentyFields(1), 1.2, 2);
-          benchmark.fields(1000, Documents.thousandFields(1), 20, 50);
+          benchmark.fields(20, Documents.twentyFields(1), 1.2, 1.6);
+          benchmark.fields(1000, Documents.thousandFields(1), 20, 40);
         }
         case "writers" -> benchmark.writers(0);
         case "hold" -> benchmark.writers(2);
@@ -125,12 +127,16 @@ public final class EngineBenchmark {
     try (Database database = open("put", Durability.BUFFERED);
         RawStore raw = raw("put-raw")) {
       Collection documents = database.collection("docs");
+      documents.put("sample", json[0]);
+      byte[] packed =
+          Arrays.copyOf(json[0], Objects.requireNonNull(documents.read("sample")).size());
       measured("put a document of " + json[0].length + " bytes, 20 fields, WAL on, no sync")
           .way("pinfold put", repeat(i -> documents.put(id(i), json[i & 255])))
           .way("parse (all tokens) + raw put", repeat(i -> raw.parseAndPut(id(i), json[i & 255])))
           .way(
               "parse (tree) + raw put", repeat(i -> raw.treeAndPut(id(i) + "-tree", json[i & 255])))
-          .run(0.8);
+          .way(CALLS, repeat(i -> raw.commit(id(i) + "-calls", packed)))
+          .run(0.85);
     }
   }
 
@@ -181,6 +187,9 @@ public final class EngineBenchmark {
               repeat(i -> raw.fieldTree(id(i % documents), "field_" + i * 7 % count)))
           .run(readGoal);
       byte[] value = "\"a new value of 24 chars!\"".getBytes(UTF_8);
+      // Of a large document a set writes one run of 32 members.
+      int size = Objects.requireNonNull(collection.read(id(0))).size();
+      byte[] record = Arrays.copyOf(json, size * Math.min(count, 32) / count);
       measured("set one field of " + count + ", WAL on, no sync")
           .way(
               "pinfold set path",
@@ -191,6 +200,7 @@ public final class EngineBenchmark {
                   i ->
                       raw.setField(
                           id(i % documents), "field_" + i * 7 % count, "a new value of 24 chars!")))
+          .way(CALLS, repeat(i -> raw.commit(id(i % documents) + "-calls", record)))
           .run(setGoal);
     }
   }

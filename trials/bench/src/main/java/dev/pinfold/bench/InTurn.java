@@ -3,14 +3,19 @@ package dev.pinfold.bench;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 
 /// Does the same in several ways, in turn, some rounds, and takes the median of each way: so a
 /// machine whose speed drifts still tells which is faster.
 public final class InTurn {
 
+  private static final int ROUNDS_MIN = 3;
+
+  /// How far the rounds next to a median may be apart, as a share of it.
+  private static final double SPREAD_MAX = 0.2;
+
   /// One way.
   public interface Way {
-
     /// Does it once.
     ///
     /// @return its figure, such as how many a second
@@ -19,21 +24,60 @@ public final class InTurn {
 
   private InTurn() {}
 
-  /// Runs each way once in each round. What warms up is done before.
+  /// Runs each way some times, for no figure.
+  public static void warmUp(int rounds, List<? extends Way> ways) throws Exception {
+    figures(rounds, ways);
+  }
+
+  /// Runs the ways until the compilers rest, but no more than some times.
+  public static void warmUpWhileCold(int roundsMax, List<? extends Way> ways) throws Exception {
+    boolean cold = true;
+    for (int round = 0; cold && round < roundsMax; round++) {
+      Conditions conditions = new Conditions();
+      warmUp(1, ways);
+      cold = conditions.wasCold();
+    }
+  }
+
+  /// Runs each way once in each round, and says on standard error what makes the medians doubtful.
   ///
   /// @return the medians, in the order of the ways
   public static List<Double> medians(int rounds, List<? extends Way> ways) throws Exception {
+    Conditions conditions = new Conditions();
+    double[][] figures = figures(rounds, ways);
+    List<String> doubts = new ArrayList<>(conditions.doubts());
+    List<Double> medians = new ArrayList<>();
+    for (double[] each : figures) {
+      Arrays.sort(each);
+      medians.add(each[rounds / 2]);
+      if (!isSettled(each)) {
+        doubts.add(
+            String.format(
+                Locale.ROOT,
+                "FEW ROUNDS: %d of way %d range from %s to %s",
+                rounds,
+                medians.size(),
+                Report.print(each[0]),
+                Report.print(each[rounds - 1])));
+      }
+    }
+    doubts.forEach(doubt -> System.err.println("  ... of the next figures: " + doubt));
+    return medians;
+  }
+
+  private static boolean isSettled(double[] sorted) {
+    int middle = sorted.length / 2;
+    return sorted.length >= ROUNDS_MIN
+        && sorted[middle + 1] - sorted[middle - 1] <= SPREAD_MAX * sorted[middle];
+  }
+
+  private static double[][] figures(int rounds, List<? extends Way> ways) throws Exception {
     double[][] figures = new double[ways.size()][rounds];
     for (int round = 0; round < rounds; round++) {
       for (int i = 0; i < ways.size(); i++) {
         figures[i][round] = ways.get(i).run();
       }
     }
-    List<Double> medians = new ArrayList<>();
-    for (double[] each : figures) {
-      Arrays.sort(each);
-      medians.add(each[rounds / 2]);
-    }
-    return medians;
+    return figures;
   }
 }

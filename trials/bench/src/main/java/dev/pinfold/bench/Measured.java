@@ -22,6 +22,8 @@ final class Measured {
     }
   }
 
+  private static final int WARM_UP_ROUNDS_MAX = 10;
+
   private final String work;
   private final long roundNanos;
   private final int rounds;
@@ -42,9 +44,7 @@ final class Measured {
   ///
   /// @param goals for the ways behind the first, in order; 0 where there is none
   void run(double... goals) throws Exception {
-    for (Named named : ways) {
-      named.way().run(roundNanos / 2);
-    }
+    InTurn.warmUpWhileCold(WARM_UP_ROUNDS_MAX, ways);
     List<Double> rates = InTurn.medians(rounds, ways);
     double own = rates.getFirst();
     System.out.println(work);

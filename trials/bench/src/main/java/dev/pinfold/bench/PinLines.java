@@ -70,7 +70,7 @@ public record PinLines(boolean plain) {
     String cid = cid(random).toString();
     int first = firstPeer(random);
     StringBuilder line = new StringBuilder(640);
-    line.append("{\"replication_factor_min\":2,\"replication_factor_max\":3,\"name\":\"");
+    line.append("{\"replication_factor_min\":2,\"replication_factor_max\":2,\"name\":\"");
     if (!plain) {
       line.append(name(number));
     }
@@ -99,7 +99,7 @@ public record PinLines(boolean plain) {
     SplittableRandom random = new SplittableRandom(number);
     Cid cid = cid(random);
     int first = firstPeer(random);
-    PinSpec.Builder spec = new PinSpec.Builder().replication(2, 3);
+    PinSpec.Builder spec = new PinSpec.Builder().replication(2, 2);
     if (!plain) {
       spec.name(name(number)).metadata(Map.of("kind", kind(number), "network", network(number)));
     }

@@ -7,14 +7,18 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompressionType;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
+import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /// The one-value way: each document is one RocksDB value, its JSON text. The limit and the peer of
@@ -24,7 +28,12 @@ final class RawStore implements AutoCloseable {
   private static final JsonFactory FACTORY = new JsonFactory();
   static final ObjectMapper MAPPER = new ObjectMapper(FACTORY);
 
+  /// As long as the change record of a small commit, with the envelope of the journal.
+  private static final byte[] CHANGE = new byte[100];
+
   private final RocksDB db;
+  private final ColumnFamilyHandle changes;
+  private long commits;
   private final WriteOptions buffered = new WriteOptions();
 
   RawStore(Path directory) throws Exception {
@@ -42,6 +51,7 @@ final class RawStore implements AutoCloseable {
                     .setBlockSize(8 << 10)
                     .setFilterPolicy(new BloomFilter(10)));
     this.db = RocksDB.open(options, directory.toString());
+    this.changes = db.createColumnFamily(new ColumnFamilyDescriptor(key("changes")));
   }
 
   private static byte[] key(String id) {
@@ -68,6 +78,18 @@ final class RawStore implements AutoCloseable {
 
   void put(String id, byte[] json) throws Exception {
     db.put(buffered, key(id), json);
+  }
+
+  /// Makes the calls of a commit, and does nothing else: one look-up, and one batch with a record
+  /// and
+  /// a change.
+  void commit(String id, byte[] record) throws Exception {
+    db.get(key(id));
+    try (WriteBatch batch = new WriteBatch()) {
+      batch.put(key(id), record);
+      batch.put(changes, ByteBuffer.allocate(Long.BYTES).putLong(++commits).array(), CHANGE);
+      db.write(buffered, batch);
+    }
   }
 
   byte[] getStreamed(String id) throws Exception {
@@ -122,6 +144,7 @@ final class RawStore implements AutoCloseable {
 
   @Override
   public void close() {
+    changes.close();
     db.close();
   }
 }

@@ -96,6 +96,7 @@ public final class Report {
   private final PrintStream people;
   private final List<Row> rows = new ArrayList<>();
   private long progressNanos = System.nanoTime();
+  private Conditions conditions = new Conditions();
 
   public Report(boolean json) {
     this.json = json;
@@ -116,6 +117,7 @@ public final class Report {
     boolean complete = true;
     for (P part : parts) {
       try {
+        begin();
         work.run(part);
       } catch (Exception e) {
         // What the other parts take hours for is not to be lost.
@@ -128,7 +130,12 @@ public final class Report {
     return complete;
   }
 
-  /// A figure.
+  /// Notes that a measurement begins: what the machine did before is nothing to its figure.
+  public void begin() {
+    conditions = new Conditions();
+  }
+
+  /// A figure, with the doubts of [Conditions] about the time since the last figure or [#begin].
   ///
   /// @param pins how many there were; or rows, where the part says so
   /// @param goal null if there is none
@@ -140,7 +147,10 @@ public final class Report {
       String unit,
       @Nullable Goal goal,
       String note) {
-    Row row = new Row(part, work, pins, value, unit, goal, note);
+    List<String> notes = new ArrayList<>(note.isEmpty() ? List.of() : List.of(note));
+    notes.addAll(conditions.doubts());
+    begin();
+    Row row = new Row(part, work, pins, value, unit, goal, String.join("; ", notes));
     rows.add(row);
     people.println(row.line());
     people.flush();

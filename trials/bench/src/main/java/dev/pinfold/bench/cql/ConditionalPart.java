@@ -157,7 +157,7 @@ final class ConditionalPart {
         Way bare = new Way(store, 2 * pins, new Bare(cql, raw));
         List<Way> ways = List.of(byStore, same, bare);
         report.note("conditional: warming up");
-        InTurn.medians(plan.quick() ? 1 : 2, ways);
+        InTurn.warmUp(plan.quick() ? 1 : 2, ways);
         ways.forEach(way -> way.nanos.reset());
         report.note("conditional: measuring");
         figures(InTurn.medians(plan.rounds(), ways), ways);

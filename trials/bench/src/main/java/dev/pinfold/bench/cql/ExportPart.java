@@ -59,7 +59,7 @@ final class ExportPart {
               () -> perSecond(() -> scan(raw, scan, PAGE)),
               () -> perSecond(() -> scan(raw, scan, LARGE_PAGE)));
       report.note("export: warming up");
-      InTurn.medians(plan.quick() ? 1 : 2, ways);
+      InTurn.warmUp(plan.quick() ? 1 : 2, ways);
       report.note("export: measuring");
       figures(InTurn.medians(plan.rounds(), ways));
     }

@@ -58,7 +58,7 @@ final class UpsertPart {
                             .map(batch -> batch.stream().<Statement<?>>map(plain::of).toList())
                             .toList()));
         report.note("upsert: warming up");
-        InTurn.medians(plan.quick() ? 1 : 2, ways);
+        InTurn.warmUp(plan.quick() ? 1 : 2, ways);
         report.note("upsert: measuring");
         figures(InTurn.medians(plan.rounds(), ways), statements(recorded, recorder));
       }

@@ -119,7 +119,7 @@ final class Trial {
         warm.add(new Turn(scheme, work.clients(), roundNanos / 2, once));
         turns.add(new Turn(scheme, work.clients(), roundNanos, once));
       }
-      InTurn.medians(1, warm);
+      InTurn.warmUp(1, warm);
       List<Double> rates = InTurn.medians(rounds, turns);
       List<Outcome> outcomes = new ArrayList<>();
       for (int i = 0; i < turns.size(); i++) {

@@ -70,7 +70,8 @@ record ClusterPart(Plan plan, PinSets sets, Report report) {
                 () -> rate(all, pins)));
     // Four servers share the processors with their compilers.
     for (int round = plan.quick() ? 1 : 4 * ROUNDS; round > 0; round--) {
-      report.note("warming up: " + InTurn.medians(1, ways).stream().map(Report::print).toList());
+      report.note("warming up");
+      InTurn.warmUp(1, ways);
     }
     ways.add(() -> etcd.rate(CLIENTS, false, bytes, phase()));
     ways.add(() -> etcd.rate(CLIENTS, true, bytes, phase()));
@@ -94,7 +95,7 @@ record ClusterPart(Plan plan, PinSets sets, Report report) {
             () -> rate(leading(leader), _ -> read),
             () -> rate(List.of(follower), _ -> read),
             () -> rate(List.of(follower), _ -> stale));
-    InTurn.medians(1, ways);
+    InTurn.warmUp(1, ways);
     List<Double> rates = InTurn.medians(ROUNDS, ways);
     ratio("reads through a follower / at the leader", rates.get(1), rates.get(0), null);
     ratio("reads with Max-Staleness / at the leader", rates.get(2), rates.get(0), null);

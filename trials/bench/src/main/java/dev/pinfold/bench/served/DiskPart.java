@@ -3,14 +3,17 @@ package dev.pinfold.bench.served;
 import dev.pinfold.bench.Report;
 import dev.pinfold.bench.Report.Goal;
 import dev.pinfold.bench.served.Plan.Part;
+import dev.pinfold.documents.Database;
+import dev.pinfold.documents.DatabaseOptions;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 
 /// Bytes on disk for a pin, with its request, its placements and all indexes.
 final class DiskPart {
 
   private static final double BYTES = 400;
-  private static final double BYTES_PLAIN = 200;
+  private static final double BYTES_PLAIN = 150;
 
   /// Pins without metadata are measured on a set that is not larger than this.
   private static final int PLAIN_MAX = 1_000_000;
@@ -54,6 +57,18 @@ final class DiskPart {
         "bytes",
         Goal.atMost(goal),
         "");
+    try (Database database = Database.open(copy.resolve("pins"), DatabaseOptions.DEFAULT)) {
+      for (String table : List.of("documents", "indexes", "changes")) {
+        report.figure(
+            Part.DISK,
+            "  of that " + table,
+            pins,
+            database.figure(table, "bytes_on_disk") / all,
+            "bytes",
+            null,
+            "");
+      }
+    }
     PinSets.delete(copy);
   }
 }

@@ -9,7 +9,7 @@ import java.util.Locale;
 /// The whole pinset as a stream.
 final class ExportPart {
 
-  private static final double RATE = 200_000;
+  private static final double RATE = 400_000;
 
   /// What may be left of an export, in MiB of live heap, whatever its size.
   private static final double GROWTH_MEBIBYTES = 16;
@@ -47,6 +47,7 @@ final class ExportPart {
     long nanos;
     long lines;
     try (HeapWatch heap = HeapWatch.start(server)) {
+      report.begin();
       start = System.nanoTime();
       lines = lines(port, path);
       nanos = System.nanoTime() - start;

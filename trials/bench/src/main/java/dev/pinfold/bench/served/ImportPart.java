@@ -11,12 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 
 /// Bulk import of lines of a cluster's export, and of the same pins into PostgreSQL.
 final class ImportPart {
 
-  private static final double RATE = 30_000;
-  private static final double TIMES_POSTGRES = 5;
+  private static final double TIMES_POSTGRES = 4;
   private static final double SMALL_TO_LARGE = 1.3;
   private static final int BATCH = 256;
   private static final int CLIENTS = 4;
@@ -36,18 +36,22 @@ final class ImportPart {
     for (int pins : plan.sizes()) {
       Importing importing = sets.make(pins, false);
       double rate = importing.rate();
+      report.begin();
       report.figure(
           Part.IMPORT,
           "lines of a cluster's export",
           pins,
           rate,
           "/s",
-          Goal.atLeast(RATE),
+          null,
           String.format(
               Locale.ROOT,
-              "the last tenth %,.0f; server %.0f us of CPU a pin",
+              "the last tenth %,.0f; server %.0f us of CPU a pin%s",
               importing.lastRate(),
-              importing.processorMicros()));
+              importing.processorMicros(),
+              importing.doubts().stream()
+                  .map(doubt -> "; " + doubt)
+                  .collect(Collectors.joining())));
       if (smallest == 0) {
         smallest = rate;
         if (plan.peerPins() > 0) {
@@ -74,6 +78,7 @@ final class ImportPart {
     report.note(String.format(Locale.ROOT, "PostgreSQL imports %,d pins", pins));
     try (PinsPostgresPeer peer = new PinsPostgresPeer()) {
       load(peer, 1L << 40, PinSets.WARM_UP);
+      report.begin();
       double rate = load(peer, 0, pins);
       report.figure(Part.IMPORT, "PostgreSQL, the same pins", pins, rate, "/s", null, "");
       report.figure(

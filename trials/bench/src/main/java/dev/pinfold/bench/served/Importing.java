@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.pinfold.bench.Conditions;
 import dev.pinfold.bench.PinLines;
 import dev.pinfold.bench.Report;
 import java.io.ByteArrayOutputStream;
@@ -28,6 +29,7 @@ final class Importing {
   private final ByteArrayOutputStream line = new ByteArrayOutputStream();
   private boolean done;
   private long processorNanos;
+  private List<String> doubts = List.of();
 
   private Importing(Report report, long count) {
     this.report = report;
@@ -39,6 +41,7 @@ final class Importing {
       ServerProcess server, String owner, PinLines pins, long from, long count, Report report)
       throws IOException, InterruptedException {
     Importing importing = new Importing(report, count);
+    Conditions conditions = new Conditions();
     long before = server.processorNanos();
     try (RawHttp http = new RawHttp(server.adminPort())) {
       OutputStream out = http.out();
@@ -53,6 +56,7 @@ final class Importing {
       int status = http.answer(importing::told);
       writer.join();
       importing.processorNanos = server.processorNanos() - before;
+      importing.doubts = conditions.doubts();
       if (status != 200 || !importing.done || importing.imported() != count) {
         throw new IllegalStateException(
             "the import was answered " + status + " after " + importing.imported() + " pins");
@@ -120,6 +124,11 @@ final class Importing {
       }
     }
     return rate(from);
+  }
+
+  /// See [Conditions#doubts].
+  List<String> doubts() {
+    return doubts;
   }
 
   /// Microseconds of a processor that the server used for a pin.

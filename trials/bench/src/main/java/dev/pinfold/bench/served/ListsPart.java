@@ -17,6 +17,7 @@ final class ListsPart {
   private static final int CONNECTIONS = 8;
   private static final double PER_SECOND = 100;
   private static final double HEAP_MEBIBYTES = 512;
+  private static final double PROCESS_MEBIBYTES = 600;
 
   private final Plan plan;
   private final PinSets sets;
@@ -64,6 +65,7 @@ final class ListsPart {
     OpenLoop loop = new OpenLoop(port, CONNECTIONS, PER_SECOND, time);
     OpenLoop warm = new OpenLoop(port, CONNECTIONS, PER_SECOND, time.dividedBy(4));
     warm.run(kind.requests(path, token, pins));
+    report.begin();
     OpenLoop.Result result = loop.run(kind.requests(path, token, pins));
     if (plan.parts().contains(Part.LISTS)) {
       figures(api + ", " + kind.words(), pins, result);
@@ -121,9 +123,17 @@ final class ListsPart {
         Part.MEMORY,
         "most memory of the process",
         pins,
-        HeapWatch.mebibytes(server.peakResidentBytes()),
+        HeapWatch.mebibytes(server.memoryBytes("VmHWM")),
         "MiB",
         null,
+        "with the pages of mapped files, which the system may take back");
+    report.figure(
+        Part.MEMORY,
+        "own memory of the process",
+        pins,
+        HeapWatch.mebibytes(server.memoryBytes("RssAnon")),
+        "MiB",
+        Goal.atMost(PROCESS_MEBIBYTES),
         "with the caches of the storage");
   }
 }

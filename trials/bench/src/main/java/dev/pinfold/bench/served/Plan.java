@@ -42,19 +42,19 @@ record Plan(
       """
       Usage: ./dev bench-pins [OPTIONS] [PART...]
 
-      Parts: import post post-loaded lists export start disk memory backup cluster (needs etcd)
+      Parts: import post post-loaded waking lists export start disk memory backup cluster (needs etcd)
       console (needs chromedriver) search feeds sinks caches drivers (the last three need micromamba);
       all of them without any.
         --pins N       pins in the large set (10,000,000; with --quick 50,000)
         --small N      pins in the small set that it is compared with (100,000; 10,000)
         --data DIR     keep the sets of pins here, and use those that are there
         --peer-pins N  pins that PostgreSQL imports at most (1,000,000; 20,000); 0: no PostgreSQL
-        --rate N       one rate of POST, not a ramp
+        --rate N       the rate of POST at which latencies are measured (half of the highest)
         --quick        small and short: to see that it works
         --json         figures as lines of JSON on standard output, all else on standard error
         --jvm OPTION   another option of the server's virtual machine, such as --jvm -XX:+UseSerialGC
         --jfr DIR      record each server with Java Flight Recorder
-        --jar FILE     the server (app/cli/target/pinfold.jar)\
+        --jar FILE     the server: app/cli/target/pinfold.jar of this checkout, or of another\
       """;
 
   /// What can be measured.
@@ -73,6 +73,7 @@ record Plan(
     SINKS,
     CACHES,
     DRIVERS,
+    WAKING,
     POST,
     POST_LOADED;
 

@@ -1,6 +1,7 @@
 package dev.pinfold.bench.served;
 
 import dev.pinfold.bench.Crew;
+import dev.pinfold.bench.InTurn;
 import dev.pinfold.bench.PinLines;
 import dev.pinfold.bench.PinsPostgresPeer;
 import dev.pinfold.bench.Report;
@@ -13,23 +14,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongFunction;
 import org.HdrHistogram.Histogram;
-import org.jspecify.annotations.Nullable;
 
-/// Single pins by 64 connections, each durable before its answer: the highest rate at which
-/// latencies stay low, and as many as can be against PostgreSQL with as many connections.
+/// Single pins by 64 connections, each durable before its answer: in the first minute of a server,
+/// then against PostgreSQL with as many connections, then the latencies at half that rate.
 final class PostPart {
 
   private static final int CLIENTS = 64;
-  private static final double RATE = 5_000;
-  private static final double MILLIS = 30;
-
-  /// Below this part of the wanted rate, a server has not kept up.
-  private static final double KEPT_UP = 0.97;
-
-  private static final double[] RATES = {
-    1_000, 2_000, 3_000, 4_000, 5_000, 6_000, 7_000, 8_000, 10_000, 12_500, 15_000, 20_000
-  };
+  private static final double TIMES_POSTGRES = 6;
+  private static final double MILLIS = 15;
+  private static final double COLD_TO_WARM = 0.7;
+  private static final Duration ROUND = Duration.ofSeconds(5);
 
   private final Plan plan;
   private final Part part;
@@ -41,155 +37,170 @@ final class PostPart {
     this.report = report;
   }
 
+  /// Posts to one API, and the processor time that the server takes for them.
+  private static final class Way implements InTurn.Way {
+    private final ServerProcess server;
+    private final Posts posts;
+    private final LongFunction<byte[]> requests;
+    private long processorNanos;
+    private long answers;
+
+    Way(ServerProcess server, Posts posts, String token) {
+      this.server = server;
+      this.posts = posts;
+      this.requests = Posts.fresh(posts, token);
+    }
+
+    OpenLoop.Result loop(double perSecond, Duration time) throws IOException, InterruptedException {
+      long before = server.processorNanos();
+      OpenLoop.Result result =
+          new OpenLoop(posts.port(server), CLIENTS, perSecond, time).run(requests);
+      processorNanos += server.processorNanos() - before;
+      answers += result.nanos().getTotalCount();
+      return result;
+    }
+
+    @Override
+    public double run() throws IOException, InterruptedException {
+      OpenLoop.Result result = loop(0, ROUND);
+      if (result.failed() > 0) {
+        throw new IllegalStateException(result.failed() + " of the posts have failed");
+      }
+      return result.perSecond();
+    }
+
+    /// The processor time of a pin since this was last asked.
+    String cost() {
+      String cost = processorNanos / answers / 1_000 + " us of CPU a pin";
+      processorNanos = 0;
+      answers = 0;
+      return cost;
+    }
+  }
+
   void run(Path data) throws Exception {
-    double most = 0;
     try (ServerProcess server = ServerProcess.start(plan, data);
         PretendPeers _ = PretendPeers.start(server)) {
       String token = server.token(PinSets.OWNER);
+      List<Way> ways = new ArrayList<>();
       for (Posts posts : Posts.values()) {
-        report.note("warming up: " + posts.words());
-        loop(server, posts, token, plan.quick() ? 1_000 : 2_000);
-        ramp(server, posts, token);
-        long before = server.processorNanos();
-        OpenLoop.Result closed = loop(server, posts, token, 0);
-        long each = (server.processorNanos() - before) / closed.nanos().getTotalCount();
-        String work = posts.words() + ", as fast as can be; CPU " + each / 1_000 + " us";
-        figure(server, work, closed.perSecond(), null, closed);
-        most = most == 0 ? closed.perSecond() : most;
+        ways.add(new Way(server, posts, token));
       }
-    }
-    if (plan.peerPins() > 0 && part == Part.POST) {
-      peer(most);
-    }
-  }
-
-  private OpenLoop.Result loop(ServerProcess server, Posts posts, String token, double perSecond)
-      throws IOException, InterruptedException {
-    return new OpenLoop(posts.port(server), CLIENTS, perSecond, plan.phase())
-        .run(Posts.fresh(posts, token));
-  }
-
-  private void ramp(ServerProcess server, Posts posts, String token)
-      throws IOException, InterruptedException {
-    Double only = plan.rate();
-    double[] rates = only == null ? RATES : new double[] {only};
-    double best = 0;
-    int misses = 0;
-    for (double perSecond : rates) {
-      OpenLoop.Result result = loop(server, posts, token, perSecond);
-      boolean held =
-          result.failed() == 0
-              && result.millis(99) < MILLIS
-              && result.perSecond() >= KEPT_UP * perSecond;
-      String work = String.format(Locale.ROOT, "%s, %,.0f due", posts.words(), perSecond);
-      figure(server, work, result.perSecond(), null, result);
-      if (perSecond == RATE) {
-        report.figure(
-            part,
-            posts.words() + ", p99 at 5,000/s",
-            server.scrape().pins(),
-            result.millis(99),
-            "ms",
-            Goal.atMost(MILLIS),
-            "");
-      }
-      best = held ? perSecond : best;
-      misses += held ? 0 : 1;
-      // One rate may have met a disturbance; two have not.
-      if (misses == 2) {
-        break;
-      }
-    }
-    if (only == null) {
-      report.figure(
-          part,
-          posts.words() + ", highest rate with p99 < 30 ms",
-          server.scrape().pins(),
-          best,
-          "/s",
-          Goal.atLeast(RATE),
+      List<Double> cold = firstMinute(ways.getFirst());
+      report.note("warming up");
+      InTurn.warmUpWhileCold(plan.quick() ? 1 : 12, ways);
+      ways.forEach(Way::cost);
+      List<Double> warm = warm(server, ways);
+      figure(
+          server,
+          "from the 5th to the 10th second / warm",
+          cold.get(1) / warm.getFirst(),
+          "times",
+          COLD_TO_WARM,
           "");
+      for (int i = 0; i < ways.size(); i++) {
+        Double rate = plan.rate();
+        latency(server, ways.get(i), rate == null ? warm.get(i) / 2 : rate);
+      }
     }
+  }
+
+  private List<Double> firstMinute(Way way) throws IOException, InterruptedException {
+    List<Double> rates = new ArrayList<>();
+    for (int round = 0; round < (plan.quick() ? 4 : 12); round++) {
+      report.begin();
+      rates.add(way.run());
+      String work = way.posts.words() + ", from second " + round * ROUND.toSeconds();
+      report.figure(
+          part, work, way.server.scrape().pins(), rates.getLast(), "/s", null, way.cost());
+    }
+    return rates;
+  }
+
+  private List<Double> warm(ServerProcess server, List<Way> own) throws Exception {
+    List<InTurn.Way> ways = new ArrayList<>(own);
+    byte[] nothing = RawHttp.request("GET", "/health/live", "", "");
+    ways.add(
+        () -> new OpenLoop(server.adminPort(), CLIENTS, 0, ROUND).run(_ -> nothing).perSecond());
+    boolean compared = plan.peerPins() > 0 && part == Part.POST;
+    List<Double> rates;
+    try (PinsPostgresPeer peer = compared ? new PinsPostgresPeer() : null) {
+      if (peer != null) {
+        AtomicLong next = new AtomicLong();
+        ways.add(() -> single(peer, next));
+      }
+      InTurn.warmUp(1, ways.subList(own.size(), ways.size()));
+      report.begin();
+      rates = InTurn.medians(plan.quick() ? 3 : 5, ways);
+    }
+    long pins = server.scrape().pins();
+    for (int i = 0; i < own.size(); i++) {
+      report.figure(
+          part, own.get(i).posts.words(), pins, rates.get(i), "/s", null, own.get(i).cost());
+      if (compared) {
+        String note = "PostgreSQL " + Report.print(rates.getLast()) + "/s";
+        figure(
+            server,
+            "  / PostgreSQL",
+            rates.get(i) / rates.getLast(),
+            "times",
+            TIMES_POSTGRES,
+            note);
+      }
+    }
+    report.figure(part, "the limit: GET /health/live", pins, rates.get(own.size()), "/s", null, "");
+    return rates;
   }
 
   private void figure(
-      ServerProcess server, String work, double value, @Nullable Goal goal, OpenLoop.Result result)
+      ServerProcess server, String work, double value, String unit, double least, String note)
       throws IOException {
+    report.figure(part, work, server.scrape().pins(), value, unit, Goal.atLeast(least), note);
+  }
+
+  private void latency(ServerProcess server, Way way, double perSecond)
+      throws IOException, InterruptedException {
+    report.begin();
+    OpenLoop.Result result = way.loop(perSecond, plan.phase());
+    Histogram nanos = result.nanos();
     report.figure(
         part,
-        work,
+        String.format(Locale.ROOT, "%s, p99 at %,.0f/s", way.posts.words(), perSecond),
         server.scrape().pins(),
-        value,
-        "/s",
-        goal,
-        latencies(result.nanos())
-            + (result.failed() == 0 ? "" : ", " + result.failed() + " FAILED"));
+        result.millis(99),
+        "ms",
+        Goal.atMost(MILLIS),
+        String.format(
+            Locale.ROOT,
+            "p50 %.1f p99.9 %.1f max %.0f ms%s",
+            result.millis(50),
+            result.millis(99.9),
+            nanos.getMaxValue() / 1e6,
+            result.failed() == 0 ? "" : ", " + result.failed() + " FAILED"));
   }
 
-  private static String latencies(Histogram nanos) {
-    return String.format(
-        Locale.ROOT,
-        "p50 %.1f p99 %.1f p99.9 %.1f max %.0f ms",
-        nanos.getValueAtPercentile(50) / 1e6,
-        nanos.getValueAtPercentile(99) / 1e6,
-        nanos.getValueAtPercentile(99.9) / 1e6,
-        nanos.getMaxValue() / 1e6);
-  }
-
-  // ---- PostgreSQL
-
-  private void peer(double own) throws Exception {
-    report.note("PostgreSQL takes single pins");
-    try (PinsPostgresPeer peer = new PinsPostgresPeer()) {
-      single(peer, 1L << 42, plan.phase().dividedBy(3));
-      double rate = single(peer, 1L << 43, plan.phase());
-      report.figure(
-          part,
-          "rate / rate of PostgreSQL, as fast as can be",
-          0,
-          own / rate,
-          "times",
-          null,
-          CLIENTS + " connections each");
-    }
-  }
-
-  private double single(PinsPostgresPeer peer, long from, Duration time) throws Exception {
+  /// The rate of PostgreSQL in one round, from the moment when all clients are connected.
+  private static double single(PinsPostgresPeer peer, AtomicLong next) throws Exception {
     PinLines lines = new PinLines(false);
-    AtomicLong next = new AtomicLong(from);
-    List<Histogram> histograms = histograms();
-    long start = System.nanoTime();
-    long end = start + time.toNanos();
-    Crew.run(
-        CLIENTS,
-        (member, crew) -> {
-          try (PinsPostgresPeer.Client client = peer.new Client()) {
-            long begun;
-            while (!crew.hasFailed() && (begun = System.nanoTime()) < end) {
-              client.put(List.of(lines.imported(next.getAndIncrement())));
-              histograms.get(member).recordValue(System.nanoTime() - begun);
+    List<PinsPostgresPeer.Client> clients = new ArrayList<>();
+    try {
+      while (clients.size() < CLIENTS) {
+        clients.add(peer.new Client());
+      }
+      long from = next.get();
+      long start = System.nanoTime();
+      Crew.run(
+          CLIENTS,
+          (member, crew) -> {
+            while (!crew.hasFailed() && System.nanoTime() - start < ROUND.toNanos()) {
+              clients.get(member).put(List.of(lines.imported(next.getAndIncrement())));
             }
-          }
-        });
-    double rate = (next.get() - from) / ((System.nanoTime() - start) / 1e9);
-    Histogram all = new Histogram(3);
-    histograms.forEach(all::add);
-    report.figure(
-        part,
-        "PostgreSQL, single transactions",
-        next.get() - from,
-        rate,
-        "/s",
-        null,
-        latencies(all));
-    return rate;
-  }
-
-  private static List<Histogram> histograms() {
-    List<Histogram> histograms = new ArrayList<>();
-    for (int i = 0; i < CLIENTS; i++) {
-      histograms.add(new Histogram(3));
+          });
+      return (next.get() - from) / ((System.nanoTime() - start) / 1e9);
+    } finally {
+      for (PinsPostgresPeer.Client client : clients) {
+        client.close();
+      }
     }
-    return histograms;
   }
 }

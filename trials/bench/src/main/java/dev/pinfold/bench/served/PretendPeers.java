@@ -2,29 +2,36 @@ package dev.pinfold.bench.served;
 
 import dev.pinfold.bench.PinLines;
 import java.io.IOException;
+import java.util.List;
 
-/// The peers of [PinLines], alive: they tell of themselves and do nothing.
+/// Live peers, by default those of [PinLines]: they tell of themselves and do nothing.
 final class PretendPeers implements AutoCloseable {
 
   private static final long EVERY_MILLIS = 5_000;
 
   private final int adminPort;
+  private final List<String> ids;
   private final Thread thread;
 
-  private PretendPeers(int adminPort) {
+  private PretendPeers(int adminPort, List<String> ids) {
+    this.ids = ids;
     this.adminPort = adminPort;
     this.thread = Thread.ofVirtual().unstarted(this::beat);
   }
 
   static PretendPeers start(ServerProcess server) throws IOException {
-    PretendPeers peers = new PretendPeers(server.adminPort());
+    return start(server, PinLines.PEERS);
+  }
+
+  static PretendPeers start(ServerProcess server, List<String> ids) throws IOException {
+    PretendPeers peers = new PretendPeers(server.adminPort(), ids);
     peers.beatOnce();
     peers.thread.start();
     return peers;
   }
 
   private void beatOnce() throws IOException {
-    for (String peer : PinLines.PEERS) {
+    for (String peer : ids) {
       RawHttp.ask(
               adminPort,
               "PUT",

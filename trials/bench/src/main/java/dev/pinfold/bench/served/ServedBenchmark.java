@@ -75,6 +75,11 @@ public final class ServedBenchmark {
       case SINKS -> new SinksPart(plan, sets, report).run();
       case CACHES -> new CachesPart(plan, sets, report).run();
       case DRIVERS -> new DriversPart(plan, sets, report).run();
+      case WAKING -> {
+        for (int peers : List.of(20, 200)) {
+          new WakingPart(plan, report).run(sets.empty("waking"), peers);
+        }
+      }
       case POST -> post(part, plan, sets.empty("post"), report);
       case POST_LOADED ->
           post(part, plan, sets.copy(sets.settled(plan.pins(), false), "post"), report);

@@ -19,13 +19,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// `pinfold serve` in a process of its own.
 final class ServerProcess implements AutoCloseable {
 
-  /// What `./pinfold` starts it with, and the heap that it is to live in.
-  private static final List<String> JVM =
-      List.of(
-          "-Xmx512m",
-          "-Djdk.virtualThreadScheduler.parallelism=16",
-          "--enable-native-access=ALL-UNNAMED");
-
   private static final long START_NANOS_MAX = 120_000_000_000L;
   private static final long STOP_SECONDS_MAX = 60;
   private static final Set<Process> RUNNING = ConcurrentHashMap.newKeySet();
@@ -58,36 +51,46 @@ final class ServerProcess implements AutoCloseable {
   static ServerProcess launch(Plan plan, Path data, String... options) throws IOException {
     Files.createDirectories(data);
     int[] ports = freePorts(3);
-    List<String> command = command(plan);
+    List<String> command = new ArrayList<>();
+    List<String> jvm = new ArrayList<>(plan.jvm());
     if (plan.jfr() != null) {
       Files.createDirectories(plan.jfr());
       Path file = plan.jfr().resolve("server-" + RECORDINGS.incrementAndGet() + ".jfr");
-      command.add(1, "-XX:StartFlightRecording=settings=profile,filename=" + file);
+      jvm.add("-XX:StartFlightRecording=settings=profile,filename=" + file);
     }
     command.addAll(List.of("serve", "--data", data.toString()));
     command.addAll(List.of("--cluster-listen", "127.0.0.1:" + ports[0]));
     command.addAll(List.of("--pinning-listen", "127.0.0.1:" + ports[1]));
     command.addAll(List.of("--admin-listen", "127.0.0.1:" + ports[2]));
-    command.addAll(List.of("--set", "replication.min=2", "--set", "replication.max=3"));
+    command.addAll(List.of("--set", "replication.min=2", "--set", "replication.max=2"));
     command.addAll(List.of(options));
     Path log = data.resolve("server.log");
     long start = System.nanoTime();
     Process process =
-        new ProcessBuilder(command)
-            .redirectErrorStream(true)
+        pinfold(plan, jvm, command)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
             .start();
     RUNNING.add(process);
     return new ServerProcess(process, log, start, ports);
   }
 
-  private static List<String> command(Plan plan) {
-    List<String> command = new ArrayList<>();
-    command.add(tool("java"));
-    command.addAll(JVM);
-    command.addAll(plan.jvm());
-    command.addAll(List.of("-jar", plan.jar().toString()));
-    return command;
+  /// The command, started as the checkout that built its jar starts it.
+  private static ProcessBuilder pinfold(Plan plan, List<String> jvm, List<String> words) {
+    Path folder = plan.jar().toAbsolutePath().resolveSibling(".").normalize();
+    String script = folder.resolve("../../../etc/launch.sh").normalize().toString();
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                "sh",
+                "-c",
+                ". \"$0\" && launch \"$@\"",
+                script,
+                System.getProperty("java.home"),
+                folder.toString()));
+    command.addAll(words);
+    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    builder.environment().put("PINFOLD_JAVA_OPTS", String.join(" ", jvm));
+    return builder;
   }
 
   private static String tool(String name) {
@@ -116,9 +119,7 @@ final class ServerProcess implements AutoCloseable {
 
   /// Runs a command of `pinfold` to its end, and returns what it said.
   static String run(Plan plan, String... words) throws IOException, InterruptedException {
-    List<String> command = command(plan);
-    command.addAll(List.of(words));
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    Process process = pinfold(plan, plan.jvm(), List.of(words)).start();
     RUNNING.add(process);
     String said = new String(process.getInputStream().readAllBytes());
     int code = process.waitFor();
@@ -203,10 +204,10 @@ final class ServerProcess implements AutoCloseable {
     return process.toHandle().info().totalCpuDuration().orElse(Duration.ZERO).toNanos();
   }
 
-  /// The most memory of the machine that the process has had, in bytes.
-  long peakResidentBytes() throws IOException {
+  /// A figure of its memory as Linux has it, in bytes: `VmHWM` is the most that it has had.
+  long memoryBytes(String name) throws IOException {
     for (String line : Files.readAllLines(Path.of("/proc/" + process.pid() + "/status"))) {
-      if (line.startsWith("VmHWM:")) {
+      if (line.startsWith(name + ":")) {
         return Long.parseLong(line.replaceAll("[^0-9]", "")) << 10;
       }
     }
