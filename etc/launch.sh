@@ -46,11 +46,12 @@ launch() {
   case "$command" in
     # The reasons for all of these are in docs/adr/0003-virtual-machine.md.
     serve | demo | agent)
-      set -- -Xmx512m -Djdk.virtualThreadScheduler.parallelism=16 -XX:CICompilerCount=12 -XX:+UseTransparentHugePages "$@"
+      set -- -Xmx512m -Djdk.virtualThreadScheduler.parallelism=16 -XX:+UseTransparentHugePages \
+        -XX:CICompilerCount=12 -XX:-UseDynamicNumberOfCompilerThreads "$@"
       # Java refuses two collectors, and a larger heap wants the one that Java chooses.
       case "${PINFOLD_JAVA_OPTS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
         *GC* | *-Xm* | *Heap* | *RAM* | *@* | *File=*) ;;
-        *) set -- -XX:+UseSerialGC -Xms112m -Xmn80m "$@" ;;
+        *) set -- -XX:+UseParallelGC -Xms96m -XX:GCTimeRatio=24 "$@" ;;
       esac
       export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-4}"
       ;;
