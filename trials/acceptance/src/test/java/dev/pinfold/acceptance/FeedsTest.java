@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.systems.SystemProcess;
+import dev.pinfold.systems.Systems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -129,6 +131,33 @@ class FeedsTest {
       machines.server(leader).kill();
       change(follower, 1);
       assertCarried(follower, keys);
+    }
+  }
+
+  @Test
+  void aSearchIsAnsweredByOpenSearchWhileThatIsThere() throws Exception {
+    try (SystemProcess search = Systems.openSearch(false);
+        ServerProcess server =
+            ServerProcess.start(
+                "feeds-search",
+                directory.resolve("data"),
+                options(
+                    List.of(
+                        "feeds.found.to=opensearch",
+                        "feeds.found.url=" + search.url("http", ""),
+                        "feeds.found.heartbeat=1s",
+                        "search.feed=found")))) {
+      String cid = Cids.of("sought");
+      server.cluster().post("/pins/" + cid + "?name=Holiday-2024").expect(200);
+      server.cluster().post("/pins/" + Cids.of("not sought") + "?name=Holiday-2023").expect(200);
+      String path = "/v1/search?q=holi+024";
+      Await.until(
+          "it is found",
+          () -> server.admin().get(path).json().findValuesAsText("cid"),
+          List.of(cid)::equals);
+      search.kill();
+      assertTrue(server.admin().get(path).expect(503).body().contains("search_unavailable"));
+      server.cluster().get("/pins/" + cid).expect(200);
     }
   }
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -100,7 +101,11 @@ class RedisTest {
   }
 
   private static double reads(ServerProcess server, String level) throws Exception {
-    String name = "pinfold_cache_pin_reads_total{level=\"" + level + "\"} ";
+    return reads(server, "pin", level);
+  }
+
+  private static double reads(ServerProcess server, String of, String level) throws Exception {
+    String name = "pinfold_cache_" + of + "_reads_total{level=\"" + level + "\"} ";
     return server
         .admin()
         .get("/metrics")
@@ -109,6 +114,26 @@ class RedisTest {
         .filter(line -> line.startsWith(name))
         .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
         .sum();
+  }
+
+  /// Asks without a pause until it is closed, so that the token is in all caches when it is
+  /// revoked.
+  private static AutoCloseable load(Http api) {
+    AtomicBoolean ends = new AtomicBoolean();
+    FutureTask<Boolean> asking =
+        new FutureTask<>(
+            () -> {
+              while (!ends.get()) {
+                int status = api.get("/pins/none").status();
+                assertTrue(status == 404 || status == 401, "answered " + status);
+              }
+              return true;
+            });
+    Thread.startVirtualThread(asking);
+    return () -> {
+      ends.set(true);
+      asking.get();
+    };
   }
 
   private static String name(ServerProcess server, String cid) throws Exception {
@@ -145,7 +170,8 @@ class RedisTest {
     assertEquals(
         one.pinning(token).get(request).expect(200).json(), two.pinning(token).get(request).json());
     assertEquals(List.of("other", "old"), List.of(name(one, other), name(two, cid)));
-    try (AutoCloseable _ = begin(trouble)) {
+    try (AutoCloseable _ = load(two.pinning(token));
+        AutoCloseable _ = begin(trouble)) {
       assertEquals("other", name(two, other));
       one.cluster().post("/pins/" + cid + "?name=new").expect(200);
       assertEquals("new", name(one, cid));
@@ -159,6 +185,7 @@ class RedisTest {
         () -> two.admin().get("/metrics").body().contains("pinfold_cache_usable 1"));
     two.pinning(token).get("/pins").expect(401);
     assertEquals("new", name(two, cid));
+    assertTrue(reads(two, "owner", "process") > 0);
   }
 
   @Test
