@@ -45,16 +45,17 @@ launch() {
   set -- ${PINFOLD_JAVA_OPTS:-} -jar "$folder/pinfold.jar" "$@"
   case "$command" in
     # The reasons for all of these are in docs/adr/0003-virtual-machine.md.
-    serve | demo | agent)
-      set -- -Xmx512m -Djdk.virtualThreadScheduler.parallelism=16 -XX:+UseTransparentHugePages \
-        -XX:CICompilerCount=12 -XX:-UseDynamicNumberOfCompilerThreads "$@"
-      # Java refuses two collectors, and a larger heap wants the one that Java chooses.
+    serve | demo)
+      set -- -Xmx512m -Djdk.virtualThreadScheduler.parallelism=16 -XX:CICompilerCount=12 -XX:-UseDynamicNumberOfCompilerThreads "$@"
+      # Java knows this option on Linux only.
+      if [ -d /sys/kernel/mm/transparent_hugepage ]; then set -- -XX:+UseTransparentHugePages "$@"; fi
+      # Java refuses two collectors, and a larger heap wants the one that Java chooses. A file of options may name either.
       case "${PINFOLD_JAVA_OPTS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
-        *GC* | *-Xm* | *Heap* | *RAM* | *@* | *File=*) ;;
+        *GC* | *-Xm* | *HeapSize* | *RAM* | *@* | *OptionsFile* | *Flags=*) ;;
         *) set -- -XX:+UseParallelGC -Xms96m -XX:GCTimeRatio=24 "$@" ;;
       esac
-      export MALLOC_ARENA_MAX="${MALLOC_ARENA_MAX:-4}"
       ;;
+    agent) set -- -Xmx512m -Djdk.virtualThreadScheduler.parallelism=16 "$@" ;;
     import | export | restore | backup | migrate | events | db | zfs) set -- -XX:+UseSerialGC "$@" ;;
     # What lives for a fraction of a second does not earn back what optimizing costs.
     *) set -- -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData "$@" ;;
