@@ -147,6 +147,13 @@ final class CarrierTest extends WithPins {
     assertEqual();
   }
 
+  @Test
+  void anIndexMakesTheDirectoriesAboveIt() {
+    pins.want(1, 1, "one");
+    assertEquals(
+        1, carry(feed(pins.source, new LuceneSink(directory.resolve("data/index")))).carried());
+  }
+
   private List<String> keys() throws IOException {
     try (Copy copy = flaky().open()) {
       return copy.keys(null, 10_000).items();

@@ -72,7 +72,10 @@ public final class LuceneSink implements Sink.Rebuildable {
   }
 
   private static Copy open(Path path, Consumer<@Nullable Moment> show) throws IOException {
-    Disk.makeDirectory(Objects.requireNonNull(path.getParent()));
+    Path home = Objects.requireNonNull(path.toAbsolutePath().getParent());
+    // A server on CQL has nothing else in its data directory, which may not be there yet.
+    Files.createDirectories(Objects.requireNonNullElse(home.getParent(), home));
+    Disk.makeDirectory(home);
     try {
       return new LuceneCopy(path, show);
     } catch (CorruptIndexException
