@@ -100,7 +100,10 @@ final class ServerProcess implements AutoCloseable {
   /// reader.
   private @Nullable String firstLine(Process started) throws InterruptedException {
     CompletableFuture<@Nullable String> first = new CompletableFuture<>();
-    Thread.ofVirtual()
+    // No virtual thread: one that reads a pipe can keep its carrier, and two servers would take
+    // all.
+    Thread.ofPlatform()
+        .daemon()
         .start(
             () -> {
               try (BufferedReader out = started.inputReader(StandardCharsets.UTF_8);
