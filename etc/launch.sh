@@ -46,7 +46,8 @@ launch() {
   case "$command" in
     # The reasons for all of these are in docs/adr/0003-virtual-machine.md.
     serve | demo)
-      set -- -Xmx512m -Djdk.virtualThreadScheduler.parallelism=16 -XX:CICompilerCount=12 -XX:-UseDynamicNumberOfCompilerThreads "$@"
+      set -- -Xmx512m -Djdk.virtualThreadScheduler.parallelism=16 -XX:CICompilerCount=12 -XX:-UseDynamicNumberOfCompilerThreads \
+        -XX:FreqInlineSize=80 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=6 "$@"
       # Java knows this option on Linux only.
       if [ -d /sys/kernel/mm/transparent_hugepage ]; then set -- -XX:+UseTransparentHugePages "$@"; fi
       # Java refuses two collectors, and a larger heap wants the one that Java chooses. A file of options may name either.
