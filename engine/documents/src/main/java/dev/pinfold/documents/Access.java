@@ -19,19 +19,23 @@ import java.util.List;
 /// threads.
 public final class Access {
 
+  /// An access.
+  public sealed interface Declared {
+    String collection();
+  }
+
+  /// To a document, or a part of it.
+  public record ToPath(String collection, String id, Path path, boolean writes)
+      implements Declared {}
+
+  /// To all documents that a filter may match.
+  public record ToMatches(String collection, Filter filter) implements Declared {}
+
   private final Database database;
-  private final List<LockRequest> requests = new ArrayList<>();
+  private final List<Declared> declared = new ArrayList<>();
 
   Access(Database database) {
     this.database = database;
-  }
-
-  private Engine engine() {
-    return database.engine();
-  }
-
-  private int number(String collection) {
-    return engine().collection(collection).id();
   }
 
   private static byte[] bytes(String id) {
@@ -45,29 +49,24 @@ public final class Access {
 
   /// Reads a part of a document.
   public Access reads(String collection, String id, Path path) {
-    requests.add(new LockRequest.ReadPath(number(collection), bytes(id), steps(path)));
+    declared.add(new ToPath(collection, id, path, false));
     return this;
   }
 
   /// Inserts, replaces or deletes a document.
   public Access writes(String collection, String id) {
-    requests.add(new LockRequest.WriteDocument(number(collection), bytes(id)));
-    return this;
+    return writes(collection, id, Path.ROOT);
   }
 
   /// Sets or removes a part of a document, or elements of it.
   public Access writes(String collection, String id, Path path) {
-    List<PathStep> steps = steps(path);
-    requests.add(
-        steps.isEmpty()
-            ? new LockRequest.WriteDocument(number(collection), bytes(id))
-            : new LockRequest.WritePath(number(collection), bytes(id), steps));
+    declared.add(new ToPath(collection, id, path, true));
     return this;
   }
 
   /// Reads all documents that a filter may match.
   public Access finds(String collection, Filter filter) {
-    requests.addAll(columns(engine().collection(collection), filter));
+    declared.add(new ToMatches(collection, filter));
     return this;
   }
 
@@ -121,14 +120,38 @@ public final class Access {
     return steps;
   }
 
-  List<LockRequest> requests() {
+  /// All accesses, in the order of their declaration.
+  public List<Declared> declared() {
+    return declared;
+  }
+
+  static List<LockRequest> requests(Engine engine, List<Declared> declared) {
+    List<LockRequest> requests = new ArrayList<>(declared.size());
+    for (Declared each : declared) {
+      CollectionState collection = engine.collection(each.collection());
+      switch (each) {
+        case ToPath to -> requests.add(request(collection.id(), to));
+        case ToMatches to -> requests.addAll(columns(collection, to.filter()));
+      }
+    }
     return requests;
+  }
+
+  private static LockRequest request(int collection, ToPath to) {
+    List<PathStep> steps = to.path().isRoot() ? List.of() : steps(to.path());
+    if (!to.writes()) {
+      return new LockRequest.ReadPath(collection, bytes(to.id()), steps);
+    }
+    return steps.isEmpty()
+        ? new LockRequest.WriteDocument(collection, bytes(to.id()))
+        : new LockRequest.WritePath(collection, bytes(to.id()), steps);
   }
 
   /// The lock plan for display, in the order of acquisition: mode, granule, and reasons.
   public List<String> explain() {
     List<String> rows = new ArrayList<>();
-    for (LockPlan.Explained lock : LockPlan.explain(requests, LockPlan.Limits.DEFAULT)) {
+    for (LockPlan.Explained lock :
+        LockPlan.explain(requests(database.engine(), declared), LockPlan.Limits.DEFAULT)) {
       rows.add(
           String.format(
               "%-3s  %s  (%s%s)",

@@ -9,22 +9,13 @@ import dev.pinfold.documents.query.Query;
 import dev.pinfold.documents.query.Rows;
 import dev.pinfold.documents.query.Sort;
 import dev.pinfold.documents.schema.Schema;
-import dev.pinfold.documents.storage.DocumentLayout;
-import dev.pinfold.documents.storage.Store;
-import dev.pinfold.documents.transaction.CollectionState;
-import dev.pinfold.documents.transaction.Collections;
 import dev.pinfold.documents.transaction.Durability;
-import dev.pinfold.documents.transaction.Engine;
-import dev.pinfold.documents.transaction.Indexes;
-import dev.pinfold.documents.transaction.Part;
-import dev.pinfold.documents.transaction.PartReader;
-import dev.pinfold.documents.transaction.Transaction;
-import dev.pinfold.documents.value.JsonWriter;
 import dev.pinfold.documents.value.Path;
 import dev.pinfold.documents.value.ValueReader;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -33,117 +24,73 @@ import org.jspecify.annotations.Nullable;
 /// returns. Reads return committed documents, and take no locks.
 ///
 /// Safe for use by many threads.
-public final class Collection {
+public abstract class Collection {
 
   private static final int DELETED_AT_ONCE = 500;
 
-  private final Engine engine;
-  private volatile CollectionState state;
-  private final Durability durability;
+  protected Collection() {}
 
-  Collection(Engine engine, CollectionState state, Durability durability) {
-    this.engine = engine;
-    this.state = state;
-    this.durability = durability;
-  }
+  /// A view for one query.
+  protected abstract ReadView view();
 
-  /// The collection as it is now: one that was dropped begins anew.
-  private CollectionState state() {
-    CollectionState now = state;
-    if (now.isDropped()) {
-      now = engine.collection(now.name());
-      state = now;
-    }
-    return now;
-  }
+  /// Runs a transaction with the durability of its writes.
+  protected abstract <T> T inTransaction(String label, Function<DatabaseTransaction, T> body);
+
+  /// Called when all its documents were deleted.
+  protected abstract void emptied();
+
+  /// Where an import puts documents.
+  protected abstract Importer.Destination destination();
 
   /// The same collection, with another durability of its writes.
-  public Collection with(Durability other) {
-    return new Collection(engine, state(), other);
-  }
+  public abstract Collection with(Durability other);
 
-  public String name() {
-    return state().name();
-  }
+  public abstract String name();
 
   /// Number of documents, as of the last commit.
-  public long count() {
-    return state().count();
-  }
+  public abstract long count();
 
   /// The inferred schema.
-  public Schema schema() {
-    return state().schema();
-  }
+  public abstract Schema schema();
 
   /// The version of the schema: it grows with each path that is written, and is the same on all
   /// replicas. A collection that is dropped or emptied begins anew.
-  public int schemaVersion() {
-    return engine.schemaVersion(state());
-  }
-
-  private <T> T transact(String label, Function<Transaction, T> body) {
-    return engine.transact(label, durability, List.of(), body);
-  }
+  public abstract int schemaVersion();
 
   /// Inserts or replaces a document.
   ///
   /// @param json its text in UTF-8
   /// @return whether it was inserted
   /// @throws dev.pinfold.base.ProblemException `invalid_json` and its like, `invalid_id`, limits
-  public boolean put(String id, byte[] json) {
-    return transact("put", transaction -> transaction.put(state(), id, json));
-  }
+  public abstract boolean put(String id, byte[] json);
 
   /// Inserts a document.
   ///
   /// @throws dev.pinfold.base.ProblemException `document_exists`
-  public void insert(String id, byte[] json) {
-    transact(
-        "insert",
-        transaction -> {
-          transaction.insert(state(), id, json);
-          return Boolean.TRUE;
-        });
-  }
+  public abstract void insert(String id, byte[] json);
 
   /// Deletes a document.
   ///
   /// @return whether there was one
-  public boolean delete(String id) {
-    return transact("delete", transaction -> transaction.delete(state(), id));
-  }
+  public abstract boolean delete(String id);
 
   /// Sets a part of a document. Creates missing objects on the way, but no array elements.
   /// Concurrent writes of other parts of the document do not wait for each other.
   ///
   /// @throws dev.pinfold.base.ProblemException `document_not_found`, `path_conflict`,
   ///     `element_not_found`, `invalid_path`
-  public void set(String id, Path path, byte[] json) {
-    transact(
-        "set",
-        transaction -> {
-          transaction.set(state(), id, path, json);
-          return Boolean.TRUE;
-        });
-  }
+  public abstract void set(String id, Path path, byte[] json);
 
   /// Removes a part of a document.
   ///
   /// @return whether there was one
-  public boolean remove(String id, Path path) {
-    return transact("remove", transaction -> transaction.remove(state(), id, path));
-  }
+  public abstract boolean remove(String id, Path path);
 
   /// Inserts an element into an array. Concurrent writes of other elements are safe.
   ///
   /// @param position before the element at that position; the array's size or -1 for the end
   /// @return the new element's id, which it keeps
-  public int insertElement(String id, Path array, int position, byte[] json) {
-    return transact(
-        "insert element",
-        transaction -> transaction.insertElement(state(), id, array, position, json));
-  }
+  public abstract int insertElement(String id, Path array, int position, byte[] json);
 
   /// The document as JSON, or null. Costs one look-up if the document is one record.
   public byte @Nullable [] get(String id) {
@@ -152,29 +99,10 @@ public final class Collection {
   }
 
   /// The document as it is stored, or null.
-  public @Nullable ValueReader read(String id) {
-    byte[] key = engine.documentKey(state(), id);
-    byte[] packed = engine.store().documents().get(key);
-    if (packed == null) {
-      return null;
-    }
-    if (DocumentLayout.isSpread(packed)) {
-      // Several records are read from a snapshot.
-      try (Store.View view = engine.store().view()) {
-        packed = DocumentLayout.read(view, key);
-        if (packed == null) {
-          return null;
-        }
-      }
-    }
-    return new ValueReader(packed, state().schema());
-  }
+  public abstract @Nullable ValueReader read(String id);
 
   /// A part of a document as JSON, or null. A path that no document has costs no look-up.
-  public byte @Nullable [] get(String id, Path path) {
-    Part part = PartReader.read(engine, state(), id, path);
-    return part == null ? null : JsonWriter.toJson(part.packed(), 0, part.node(), state().schema());
-  }
+  public abstract byte @Nullable [] get(String id, Path path);
 
   /// Some results of a query, at one moment.
   public Page find(Query query) {
@@ -183,8 +111,8 @@ public final class Collection {
 
   /// Some results of a query, at one moment.
   public Page find(Query query, Projection projection) {
-    try (ReadView view = new ReadView(engine)) {
-      return view.find(state().name(), query, projection);
+    try (ReadView view = view()) {
+      return view.find(name(), query, projection);
     }
   }
 
@@ -192,8 +120,8 @@ public final class Collection {
   ///
   /// @param run whether to run the query too, for actual figures
   public Explanation explain(Query query, boolean run) {
-    try (ReadView view = new ReadView(engine);
-        Rows rows = view.rows(state().name(), query)) {
+    try (ReadView view = view();
+        Rows rows = view.rows(name(), query)) {
       while (run && rows.next()) {
         rows.row();
       }
@@ -208,8 +136,8 @@ public final class Collection {
   /// @return how many there were
   public long deleteAll(Filter filter, LongConsumer progress) {
     long deleted = 0;
-    try (ReadView view = new ReadView(engine);
-        Rows rows = view.rows(state().name(), new Query(filter, Sort.NONE, 0, null))) {
+    try (ReadView view = view();
+        Rows rows = view.rows(name(), new Query(filter, Sort.NONE, 0, null))) {
       List<String> ids = new ArrayList<>();
       boolean more = true;
       while (more) {
@@ -225,7 +153,7 @@ public final class Collection {
       }
     }
     if (count() == 0) {
-      new Collections(engine).renewIfEmpty(state());
+      emptied();
     }
     return deleted;
   }
@@ -236,33 +164,32 @@ public final class Collection {
       return 0;
     }
     Query query = new Query(new Filter.And(List.of(Filter.ids(ids), filter)), Sort.NONE, 0, null);
-    return transact(
+    return inTransaction(
         "delete",
         transaction -> {
-          List<Document> found =
-              new DatabaseTransaction(engine, transaction).findForUpdate(name(), query);
-          found.forEach(document -> transaction.delete(state(), document.id()));
+          List<Document> found = transaction.findForUpdate(name(), query);
+          found.forEach(document -> transaction.delete(name(), document.id()));
           return found.size();
         });
   }
 
   /// Drops the collection with its documents, indexes and schema.
-  public void drop() {
-    new Collections(engine).drop(state());
-  }
+  public abstract void drop();
 
   /// Gives the collection another name.
   ///
   /// @throws dev.pinfold.base.ProblemException `collection_exists`, `invalid_collection`
-  public void rename(String name) {
-    new Collections(engine).rename(state(), name);
-  }
+  public abstract void rename(String name);
+
+  /// Inserts or replaces documents by those that were read from another database, in one
+  /// transaction. They stay as they were, with the ids of their elements.
+  public abstract void copy(Map<String, ValueReader> documents);
 
   /// Imports documents from a stream of lines.
   ///
   /// @param idPath the path of the id in a line; null for the member `_id`, or a generated id
   public Importer importer(@Nullable Path idPath) {
-    return new Importer(engine, state(), idPath, new SecureRandom());
+    return new Importer(destination(), idPath, new SecureRandom());
   }
 
   /// Creates an index online, or resumes an interrupted build.
@@ -288,15 +215,8 @@ public final class Collection {
   /// @param progress receives the number of documents done
   /// @throws dev.pinfold.base.ProblemException as above, and `duplicate_value` if documents have
   ///     the same values already
-  public void createIndex(
-      String name, List<Path> paths, IndexOptions options, IndexRule rule, LongConsumer progress) {
-    IndexDefinition.refuseId(paths);
-    try (ReadView view = new ReadView(engine)) {
-      IndexDefinition.refusePositions(paths, view.source(state().name())::mayHaveArrays);
-    }
-    IndexDefinition wanted = new IndexDefinition(0, name, paths, options.sparse());
-    new Indexes(engine).create(state(), wanted, rule, progress);
-  }
+  public abstract void createIndex(
+      String name, List<Path> paths, IndexOptions options, IndexRule rule, LongConsumer progress);
 
   /// Creates an index online.
   public void createIndex(String name, IndexOptions options, Path... paths) {
@@ -316,17 +236,11 @@ public final class Collection {
   /// Drops an index.
   ///
   /// @return whether there was one
-  public boolean dropIndex(String name) {
-    return new Indexes(engine).drop(state(), name);
-  }
+  public abstract boolean dropIndex(String name);
 
   /// The complete indexes.
-  public List<IndexDefinition> indexes() {
-    return state().readableIndexes();
-  }
+  public abstract List<IndexDefinition> indexes();
 
   /// What one of them demands of the documents.
-  public IndexRule rule(IndexDefinition index) {
-    return state().rule(index);
-  }
+  public abstract IndexRule rule(IndexDefinition index);
 }

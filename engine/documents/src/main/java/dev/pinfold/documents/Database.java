@@ -2,7 +2,6 @@ package dev.pinfold.documents;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.documents.lock.LockTable;
 import dev.pinfold.documents.lock.LockView;
 import dev.pinfold.documents.lock.rules.Granule;
 import dev.pinfold.documents.storage.Envelope;
@@ -10,18 +9,14 @@ import dev.pinfold.documents.storage.Fingerprint;
 import dev.pinfold.documents.storage.JournalReader;
 import dev.pinfold.documents.storage.Recovery;
 import dev.pinfold.documents.storage.Store;
-import dev.pinfold.documents.storage.Table;
 import dev.pinfold.documents.transaction.Check;
-import dev.pinfold.documents.transaction.CollectionState;
 import dev.pinfold.documents.transaction.CommittedChanges;
 import dev.pinfold.documents.transaction.Durability;
 import dev.pinfold.documents.transaction.Engine;
 import dev.pinfold.documents.transaction.EngineOptions;
-import dev.pinfold.documents.transaction.Expiry;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,16 +38,25 @@ import org.jspecify.annotations.Nullable;
 ///
 /// One process has it open at a time. Safe for use by many threads. Calls block, some of them in
 /// native code, which blocks the carrier of a virtual thread.
-public final class Database implements AutoCloseable {
+public abstract class Database implements AutoCloseable {
 
-  private final Engine engine;
   private final Durability durability;
-  private final @Nullable Expiry expiry;
 
-  Database(Engine engine, Durability durability) {
-    this.engine = engine;
-    this.expiry = engine.follows() ? null : new Expiry(engine, Clock.systemUTC());
+  /// @param durability of writes that name none
+  protected Database(Durability durability) {
     this.durability = durability;
+  }
+
+  /// What all needs that is about files, locks, or the one order of commits.
+  ///
+  /// @throws ProblemException `not_on_shards`
+  protected abstract Engine engine();
+
+  /// Whether its documents are spread over shards. Then other processes write to it too, and it has
+  /// no files, journal, feed or numbers of commits: what asks for those is refused as
+  /// `not_on_shards`.
+  public boolean isSharded() {
+    return false;
   }
 
   /// Opens the database in `directory`, and creates it if it does not exist.
@@ -78,7 +82,7 @@ public final class Database implements AutoCloseable {
     if (!options.createIfMissing()) {
       verifyIn(directory);
     }
-    return new Database(
+    return new LocalDatabase(
         new Engine(
             directory,
             options.engine(),
@@ -115,33 +119,27 @@ public final class Database implements AutoCloseable {
     return Store.isIn(directory);
   }
 
-  Engine engine() {
-    return engine;
-  }
-
   /// The collection of that name. Its first document creates it.
   ///
   /// @throws ProblemException `invalid_collection`
-  public Collection collection(String name) {
-    return new Collection(engine, engine.collection(name), durability);
-  }
+  public abstract Collection collection(String name);
 
   /// The names of all collections, in order.
-  public List<String> collections() {
-    return engine.collections().stream().map(CollectionState::name).toList();
-  }
+  public abstract List<String> collections();
 
   /// The value of a counter as of the last commit; 0 if nothing was ever added to it. Counters are
   /// numbers beside the documents, changed by [DatabaseTransaction#add].
   ///
   /// @throws ProblemException `invalid_counter`
-  public long counter(String name) {
-    return engine.counter(engine.store(), name);
-  }
+  public abstract long counter(String name);
 
   /// Takes a snapshot, to be read without locks.
-  public ReadView readView() {
-    return new ReadView(engine);
+  public abstract ReadView readView();
+
+  /// A view for the reads of one query. On shards it costs less than [#readView]: it has a moment
+  /// of those shards only that are read, and goes on at a later one if one of them moves.
+  public ReadView queryView() {
+    return readView();
   }
 
   /// Begins the declaration of a transaction's accesses.
@@ -166,25 +164,19 @@ public final class Database implements AutoCloseable {
   /// @param label its purpose, for lists of locks
   /// @throws ProblemException `transaction_restarted`, `lock_timeout`, and what the body throws:
   ///     nothing is written then
-  public <T extends @Nullable Object> T transact(
-      String label, Access access, Durability wanted, Function<DatabaseTransaction, T> body) {
-    return engine.transact(
-        label,
-        wanted,
-        access.requests(),
-        transaction -> body.apply(new DatabaseTransaction(engine, transaction)));
-  }
+  public abstract <T extends @Nullable Object> T transact(
+      String label, Access access, Durability wanted, Function<DatabaseTransaction, T> body);
 
   /// The sequence number of the last commit.
   public long sequence() {
-    return engine.lastSequence();
+    return engine().lastSequence();
   }
 
   /// The number that the next commit will have. It is one more than the last one's, but far greater
   /// if the database is a copy, was taken back to an earlier moment, or has lost commits: its
   /// numbers are never those of other commits that somebody may know.
   public long nextSequence() {
-    return engine.nextSequence();
+    return engine().nextSequence();
   }
 
   /// How many commits there are behind one up to another, branches or not.
@@ -217,7 +209,7 @@ public final class Database implements AutoCloseable {
   ///
   /// @return the last entry of the journal, which is on the device, and of the branch that goes on
   public Envelope beginJournal() {
-    engine.beginJournal(0);
+    engine().beginJournal(0);
     Envelope end = Objects.requireNonNull(journalEnd());
     sync();
     return end;
@@ -226,12 +218,12 @@ public final class Database implements AutoCloseable {
   /// Drops the oldest of the journal, where more is kept than was asked for. Without this call that
   /// happens every ten minutes.
   public void trimJournal() {
-    engine.store().trimJournal();
+    engine().store().trimJournal();
   }
 
   /// Reads all records at one moment, while others write, to compare them with those of a copy.
   public Fingerprint fingerprint() {
-    return Fingerprint.of(engine.store());
+    return Fingerprint.of(engine().store());
   }
 
   /// Reads the journal behind an entry: all that was written since, as far as it is on the device.
@@ -242,12 +234,12 @@ public final class Database implements AutoCloseable {
   /// @throws ProblemException `journal_gone` if it is not kept: see [#open(Path, DatabaseOptions,
   ///     long)]
   public JournalReader journal(Envelope after) {
-    return engine.store().journal(after);
+    return engine().store().journal(after);
   }
 
   /// The last entry of the journal; null if nothing was written since there is one.
   public @Nullable Envelope journalEnd() {
-    return engine.store().lastEntry();
+    return engine().store().lastEntry();
   }
 
   /// Reads the change feed: the commits behind sequence number `after`, in order and without gaps;
@@ -256,35 +248,30 @@ public final class Database implements AutoCloseable {
   /// @throws ProblemException `changes_gone` if commits behind `after` are no longer retained, or
   ///     if that one was lost or taken back
   public List<CommittedChanges> changes(long after, int max) {
-    return engine.changes(after, max);
+    return engine().changes(after, max);
   }
 
   /// Lists the current locks, their holders, and the waiting transactions.
   public List<LockView> locks() {
-    return engine.locks().view();
+    return engine().locks().view();
   }
 
   /// The name of a granule's collection.
   public String collectionName(Granule granule) {
-    return engine.nameOf(granule.collection());
+    return engine().nameOf(granule.collection());
   }
 
   /// Why nothing can be written until the database is opened again; null if that is not so. After a
   /// failed write, or one of a thread in the background, reads go on.
-  public @Nullable Problem failure() {
-    ProblemException failure = engine.store().failure();
-    return failure == null ? null : failure.problem();
-  }
+  public abstract @Nullable Problem failure();
 
   /// Syncs all commits, also those with weaker durability.
-  public void sync() {
-    engine.sync();
-  }
+  public abstract void sync();
 
   /// Creates a checkpoint: a copy that can be opened as a database. Does not block writers.
   public void checkpoint(Path directory) {
-    engine.sync();
-    engine.store().checkpoint(directory);
+    engine().sync();
+    engine().store().checkpoint(directory);
   }
 
   /// Runs a body while no commit is being written. The directory then holds exactly the commits up
@@ -301,14 +288,12 @@ public final class Database implements AutoCloseable {
   ///     `disk_full`, and what the body throws
   /// @throws IllegalStateException if the body writes, or pauses
   public <T extends @Nullable Object> T pause(LongFunction<T> body) {
-    engine.store().flush();
-    return engine.pause(body);
+    engine().store().flush();
+    return engine().pause(body);
   }
 
   /// The database's identity, as 16 hexadecimal digits: random, and the same in all copies.
-  public String identity() {
-    return engine.identity();
-  }
+  public abstract String identity();
 
   /// Names the database and its branch, for who keeps a position in the change feed.
   public String history() {
@@ -318,48 +303,21 @@ public final class Database implements AutoCloseable {
 
   /// The number of a collection, which tells it from a dropped one of the same name; -1 if there is
   /// none.
-  public int collectionNumber(String name) {
-    CollectionState state = engine.find(name);
-    return state == null ? -1 : state.id();
-  }
+  public abstract int collectionNumber(String name);
 
   /// Checks the database for consistency, while others write; see [Check].
   ///
   /// @param files whether to read every file from the disk too, as a later start will
   /// @param progress receives the number of documents checked
-  public Check.Report check(boolean files, LongConsumer progress) {
-    return new Check(engine, progress).run(files);
-  }
+  public abstract Check.Report check(boolean files, LongConsumer progress);
 
   /// Compacts all files, which drops overwritten versions. Blocks until that is done.
   public void compact() {
-    engine.store().compact();
+    engine().store().compact();
   }
 
   /// Statistics: commits, locks, the cache of blocks, and the size of each table.
-  public Map<String, Map<String, Long>> statistics() {
-    Map<String, Map<String, Long>> all = new LinkedHashMap<>();
-    Map<String, Long> commits = new LinkedHashMap<>();
-    Engine.Figures figures = engine.figures();
-    commits.put("last_sequence", engine.lastSequence());
-    commits.put("commits", figures.commits());
-    commits.put("restarts", figures.restarts());
-    commits.put("syncs", figures.syncs());
-    all.put("transactions", commits);
-    LockTable.Figures locks = engine.locks().figures();
-    Map<String, Long> waits = new LinkedHashMap<>();
-    waits.put("waits", locks.waits());
-    waits.put("wait_nanos", locks.waitNanos());
-    waits.put("wounds", locks.wounds());
-    waits.put("restarts", locks.restarts());
-    waits.put("timeouts", locks.timeouts());
-    all.put("locks", waits);
-    all.put("blocks", engine.store().cacheFigures());
-    for (Table table : Table.values()) {
-      all.put(table.label(), engine.store().figures(table));
-    }
-    return all;
-  }
+  public abstract Map<String, Map<String, Long>> statistics();
 
   /// One of the [#statistics].
   ///
@@ -374,10 +332,5 @@ public final class Database implements AutoCloseable {
   }
 
   @Override
-  public void close() {
-    if (expiry != null) {
-      expiry.close();
-    }
-    engine.close();
-  }
+  public abstract void close();
 }

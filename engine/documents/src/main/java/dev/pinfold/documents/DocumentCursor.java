@@ -1,5 +1,6 @@
 package dev.pinfold.documents;
 
+import dev.pinfold.documents.query.DocumentSource;
 import dev.pinfold.documents.storage.RecordCursor;
 import dev.pinfold.documents.value.ValueReader;
 
@@ -8,12 +9,12 @@ import dev.pinfold.documents.value.ValueReader;
 /// Used by one thread; holds native memory until closed.
 public final class DocumentCursor implements AutoCloseable {
 
-  private final CollectionSource source;
+  private final DocumentSource source;
   private final RecordCursor documents;
   private boolean at;
   private boolean closed;
 
-  DocumentCursor(CollectionSource source, RecordCursor documents) {
+  DocumentCursor(DocumentSource source, RecordCursor documents) {
     this.source = source;
     this.documents = documents;
   }

@@ -2,10 +2,6 @@ package dev.pinfold.documents;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.documents.lock.rules.LockRequest;
-import dev.pinfold.documents.transaction.CollectionState;
-import dev.pinfold.documents.transaction.Durability;
-import dev.pinfold.documents.transaction.Engine;
 import dev.pinfold.documents.transaction.IdMember;
 import dev.pinfold.documents.transaction.UniqueValues;
 import dev.pinfold.documents.value.Edit;
@@ -16,7 +12,6 @@ import dev.pinfold.documents.value.TypeCounts;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -87,14 +82,35 @@ public final class Importer {
   /// @param ended whether it reached the end of the stream
   public record Result(long lines, long documents, long refused, long bytes, boolean ended) {}
 
-  private final Engine engine;
-  private final CollectionState state;
+  /// A document that is encoded for a [Destination].
+  public record Ready(String id, byte[] packed, TypeCounts values) {}
+
+  /// The collection that takes the documents. Safe for use by many threads.
+  public interface Destination {
+    int documentBytesMax();
+
+    /// Those that [#encode] uses.
+    NodeNames names();
+
+    /// @param values receives the counts of its values
+    byte[] encode(byte[] json, TypeCounts values);
+
+    /// Refuses what cannot be an id.
+    void verifyId(String id);
+
+    /// Puts documents in their order. After a failure it is given them again.
+    void write(List<Ready> documents);
+
+    /// Makes durable what was written.
+    void sync();
+  }
+
+  private final Destination destination;
   private final @Nullable Path idPath;
   private final RandomGenerator random;
 
-  Importer(Engine engine, CollectionState state, @Nullable Path idPath, RandomGenerator random) {
-    this.engine = engine;
-    this.state = state;
+  Importer(Destination destination, @Nullable Path idPath, RandomGenerator random) {
+    this.destination = destination;
     this.idPath = idPath;
     this.random = random;
   }
@@ -114,7 +130,7 @@ public final class Importer {
   /// @throws ProblemException the problem of an invalid line, with its number
   public Result run(InputStream in, long skipLines, Refusal refusal, Progress progress)
       throws IOException {
-    Lines lines = new Lines(in, engine.options().values().documentBytesMax());
+    Lines lines = new Lines(in, destination.documentBytesMax());
     lines.skip(skipLines);
     return run(lines, refusal, progress);
   }
@@ -130,7 +146,7 @@ public final class Importer {
         running.run(encoders);
       } finally {
         encoders.shutdownNow();
-        engine.sync();
+        destination.sync();
       }
     }
     return running.result();
@@ -259,15 +275,15 @@ public final class Importer {
   private Encoded encode(Text text) {
     try {
       TypeCounts values = new TypeCounts();
-      byte[] packed = engine.encode(state, text.json(), values);
-      String named = idPath == null ? IdMember.read(packed, state.schema()) : null;
+      byte[] packed = destination.encode(text.json(), values);
+      String named = idPath == null ? IdMember.read(packed, destination.names()) : null;
       String id = idPath != null ? textAt(packed, idPath) : named != null ? named : madeUp();
-      byte[] stored = IdMember.without(packed, state.schema());
+      byte[] stored = IdMember.without(packed, destination.names());
       if (stored.length != packed.length) {
         values = new TypeCounts();
-        values.addAll(stored, 0, NodeNames.ROOT, state.schema());
+        values.addAll(stored, 0, NodeNames.ROOT, destination.names());
       }
-      engine.documentKey(state, id);
+      destination.verifyId(id);
       return new Encoded(text, id, stored, values, null);
     } catch (ProblemException e) {
       return new Encoded(text, "", NOTHING, new TypeCounts(), atLine(text, e));
@@ -304,8 +320,8 @@ public final class Importer {
       if (!(segment instanceof Path.Name(String name))) {
         throw noId("an id stands at a path of names, not at " + path);
       }
-      int child = state.schema().findField(node, name);
-      int entry = state.schema().findEntry(node);
+      int child = destination.names().findField(node, name);
+      int entry = destination.names().findEntry(node);
       if (child == NodeNames.NONE && entry == NodeNames.NONE) {
         throw noId("nothing stands at " + path);
       }
@@ -334,25 +350,12 @@ public final class Importer {
   }
 
   private void write(List<Encoded> documents) {
-    if (documents.isEmpty()) {
-      return;
+    if (!documents.isEmpty()) {
+      destination.write(
+          documents.stream()
+              .map(each -> new Ready(each.id(), each.packed(), each.values()))
+              .toList());
     }
-    List<LockRequest> requests = new ArrayList<>(documents.size());
-    for (Encoded document : documents) {
-      requests.add(
-          new LockRequest.WriteDocument(
-              state.id(), document.id().getBytes(StandardCharsets.UTF_8)));
-    }
-    engine.transact(
-        "import",
-        Durability.BUFFERED,
-        requests,
-        transaction -> {
-          for (Encoded document : documents) {
-            transaction.put(state, document.id(), document.packed(), document.values());
-          }
-          return Boolean.TRUE;
-        });
   }
 
   /// Gathers the documents of a source in batches.

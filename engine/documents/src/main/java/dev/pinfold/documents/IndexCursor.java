@@ -3,8 +3,6 @@ package dev.pinfold.documents;
 import dev.pinfold.documents.index.IndexEntry;
 import dev.pinfold.documents.query.IndexDefinition;
 import dev.pinfold.documents.storage.RecordCursor;
-import dev.pinfold.documents.storage.Store;
-import dev.pinfold.documents.storage.Table;
 
 /// Cursor over the entries of an index, see [IndexScan].
 ///
@@ -18,10 +16,14 @@ public final class IndexCursor implements AutoCloseable {
   private byte[] entry = NONE;
   private boolean closed;
 
-  IndexCursor(Store.View view, IndexDefinition index, byte[] from, byte[] to, boolean down) {
+  IndexCursor(
+      CollectionSource.Entries entries,
+      IndexDefinition index,
+      byte[] from,
+      byte[] to,
+      boolean down) {
     this.index = index;
-    this.entries =
-        down ? view.scanDown(Table.INDEXES, from, to) : view.scan(Table.INDEXES, from, to);
+    this.entries = entries.scan(from, to, down);
   }
 
   /// Moves to the next entry; the first call moves to the first.

@@ -5,7 +5,6 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.index.IndexEntry;
 import dev.pinfold.documents.query.IndexDefinition;
 import dev.pinfold.documents.storage.Keys;
-import dev.pinfold.documents.storage.Store;
 import dev.pinfold.documents.transaction.Engine;
 import dev.pinfold.documents.value.OrderedKey;
 import java.io.ByteArrayOutputStream;
@@ -39,7 +38,7 @@ public final class IndexScan {
   /// Greater than whatever may follow a value.
   private static final byte[] BEHIND_ALL = {(byte) 0xFF};
 
-  private final Store.View view;
+  private final CollectionSource.Entries entries;
   private final IndexDefinition index;
   private final byte[] head;
   private final int equal;
@@ -49,12 +48,12 @@ public final class IndexScan {
   private final boolean down;
   private final byte @Nullable [] behind;
 
-  IndexScan(Store.View view, IndexDefinition index) {
-    this(view, index, NOTHING, 0, NOTHING, BEHIND_ALL, false, false, null);
+  IndexScan(CollectionSource.Entries entries, IndexDefinition index) {
+    this(entries, index, NOTHING, 0, NOTHING, BEHIND_ALL, false, false, null);
   }
 
   private IndexScan(
-      Store.View view,
+      CollectionSource.Entries entries,
       IndexDefinition index,
       byte[] head,
       int equal,
@@ -63,7 +62,7 @@ public final class IndexScan {
       boolean bounded,
       boolean down,
       byte @Nullable [] behind) {
-    this.view = view;
+    this.entries = entries;
     this.index = index;
     this.head = head;
     this.equal = equal;
@@ -88,7 +87,7 @@ public final class IndexScan {
     for (Object value : values) {
       longer = join(longer, key(value));
     }
-    return new IndexScan(view, index, longer, count, low, high, false, down, behind);
+    return new IndexScan(entries, index, longer, count, low, high, false, down, behind);
   }
 
   /// Bounds the next value: not less than this.
@@ -123,7 +122,7 @@ public final class IndexScan {
       throw wrong("all values of index " + index.name() + " are fixed: there is none to bound");
     }
     return new IndexScan(
-        view,
+        entries,
         index,
         head,
         equal,
@@ -136,7 +135,7 @@ public final class IndexScan {
 
   /// Reverses the order: from the greatest entry to the least.
   public IndexScan descending() {
-    return new IndexScan(view, index, head, equal, low, high, bounded, true, behind);
+    return new IndexScan(entries, index, head, equal, low, high, bounded, true, behind);
   }
 
   /// Continues behind a cursor's position, in this direction. The entry there may be gone, and
@@ -144,7 +143,7 @@ public final class IndexScan {
   ///
   /// @param position null for the beginning
   public IndexScan behind(byte @Nullable [] position) {
-    return new IndexScan(view, index, head, equal, low, high, bounded, down, position);
+    return new IndexScan(entries, index, head, equal, low, high, bounded, down, position);
   }
 
   /// Opens a cursor. It must be closed before the view is.
@@ -162,7 +161,7 @@ public final class IndexScan {
       to = from;
     }
     return new IndexCursor(
-        view, index, IndexEntry.key(index.id(), from), IndexEntry.key(index.id(), to), down);
+        entries, index, IndexEntry.key(index.id(), from), IndexEntry.key(index.id(), to), down);
   }
 
   private static byte[] bound(Object value) {

@@ -2,23 +2,20 @@ package dev.pinfold.documents;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.documents.query.DocumentSource;
+import dev.pinfold.documents.query.Filter;
 import dev.pinfold.documents.query.IndexDefinition;
 import dev.pinfold.documents.query.JoinQuery;
 import dev.pinfold.documents.query.JoinRows;
 import dev.pinfold.documents.query.Projection;
 import dev.pinfold.documents.query.Query;
 import dev.pinfold.documents.query.Rows;
-import dev.pinfold.documents.storage.DocumentLayout;
+import dev.pinfold.documents.schema.Schema;
 import dev.pinfold.documents.storage.Keys;
-import dev.pinfold.documents.storage.Store;
-import dev.pinfold.documents.storage.Table;
-import dev.pinfold.documents.transaction.CollectionState;
-import dev.pinfold.documents.transaction.Engine;
+import dev.pinfold.documents.storage.RecordCursor;
 import dev.pinfold.documents.value.ValueReader;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -27,25 +24,25 @@ import org.jspecify.annotations.Nullable;
 /// overwritten versions from being dropped: close it soon.
 ///
 /// Safe for use by many threads.
-public final class ReadView implements AutoCloseable {
+public abstract class ReadView implements AutoCloseable {
 
   /// Number of slots, see [#scan(String, int, int, String)].
   public static final int SLOTS = Keys.SLOTS;
 
-  private static final int GET_MAX = 256;
+  protected ReadView() {}
 
-  private final Engine engine;
-  private final Map<Integer, List<IndexDefinition>> indexes = new HashMap<>();
-  private final Store.View view;
+  /// A collection as queries read it.
+  protected abstract DocumentSource source(String collection);
 
-  ReadView(Engine engine) {
-    this.engine = engine;
-    // An index that is complete before the snapshot is taken is complete in it.
-    for (CollectionState collection : engine.collections()) {
-      indexes.put(collection.id(), collection.readableIndexes());
-    }
-    this.view = engine.store().view();
-  }
+  /// A complete index; null if there is none of that name.
+  protected abstract @Nullable IndexDefinition index(String collection, String name);
+
+  /// Scans an index, by the whole keys of its entries.
+  protected abstract RecordCursor entries(
+      String collection, IndexDefinition index, byte[] from, byte[] to, boolean down);
+
+  /// The schema of a collection, as far as the documents that may match a filter need it.
+  public abstract Schema schema(String collection, Filter filter);
 
   /// The document as JSON, or null.
   public byte @Nullable [] get(String collection, String id) {
@@ -54,14 +51,7 @@ public final class ReadView implements AutoCloseable {
   }
 
   /// The document as it is stored, or null.
-  public @Nullable ValueReader read(String collection, String id) {
-    CollectionState state = engine.find(collection);
-    if (state == null) {
-      return null;
-    }
-    byte[] packed = DocumentLayout.read(view, engine.documentKey(state, id));
-    return packed == null ? null : new ValueReader(packed, state.schema());
-  }
+  public abstract @Nullable ValueReader read(String collection, String id);
 
   /// The documents of some ids as JSON, in their order, null for missing ones. Cheaper than one by
   /// one.
@@ -76,36 +66,7 @@ public final class ReadView implements AutoCloseable {
   }
 
   /// The documents of some ids as they are stored, likewise.
-  public List<@Nullable ValueReader> read(String collection, List<String> ids) {
-    CollectionState state = engine.find(collection);
-    List<@Nullable ValueReader> documents = new ArrayList<>(ids.size());
-    for (int first = 0; first < ids.size(); first += GET_MAX) {
-      List<byte[]> keys = new ArrayList<>();
-      for (String id : ids.subList(first, Math.min(ids.size(), first + GET_MAX))) {
-        if (state == null) {
-          documents.add(null);
-        } else {
-          keys.add(engine.documentKey(state, id));
-        }
-      }
-      if (state != null) {
-        get(state, keys, documents);
-      }
-    }
-    return documents;
-  }
-
-  private void get(
-      CollectionState state, List<byte[]> keys, List<@Nullable ValueReader> documents) {
-    List<byte @Nullable []> records = view.get(keys);
-    for (int i = 0; i < keys.size(); i++) {
-      byte[] record = records.get(i);
-      documents.add(
-          record == null
-              ? null
-              : new ValueReader(DocumentLayout.whole(view, keys.get(i), record), state.schema()));
-    }
-  }
+  public abstract List<@Nullable ValueReader> read(String collection, List<String> ids);
 
   /// Scans the documents of a collection in key order, which is random: from the one behind the
   /// document `after` on, which may be gone.
@@ -128,10 +89,9 @@ public final class ReadView implements AutoCloseable {
     if (fromSlot < 0 || fromSlot > toSlot || toSlot > SLOTS) {
       throw new IllegalArgumentException("there are no slots " + fromSlot + " to " + toSlot);
     }
-    CollectionSource source = source(collection);
+    DocumentSource source = source(collection);
     return new DocumentCursor(
-        source,
-        source.documents(view, fromSlot, toSlot, after == null ? null : source.keyOf(after)));
+        source, source.documents(fromSlot, toSlot, after == null ? null : source.keyOf(after)));
   }
 
   /// Begins a scan of an index.
@@ -139,13 +99,9 @@ public final class ReadView implements AutoCloseable {
   /// @throws ProblemException `index_not_found` if there was no such complete index when the view
   ///     was taken
   public IndexScan entries(String collection, String index) {
-    CollectionState state = engine.find(collection);
-    if (state != null) {
-      for (IndexDefinition each : indexes.getOrDefault(state.id(), List.of())) {
-        if (each.name().equals(index)) {
-          return new IndexScan(view, each);
-        }
-      }
+    IndexDefinition found = index(collection, index);
+    if (found != null) {
+      return new IndexScan((from, to, down) -> entries(collection, found, from, to, down), found);
     }
     throw new ProblemException(
         Problem.of(
@@ -158,17 +114,13 @@ public final class ReadView implements AutoCloseable {
   /// The value of a counter; 0 if nothing was ever added to it.
   ///
   /// @throws ProblemException `invalid_counter`
-  public long counter(String name) {
-    return engine.counter(view, name);
-  }
+  public abstract long counter(String name);
 
   /// Visits the counters with a name that begins with `prefix` and a value other than 0, in the
   /// order of code points. They are streamed, however many there are.
   ///
   /// @throws ProblemException `invalid_counter`
-  public void counters(String prefix, BiConsumer<String, Long> action) {
-    engine.counters(view, prefix, action);
-  }
+  public abstract void counters(String prefix, BiConsumer<String, Long> action);
 
   /// Streams the results of a query; closing them leaves the view open.
   public Rows rows(String collection, Query query) {
@@ -178,7 +130,7 @@ public final class ReadView implements AutoCloseable {
   /// A page of the results of a query.
   public Page find(String collection, Query query, Projection projection) {
     List<Document> documents = new ArrayList<>();
-    CollectionSource source = source(collection);
+    DocumentSource source = source(collection);
     try (Rows rows = new Rows(source, query)) {
       String token = null;
       while (rows.next()) {
@@ -202,20 +154,6 @@ public final class ReadView implements AutoCloseable {
     Dump.collection(this, collection, lines);
   }
 
-  CollectionSource source(String collection) {
-    CollectionState state = engine.collection(collection);
-    return new CollectionSource(
-        engine,
-        state,
-        view,
-        (from, to, down) ->
-            down ? view.scanDown(Table.INDEXES, from, to) : view.scan(Table.INDEXES, from, to),
-        indexes.getOrDefault(state.id(), List.of()),
-        false);
-  }
-
   @Override
-  public void close() {
-    view.close();
-  }
+  public abstract void close();
 }

@@ -62,7 +62,7 @@ public final class Replica implements AutoCloseable {
   public static void release(Path directory, DatabaseOptions options, Consumer<Database> prepare) {
     Engine engine =
         new Engine(directory, options.engine(), Clock.systemUTC(), new SecureRandom(), null, 0);
-    try (Database own = new Database(engine, options.durability())) {
+    try (Database own = new LocalDatabase(engine, options.durability())) {
       own.beginJournal();
       prepare.accept(own);
     }
@@ -100,7 +100,7 @@ public final class Replica implements AutoCloseable {
   /// Loads the database for a leader. It is right while all entries that are applied are its own;
   /// closing it leaves the replica open.
   public Database lead(Consensus consensus) {
-    return new Database(
+    return new LocalDatabase(
         new Engine(
             store,
             consensus,

@@ -31,6 +31,8 @@ public final class LockOwner implements LockSet {
   private final AtomicBoolean wounded = new AtomicBoolean();
 
   private volatile @Nullable Thread waiting;
+  private volatile boolean prepared;
+  private boolean holdsLater;
 
   /// @param age the transaction's timestamp, kept over its attempts: a smaller one is older; unique
   ///     among the owners that use one table at one time
@@ -62,14 +64,26 @@ public final class LockOwner implements LockSet {
 
   /// Tells whether an older transaction has wounded it: it must abort at its next wait or lock.
   public boolean isWounded() {
-    return wounded.get();
+    return wounded.get() && !prepared;
+  }
+
+  /// Says whether its transaction holds locks in a table that comes later in the order of all: each
+  /// request here is out of order then.
+  public void holdsLater(boolean holds) {
+    holdsLater = holds;
+  }
+
+  /// Says that it has promised to commit: no wound stops it any more.
+  public void prepare() {
+    prepared = true;
   }
 
   /// Wounds it. Called while it holds a granule or waits for it, under the monitor of that
-  /// granule's stripe, so the wound concerns this attempt.
+  /// granule's stripe, so the wound concerns this attempt; or by who ends a transaction from
+  /// outside.
   ///
   /// @return false if it was wounded already
-  boolean wound() {
+  public boolean wound() {
     if (!wounded.compareAndSet(false, true)) {
       return false;
     }
@@ -118,7 +132,7 @@ public final class LockOwner implements LockSet {
 
   /// Tells whether a granule is greater than all that are held.
   boolean isInOrder(Granule granule) {
-    return size == 0 || granule.compareTo(granule(size - 1)) > 0;
+    return !holdsLater && (size == 0 || granule.compareTo(granule(size - 1)) > 0);
   }
 
   /// The next spare hold, to be linked into a granule's holders and then passed to [#add]; one at a

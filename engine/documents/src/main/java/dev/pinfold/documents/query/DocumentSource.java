@@ -44,6 +44,15 @@ public interface DocumentSource {
   /// document key, its value the whole document.
   RecordCursor documents(byte @Nullable [] after);
 
+  /// Scans likewise, from `fromSlot` (inclusive) to `toSlot` (exclusive), what is seldom read
+  /// again.
+  RecordCursor documents(int fromSlot, int toSlot, byte @Nullable [] after);
+
+  /// Starts a query. Where the documents lie elsewhere, it goes to them.
+  default Results query(Query query) {
+    return new PlannedRows(this, query);
+  }
+
   /// Scans the entries of an index from `from` (inclusive) to `to` (exclusive). The cursor's key is
   /// an entry's position: its values, `04`, and the document key.
   RecordCursor entries(IndexDefinition index, byte[] from, byte[] to, boolean down);

@@ -5,6 +5,7 @@ import dev.pinfold.documents.value.JsonWriter;
 import dev.pinfold.documents.value.NodeNames;
 import dev.pinfold.documents.value.OrderedKey;
 import dev.pinfold.documents.value.Packed;
+import dev.pinfold.documents.value.Portable;
 import dev.pinfold.documents.value.ValueType;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -19,11 +20,15 @@ public final class Literal {
   private final byte[] key;
   private final byte[] wholeKey;
   private final byte[] packed;
+  private final int node;
+  private final NodeNames names;
   private final String text;
   private final @Nullable String wrapper;
 
   /// @param node the value's node in the filter's own schema
   Literal(byte[] b, int pos, int node, NodeNames names) {
+    this.node = node;
+    this.names = names;
     this.type = Packed.type(b, pos);
     this.key = OrderedKey.of(b, pos, node, names);
     this.wholeKey = OrderedKey.whole(b, pos, node, names);
@@ -34,18 +39,28 @@ public final class Literal {
   }
 
   private static @Nullable String wrapper(byte[] b, Packed.Members members, NodeNames names) {
-    if (!members.next()
-        || members.isEntry()
-        || Packed.type(b, members.value()) != ValueType.STRING) {
+    if (!members.next() || Packed.type(b, members.value()) != ValueType.STRING) {
       return null;
     }
-    String name = names.name(members.node());
+    String name =
+        members.isEntry()
+            ? new String(members.name(), StandardCharsets.UTF_8)
+            : names.name(members.node());
     return members.next() ? null : name;
   }
 
   /// Whether it is an object with nothing but a string of that name.
   boolean isWrappedIn(@Nullable String name) {
     return name != null && name.equals(wrapper);
+  }
+
+  /// The constant that [#portable] has given.
+  static Literal of(byte[] portable) {
+    return new Literal(portable, 0, NodeNames.ROOT, Portable.NAMES);
+  }
+
+  byte[] portable() {
+    return Portable.of(packed, 0, node, names);
   }
 
   /// A string.

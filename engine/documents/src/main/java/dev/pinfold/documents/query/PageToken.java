@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param fingerprint of the query
 /// @param mode the order of the pages
 /// @param index the index that gives the order, or 0
-/// @param position of the last row
+/// @param position of the last row; empty before the first
 record PageToken(int fingerprint, Mode mode, int index, byte[] position) {
 
   private static final int VERSION = 2;
@@ -37,6 +37,19 @@ record PageToken(int fingerprint, Mode mode, int index, byte[] position) {
 
     Mode(int code) {
       this.code = code;
+    }
+
+    int code() {
+      return code;
+    }
+
+    static Mode of(int code) {
+      for (Mode mode : values()) {
+        if (mode.code == code) {
+          return mode;
+        }
+      }
+      throw invalid("it is of another version", null);
     }
   }
 
@@ -77,13 +90,16 @@ record PageToken(int fingerprint, Mode mode, int index, byte[] position) {
     if (in.getInt(1) != query.fingerprint()) {
       throw invalid("it belongs to a query with another filter or sort", null);
     }
-    for (Mode mode : Mode.values()) {
-      if (mode.code == body[5]) {
-        return new PageToken(
-            in.getInt(1), mode, in.getInt(6), Arrays.copyOfRange(body, 10, body.length - 4));
-      }
-    }
-    throw invalid("it is of another version", null);
+    return new PageToken(
+        in.getInt(1),
+        Mode.of(body[5]),
+        in.getInt(6),
+        Arrays.copyOfRange(body, 10, body.length - 4));
+  }
+
+  /// The position that rows lie behind; null for all.
+  byte @Nullable [] behind() {
+    return position.length == 0 ? null : position;
   }
 
   private static ProblemException invalid(String why, @Nullable Throwable cause) {

@@ -159,7 +159,8 @@ final class Planner {
     return all;
   }
 
-  private static @Nullable List<String> ids(Filter filter) {
+  /// The only ids that a condition holds for; null if it names none.
+  static @Nullable List<String> ids(Filter filter) {
     if (filter instanceof Filter.Compare compare
         && compare.path().equals(Matcher.ID)
         && compare.comparison() == Filter.Comparison.EQ) {

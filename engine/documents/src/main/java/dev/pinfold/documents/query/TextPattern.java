@@ -72,6 +72,12 @@ public final class TextPattern {
     return prefix;
   }
 
+  /// The pattern that [#toString] has printed.
+  static TextPattern of(String text) {
+    int end = text.lastIndexOf('/');
+    return parse(text.substring(1, end), text.substring(end + 1));
+  }
+
   @Override
   public String toString() {
     return text;

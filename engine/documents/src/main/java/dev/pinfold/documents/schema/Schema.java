@@ -15,7 +15,10 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The schema of one collection: a tree of paths, with a level for each name.
@@ -398,6 +401,97 @@ public final class Schema implements NodeAllocator {
   /// Applies one change of one count. Calls are serialized, in commit order.
   public void apply(int node, ValueType type, long change) {
     node(node).count(type, change);
+  }
+
+  /// All nodes with their counts, for [#join].
+  public byte[] describe() {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (DataOutputStream out = new DataOutputStream(bytes)) {
+      int nodes = size();
+      out.writeInt(nodes);
+      for (int id = ROOT; id <= nodes; id++) {
+        SchemaNode node = node(id);
+        SchemaNode parent = node.parent();
+        out.writeByte(node.kind().code());
+        out.writeInt(parent == null ? NONE : parent.id());
+        out.writeUTF(node.name());
+        for (ValueType type : ValueType.values()) {
+          out.writeLong(node.hasSeen(type) ? node.count(type) : -1);
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("a byte array cannot fail", e);
+    }
+    return bytes.toByteArray();
+  }
+
+  /// The schema of the documents of several others, which [#describe] has given. Where one of them
+  /// has a map, all members are that map's.
+  public static Schema join(String collection, List<byte[]> described) {
+    Schema apart = new Schema(collection, Integer.MAX_VALUE, Integer.MAX_VALUE);
+    try {
+      for (byte[] each : described) {
+        apart.add(new DataInputStream(new ByteArrayInputStream(each)));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    Schema joined = new Schema(collection, Integer.MAX_VALUE, Integer.MAX_VALUE);
+    joined.add(joined.root(), List.of(apart.root()));
+    return joined;
+  }
+
+  private void add(DataInputStream in) throws IOException {
+    SchemaNode[] own = new SchemaNode[in.readInt() + 1];
+    for (int id = ROOT; id < own.length; id++) {
+      SchemaNode.Kind kind = SchemaNode.Kind.of(in.readByte());
+      int parent = in.readInt();
+      String name = in.readUTF();
+      own[id] = id == ROOT ? root() : child(own[parent], kind, name);
+      for (ValueType type : ValueType.values()) {
+        long values = in.readLong();
+        if (values >= 0) {
+          own[id].count(type, values);
+        }
+      }
+    }
+  }
+
+  private void add(SchemaNode to, List<SchemaNode> all) {
+    boolean isMap = all.stream().anyMatch(SchemaNode::isMap);
+    Map<SchemaNode, List<SchemaNode>> below = new LinkedHashMap<>();
+    for (SchemaNode node : all) {
+      for (ValueType type : ValueType.values()) {
+        if (node.hasSeen(type)) {
+          to.count(type, node.count(type));
+        }
+      }
+      Stream.of(
+              node.fields().stream(),
+              Stream.ofNullable(node.entry()),
+              Stream.ofNullable(node.element()))
+          .flatMap(some -> some)
+          .forEach(
+              child -> {
+                boolean inMap = isMap && child.kind() == SchemaNode.Kind.FIELD;
+                below
+                    .computeIfAbsent(
+                        inMap
+                            ? child(to, SchemaNode.Kind.ENTRY, "")
+                            : child(to, child.kind(), child.name()),
+                        _ -> new ArrayList<>())
+                    .add(child);
+              });
+    }
+    below.forEach(this::add);
+  }
+
+  private SchemaNode child(SchemaNode above, SchemaNode.Kind kind, String name) {
+    SchemaNode found =
+        kind == SchemaNode.Kind.FIELD
+            ? above.field(name)
+            : kind == SchemaNode.Kind.ELEMENT ? above.element() : above.entry();
+    return found == null ? create(above, kind, name) : found;
   }
 
   /// Serializes all counts, for [#restoreCounts]. Called in commit order.

@@ -97,7 +97,12 @@ public final class Keys {
   }
 
   public static int slot(byte[] key) {
-    return ((key[4] & 0xFF) << 16) | ((key[5] & 0xFF) << 8) | (key[6] & 0xFF);
+    return slotAt(key, 4);
+  }
+
+  /// The slot in a document key without its collection, which begins at `start`.
+  public static int slotAt(byte[] key, int start) {
+    return ((key[start] & 0xFF) << 16) | ((key[start + 1] & 0xFF) << 8) | (key[start + 2] & 0xFF);
   }
 
   /// The prefix of all keys of a collection.

@@ -7,6 +7,7 @@ import dev.pinfold.documents.query.IndexRule;
 import dev.pinfold.documents.schema.Schema;
 import dev.pinfold.documents.storage.Keys;
 import dev.pinfold.documents.storage.RecordCursor;
+import dev.pinfold.documents.storage.SlotHash;
 import dev.pinfold.documents.storage.Store;
 import dev.pinfold.documents.storage.Table;
 import dev.pinfold.documents.storage.Tables;
@@ -28,14 +29,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.random.RandomGenerator;
 
 /// The records of the catalog table.
 ///
 /// | key | value |
 /// |---|---|
 /// | `01` | format version: 4 bytes |
-/// | `02` | hash key of the slots: 16 random bytes, drawn when the database is created |
+/// | `02` | hash key of the slots: 16 random bytes, drawn when the database is created; on a shard,
+/// then `01` |
 /// | `10` collection:4 | its name |
 /// | `11` collection:4 | nothing: it was dropped, and changes may still name it |
 /// | `20` collection:4 node:4 | a schema node |
@@ -69,8 +70,6 @@ final class Catalog {
   private static final int KEY_COUNTER = 0x50;
   private static final int KEY_BRANCH = 0x61;
 
-  private static final int HASH_KEY_BYTES = 16;
-
   private static final int FLAG_COMPLETE = 0x01;
   private static final int FLAG_SPARSE = 0x02;
   private static final int FLAG_UNIQUE = 0x04;
@@ -100,16 +99,14 @@ final class Catalog {
     return format == null ? 0 : ByteBuffer.wrap(format).getInt();
   }
 
-  /// The hash key of the slots, drawn if the database is new.
+  /// The hash of the slots.
   ///
   /// @param directory for messages
   /// @throws ProblemException `format_newer`
-  byte[] hashKey(java.nio.file.Path directory, RandomGenerator random) {
+  SlotHash hash(java.nio.file.Path directory, SlotHash ifNew) {
     int found = format();
     if (found == 0) {
-      byte[] drawn = new byte[HASH_KEY_BYTES];
-      random.nextBytes(drawn);
-      return drawn;
+      return ifNew;
     }
     if (found > FORMAT) {
       throw new ProblemException(
@@ -127,12 +124,12 @@ final class Catalog {
               .with("known", FORMAT));
     }
     byte[] hashKey = tables.get(Table.CATALOG, key(KEY_HASH));
-    if (hashKey == null || hashKey.length != HASH_KEY_BYTES) {
+    if (hashKey == null || !SlotHash.isKey(hashKey)) {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CORRUPT, "catalog_corrupt", "the key of the slots' hash is not there"));
     }
-    return hashKey;
+    return SlotHash.of(hashKey);
   }
 
   void putFormat(WriteBuffer batch, byte[] hashKey) {

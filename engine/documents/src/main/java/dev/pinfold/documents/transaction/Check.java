@@ -271,7 +271,8 @@ public final class Check {
         view.scan(Table.INDEXES, IndexEntry.start(index.id()), IndexEntry.end(index.id()))) {
       while (cursor.next()) {
         entries++;
-        if (collection.rule(index).unique()) {
+        // A shard may have copies of another one's documents for a while.
+        if (collection.rule(index).unique() && !engine.isShard()) {
           byte[] values = IndexEntry.values(IndexEntry.position(cursor.key()), index.fields());
           if (Arrays.equals(values, before)) {
             found("two documents have the same values in the unique index " + index.name());

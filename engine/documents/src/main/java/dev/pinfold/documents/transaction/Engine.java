@@ -13,6 +13,7 @@ import dev.pinfold.documents.schema.Schema;
 import dev.pinfold.documents.storage.Envelope;
 import dev.pinfold.documents.storage.Keys;
 import dev.pinfold.documents.storage.RecordCursor;
+import dev.pinfold.documents.storage.SlotHash;
 import dev.pinfold.documents.storage.Store;
 import dev.pinfold.documents.storage.Table;
 import dev.pinfold.documents.storage.Tables;
@@ -21,11 +22,12 @@ import dev.pinfold.documents.value.JsonEncoder;
 import dev.pinfold.documents.value.NodeAllocator;
 import dev.pinfold.documents.value.NodeNames;
 import dev.pinfold.documents.value.TypeCounts;
+import dev.pinfold.documents.value.ValueLimits;
 import dev.pinfold.documents.value.ValueType;
 import dev.pinfold.documents.value.ValueWriter;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -68,8 +70,7 @@ public final class Engine implements AutoCloseable {
   private final Committer committer;
   private final LockTable locks;
   private final JsonEncoder encoder;
-  private final long hashKey0;
-  private final long hashKey1;
+  private final SlotHash hash;
 
   private final Map<String, CollectionState> byName = new ConcurrentHashMap<>();
   private final Map<Integer, CollectionState> byId = new ConcurrentHashMap<>();
@@ -110,6 +111,32 @@ public final class Engine implements AutoCloseable {
       Clock clock,
       RandomGenerator random,
       @Nullable LockListener lockListener) {
+    this(store, consensus, options, clock, random, lockListener, SlotHash.drawn(random, false));
+  }
+
+  /// Makes an empty database with the hash that all shards of a cluster have.
+  public static void createShard(Path directory, EngineOptions options, SlotHash hash) {
+    try (Engine engine =
+        new Engine(
+            new Store(directory, options.store()),
+            null,
+            options,
+            Clock.systemUTC(),
+            new SecureRandom(),
+            null,
+            hash)) {
+      engine.beginJournal(0);
+    }
+  }
+
+  private Engine(
+      Store store,
+      @Nullable Consensus consensus,
+      EngineOptions options,
+      Clock clock,
+      RandomGenerator random,
+      @Nullable LockListener lockListener,
+      SlotHash ifNew) {
     this.consensus = consensus;
     this.options = options;
     this.encoder = new JsonEncoder(options.values());
@@ -117,15 +144,13 @@ public final class Engine implements AutoCloseable {
     this.store = store;
     try {
       this.catalog = new Catalog(store);
-      byte[] hashKey = catalog.hashKey(store.directory(), random);
-      this.hashKey0 = ByteBuffer.wrap(hashKey).getLong();
-      this.hashKey1 = ByteBuffer.wrap(hashKey).getLong(Long.BYTES);
+      this.hash = catalog.hash(store.directory(), ifNew);
       for (CollectionState collection :
           catalog.collections(options.schemaNodesMax(), options.values().nameBytesMax())) {
         register(collection);
       }
       lastCollection.accumulateAndGet(catalog.lastDropped(), Math::max);
-      this.committer = recover(clock, hashKey, random);
+      this.committer = recover(clock, hash.key(), random);
       byName.values().forEach(this::loadIndexes);
     } catch (RuntimeException e) {
       if (consensus == null) {
@@ -133,6 +158,12 @@ public final class Engine implements AutoCloseable {
       }
       throw e;
     }
+  }
+
+  /// Whether it is one of the shards of a cluster. Then ids may have placement keys, indexes have
+  /// the ids that they are given, and whether values are unique is not its own to say.
+  public boolean isShard() {
+    return hash.placed();
   }
 
   /// Whether it only reads, and [Following] tells it what another one writes.
@@ -302,7 +333,8 @@ public final class Engine implements AutoCloseable {
     }
   }
 
-  private static void requireName(String name) {
+  /// Refuses what cannot be the name of a collection, as `invalid_collection`.
+  public static void requireName(String name) {
     int bytes = name.getBytes(StandardCharsets.UTF_8).length;
     if (bytes == 0 || bytes > COLLECTION_NAME_BYTES_MAX || !isUnicode(name)) {
       throw new ProblemException(
@@ -382,10 +414,17 @@ public final class Engine implements AutoCloseable {
   }
 
   byte[] documentKey(int collection, byte[] id) {
-    return Keys.document(collection, Keys.slot(hashKey0, hashKey1, id), id);
+    return Keys.document(collection, hash.slot(id), id);
   }
 
   byte[] idBytes(String id) {
+    return idBytes(id, options);
+  }
+
+  /// An id in UTF-8.
+  ///
+  /// @throws ProblemException `invalid_id`
+  public static byte[] idBytes(String id, EngineOptions options) {
     byte[] utf8 = id.getBytes(StandardCharsets.UTF_8);
     if (utf8.length == 0 || utf8.length > options.idBytesMax() || !isUnicode(id)) {
       throw new ProblemException(
@@ -444,13 +483,14 @@ public final class Engine implements AutoCloseable {
   ///
   /// @param values receives the counts of its values
   /// @throws ProblemException see [ValueWriter]
-  byte[] encode(CollectionState collection, DocumentBody body, TypeCounts values) {
+  byte[] encode(
+      CollectionState collection, DocumentBody body, ValueLimits limits, TypeCounts values) {
     return encode(
         collection,
         NodeNames.ROOT,
         values,
         (at, nodes, found) -> {
-          ValueWriter out = new ValueWriter(options.values(), at, nodes, found, BODY_BYTES);
+          ValueWriter out = new ValueWriter(limits, at, nodes, found, BODY_BYTES);
           body.write(out);
           return out.toDocument();
         });
@@ -550,16 +590,7 @@ public final class Engine implements AutoCloseable {
         locks.releaseAll(owner);
         transaction.locks().end();
       }
-      transaction.forGrown(
-          (collection, id) ->
-              transact(
-                  "lay out again",
-                  durability,
-                  List.of(),
-                  again -> {
-                    again.layAgain(collection, id);
-                    return Boolean.TRUE;
-                  }));
+      layOutGrown(transaction, durability);
       return result;
     }
     throw new ProblemException(
@@ -573,6 +604,19 @@ public final class Engine implements AutoCloseable {
                     + " times and each time gave way to an older one; try again, or declare what it"
                     + " touches")
             .with("tries", options.triesMax()));
+  }
+
+  void layOutGrown(Transaction committed, Durability durability) {
+    committed.forGrown(
+        (collection, id) ->
+            transact(
+                "lay out again",
+                durability,
+                List.of(),
+                again -> {
+                  again.layAgain(collection, id);
+                  return Boolean.TRUE;
+                }));
   }
 
   /// Reads the change feed.
@@ -644,7 +688,7 @@ public final class Engine implements AutoCloseable {
   }
 
   private long identityHash() {
-    return SipHash.hash(hashKey0, hashKey1, IDENTITY, 0, IDENTITY.length);
+    return SipHash.hash(hash.k0(), hash.k1(), IDENTITY, 0, IDENTITY.length);
   }
 
   @Override

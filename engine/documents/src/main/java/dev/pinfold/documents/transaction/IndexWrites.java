@@ -80,6 +80,13 @@ final class IndexWrites {
     return new TransactionRecords.Merged(committed, own, down);
   }
 
+  /// The most bytes that they take in a batch.
+  long size() {
+    long[] bytes = {0};
+    entries.forEach((key, _) -> bytes[0] += Transaction.RECORD_OVERHEAD + key.length);
+    return bytes[0];
+  }
+
   void writeTo(WriteBuffer writes) {
     entries.forEach(
         (key, put) -> {

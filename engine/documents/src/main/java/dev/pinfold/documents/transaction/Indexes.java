@@ -35,7 +35,7 @@ public final class Indexes {
 
   /// Creates an index, or resumes an interrupted build of the same one.
   ///
-  /// @param wanted its definition, with any id
+  /// @param wanted its definition, whose id counts on a shard only
   /// @param progress receives the number of documents done
   /// @throws ProblemException `index_exists`, `duplicate_value`, and whatever computing entries
   ///     throws: the index is dropped then
@@ -92,7 +92,7 @@ public final class Indexes {
             made[0] = existing;
             return;
           }
-          int id = engine.catalog().nextIndex();
+          int id = engine.isShard() ? wanted.id() : engine.catalog().nextIndex();
           IndexDefinition index = wanted.withId(id);
           engine.catalog().putNextIndex(transaction.writes(), id + 1);
           put(transaction, collection, new Catalog.StoredIndex(false, index, rule));

@@ -18,6 +18,8 @@ import dev.pinfold.documents.value.NodeNames;
 import dev.pinfold.documents.value.Path;
 import dev.pinfold.documents.value.Step;
 import dev.pinfold.documents.value.TypeCounts;
+import dev.pinfold.documents.value.ValueLimits;
+import dev.pinfold.documents.value.ValueReader;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -33,9 +35,13 @@ public final class Transaction {
   /// Maximum bytes written by one transaction.
   static final int BYTES_MAX = 256 << 20;
 
+  /// The most that a record takes in a batch beside its key and value.
+  static final int RECORD_OVERHEAD = 16;
+
   private final Engine engine;
   private final TransactionLocks locks;
   private final TransactionRecords records;
+  private final UniqueValues unique;
   private final IndexWrites indexWrites;
   private final Commit commit;
 
@@ -54,7 +60,8 @@ public final class Transaction {
     this.engine = engine;
     this.locks = new TransactionLocks(engine, owner);
     this.records = new TransactionRecords(engine.store().documents());
-    this.indexWrites = new IndexWrites(new UniqueValues(engine, locks));
+    this.unique = new UniqueValues(engine, locks);
+    this.indexWrites = new IndexWrites(unique);
     this.commit = new Commit(durability);
   }
 
@@ -151,7 +158,25 @@ public final class Transaction {
   /// @return whether it was inserted
   public boolean put(CollectionState collection, String id, DocumentBody body) {
     TypeCounts added = new TypeCounts();
-    return putWithId(collection, id, engine.encode(collection, body, added), added, false);
+    return putWithId(
+        collection,
+        id,
+        engine.encode(collection, body, engine.options().values(), added),
+        added,
+        false);
+  }
+
+  /// Inserts or replaces a document by one that is stored elsewhere, however large that has grown.
+  ///
+  /// @return whether it was inserted
+  public boolean copy(CollectionState collection, String id, ValueReader document) {
+    TypeCounts added = new TypeCounts();
+    return putWithId(
+        collection,
+        id,
+        engine.encode(collection, document::copyTo, ValueLimits.OF_COPIES, added),
+        added,
+        false);
   }
 
   private boolean put(CollectionState collection, String id, byte[] json, boolean insert) {
@@ -508,7 +533,32 @@ public final class Transaction {
 
   // ---- the end
 
-  void commit() {
+  /// Refuses what [#commit] would refuse, as far as that is known.
+  void verify() {
+    checkWhole();
+    long[] bytes = {commit.size() + indexWrites.size()};
+    records.writes(
+        (key, value) ->
+            bytes[0] += RECORD_OVERHEAD + key.length + (value == null ? 0 : value.length));
+    if (bytes[0] > BYTES_MAX) {
+      throw Committer.tooLarge(bytes[0], BYTES_MAX);
+    }
+  }
+
+  /// The collections that it has written to.
+  List<CollectionState> written() {
+    return commit.counts().stream().map(Commit.Counts::collection).toList();
+  }
+
+  UniqueValues unique() {
+    return unique;
+  }
+
+  IndexWrites indexWrites() {
+    return indexWrites;
+  }
+
+  private void checkWhole() {
     locks.checkRunning();
     if (changing) {
       throw new ProblemException(
@@ -518,6 +568,10 @@ public final class Transaction {
               "a change failed half-way and the body went on: nothing of the transaction is written;"
                   + " let the problem end the transaction"));
     }
+  }
+
+  void commit() {
+    checkWhole();
     records.writes(
         (key, value) -> {
           if (value != null) {

@@ -11,7 +11,9 @@ import dev.pinfold.documents.storage.Keys;
 import dev.pinfold.documents.storage.RecordCursor;
 import dev.pinfold.documents.storage.Table;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /// What unique indexes demand of a transaction: no other document has the values that it gives one.
@@ -34,6 +36,14 @@ public final class UniqueValues {
 
   private final Engine engine;
   private final TransactionLocks locks;
+  private final List<Given> given = new ArrayList<>(0);
+
+  /// Values that a document is given in a unique index.
+  ///
+  /// @param id that of the index
+  /// @param document its id
+  public record Given(
+      int id, String name, int fields, List<String> paths, byte[] values, String document) {}
 
   UniqueValues(Engine engine, TransactionLocks locks) {
     this.engine = engine;
@@ -55,26 +65,54 @@ public final class UniqueValues {
   /// @param writes the entries that the transaction writes, this one too
   /// @throws ProblemException `duplicate_value`
   void require(IndexDefinition index, byte[] values, byte[] document, IndexWrites writes) {
+    Given one =
+        new Given(
+            index.id(),
+            index.name(),
+            index.fields(),
+            index.paths().stream().map(Object::toString).toList(),
+            values,
+            Keys.id(document));
+    if (engine.isShard()) {
+      given.add(one);
+    } else {
+      require(one, writes, _ -> true);
+    }
+  }
+
+  /// Takes the values that documents of a shard were given since the last call. Each is to be
+  /// required of all shards.
+  List<Given> takeGiven() {
+    List<Given> taken = List.copyOf(given);
+    given.clear();
+    return taken;
+  }
+
+  /// @param counts whether a document in a slot does
+  void require(Given index, IndexWrites writes, IntPredicate counts) {
+    byte[] values = index.values();
     // Few values have the same hash, and those only wait for each other.
     String hash = Long.toHexString(SipHash.hash(0, 0, values, 0, values.length));
     locks.lock(
         LockPlan.of(
             new LockRequest.WriteDocument(
                 INDEX | index.id(), hash.getBytes(StandardCharsets.US_ASCII))));
-    byte[] own = IndexEntry.key(index.id(), values, document);
     byte[] from = IndexEntry.startOf(index.id(), values);
     byte[] to = Keys.after(from);
     try (RecordCursor entries =
         writes.over(engine.store().scan(Table.INDEXES, from, to), from, to, false)) {
       while (entries.next()) {
-        if (!Arrays.equals(entries.key(), own)) {
-          throw duplicate(index, IndexEntry.documentId(entries.key(), index.fields()));
+        String other = IndexEntry.documentId(entries.key(), index.fields());
+        if (!other.equals(index.document())
+            && counts.test(Keys.slotAt(entries.key(), from.length))) {
+          throw duplicate(index.name(), index.paths(), other);
         }
       }
     }
   }
 
-  private static ProblemException duplicate(IndexDefinition index, String other) {
+  /// The refusal of values that the document `other` has.
+  public static ProblemException duplicate(String index, List<String> paths, String other) {
     return new ProblemException(
         Problem.of(
                 Problem.Kind.CONFLICT,
@@ -82,11 +120,11 @@ public final class UniqueValues {
                 "document \""
                     + other
                     + "\" has the same "
-                    + String.join(", ", index.paths().stream().map(Object::toString).toList())
+                    + String.join(", ", paths)
                     + ", and the index "
-                    + index.name()
+                    + index
                     + " is unique")
-            .with("index", index.name())
+            .with("index", index)
             .with("document", other));
   }
 }

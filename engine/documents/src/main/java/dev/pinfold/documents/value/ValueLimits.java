@@ -15,6 +15,15 @@ public record ValueLimits(
 
   public static final ValueLimits DEFAULT = new ValueLimits(16 << 20, 200, 1 << 10, 8 << 20, 1000);
 
+  /// For copies of what is stored: by its parts a document may have grown beyond any others.
+  public static final ValueLimits OF_COPIES =
+      new ValueLimits(
+          Integer.MAX_VALUE,
+          Integer.MAX_VALUE,
+          Integer.MAX_VALUE,
+          Integer.MAX_VALUE,
+          Integer.MAX_VALUE);
+
   /// Maximum decimal exponent of a number, either way. Arithmetic on larger ones could exhaust
   /// memory.
   public static final int EXPONENT_MAX = 99_999;

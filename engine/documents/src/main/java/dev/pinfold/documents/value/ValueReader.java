@@ -99,6 +99,16 @@ public final class ValueReader {
     return JsonWriter.toJson(b, at(), node(), names);
   }
 
+  /// The value in a form that needs no schema, see [Portable].
+  public byte[] portable() {
+    return Portable.of(b, at(), node(), names);
+  }
+
+  /// Writes the value as it is: the elements of its arrays keep their ids.
+  public void copyTo(ValueWriter out) {
+    out.copy(b, at(), node(), names);
+  }
+
   /// The bytes that the value takes, without the names that the schema has.
   public int size() {
     return Packed.skip(b, at()) - at;

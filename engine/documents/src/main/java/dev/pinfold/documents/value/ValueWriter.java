@@ -137,6 +137,46 @@ public final class ValueWriter {
     return this;
   }
 
+  /// Writes a stored value as it is: its elements keep their ids.
+  ///
+  /// @param node that it has among `names`
+  void copy(byte[] b, int pos, int node, NodeNames names) {
+    switch (Packed.type(b, pos)) {
+      case OBJECT -> {
+        beginObject();
+        for (Packed.Members each = new Packed.Members(b, pos, node); each.next(); ) {
+          name(
+              each.isEntry()
+                  ? new String(each.name(), StandardCharsets.UTF_8)
+                  : names.name(each.node()));
+          copy(b, each.value(), each.isEntry() ? names.findEntry(node) : each.node(), names);
+        }
+        end();
+      }
+      case ARRAY -> {
+        Packed.Elements each = new Packed.Elements(b, pos);
+        boolean hasIds = b[pos] == Packed.ARRAY;
+        beginArray();
+        if (hasIds) {
+          out.retag(open[top + MARK], Packed.ARRAY);
+          out.putVarint(each.nextId());
+        }
+        while (each.next()) {
+          if (hasIds) {
+            out.putVarint(each.id());
+          }
+          copy(b, each.value(), names.findElement(node), names);
+        }
+        end();
+      }
+      case NULL, BOOLEAN, INTEGER, DECIMAL, STRING -> {
+        begin(Packed.type(b, pos));
+        out.putBytes(b, pos, Packed.skip(b, pos));
+        ended();
+      }
+    }
+  }
+
   /// Ends the innermost object or array.
   ///
   /// @throws ProblemException `duplicate_name`
