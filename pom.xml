@@ -38,6 +38,7 @@
     <module>testbeds/systems</module>
     <module>engine/documents</module>
     <module>engine/replication</module>
+    <module>engine/shards</module>
     <module>engine/mongo</module>
     <module>engine/bom</module>
     <module>engine/verify</module>
@@ -122,7 +123,7 @@
     <!-- A tag names the part of the tests that a class or method belongs to; those without one run in every build:
          docs/testing.md. -->
     <tests.groups />
-    <tests.excludedGroups>backups,console,contracts,daemons,drivers,feeds,histories,kills,long,members,models,nodes,packages</tests.excludedGroups>
+    <tests.excludedGroups>backups,console,contracts,daemons,drivers,feeds,histories,kills,long,members,models,nodes,packages,shards</tests.excludedGroups>
     <surefire.excludeJUnit5Engines>zfs-guest</surefire.excludeJUnit5Engines>
 
     <!-- A fuzz test replays its stored inputs in the build. Without hooks it leaves the classes of other tests alone. -->
@@ -147,6 +148,12 @@
       </dependency>
       <dependency>
         <groupId>dev.pinfold</groupId>
+        <artifactId>pinfold-documents</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>dev.pinfold</groupId>
         <artifactId>pinfold-replication</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -155,6 +162,11 @@
         <artifactId>pinfold-replication</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>dev.pinfold</groupId>
+        <artifactId>pinfold-shards</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.ratis</groupId>

@@ -6,7 +6,7 @@ target=$root/app/cli/target
 jar=$target/pinfold.jar
 
 # The modules that the jar is made of; a change in verify or bench must not delay the command.
-poms=("$root"/{base,engine/{documents,replication,mongo},storage/*,pins/{model,core,embedded,cql},feeds/{core,search,analytics,databases,caches},app/*}/pom.xml)
+poms=("$root"/{base,engine/{documents,replication,shards,mongo},storage/*,pins/{model,core,embedded,cql},feeds/{core,search,analytics,databases,caches},app/*}/pom.xml)
 
 # Makes a line of each module that Maven comes to, and a few of what it downloads.
 tell_progress() {

@@ -52,7 +52,7 @@ launch() {
       if [ -d /sys/kernel/mm/transparent_hugepage ]; then set -- -XX:+UseTransparentHugePages "$@"; fi
       # Java refuses two collectors, and a larger heap wants the one that Java chooses. A file of options may name either.
       case "${PINFOLD_JAVA_OPTS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
-        *GC* | *-Xm* | *HeapSize* | *RAM* | *@* | *OptionsFile* | *Flags=*) ;;
+        *-XX:+Use*GC* | *GCTimeRatio* | *-Xm* | *HeapSize* | *RAM* | *@* | *OptionsFile* | *Flags=*) ;;
         *) set -- -XX:+UseParallelGC -Xms96m -XX:GCTimeRatio=24 "$@" ;;
       esac
       ;;

@@ -60,6 +60,10 @@
       <artifactId>pinfold-replication</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.pinfold</groupId>
+      <artifactId>pinfold-shards</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.dataformat</groupId>
       <artifactId>jackson-dataformat-yaml</artifactId>
     </dependency>

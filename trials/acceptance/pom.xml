@@ -80,6 +80,11 @@
       <artifactId>pinfold-systems</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.mongodb</groupId>
+      <artifactId>mongodb-driver-sync</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -110,6 +110,10 @@
       <groupId>de.bwaldvogel</groupId>
       <artifactId>mongo-java-server</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.pinfold</groupId>
+      <artifactId>pinfold-shards</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

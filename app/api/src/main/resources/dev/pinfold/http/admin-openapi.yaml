@@ -46,6 +46,8 @@ tags:
   - name: jobs
     description: Changes of many pins that the server makes by itself.
   - name: cluster
+  - name: shards
+    description: The nodes and shards of documents.
   - name: move
     description: All pins move to another store, while they are used.
   - name: checkpoints
@@ -1460,6 +1462,74 @@ paths:
           $ref: "#/components/responses/Cluster"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/shards:
+    get:
+      operationId: listShards
+      tags: [shards]
+      summary: The nodes, and a page of the shards
+      parameters:
+        - {name: from, in: query, description: The least id of a shard., schema: {type: integer, minimum: 0}}
+        - {name: limit, in: query, schema: {type: integer, minimum: 0, maximum: 10000, default: 100}}
+      responses:
+        "200":
+          $ref: "#/components/responses/Shards"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/shards/plan:
+    get:
+      operationId: planShards
+      tags: [shards]
+      summary: What would be moved, split and merged now
+      responses:
+        "200":
+          $ref: "#/components/responses/ShardPlan"
+        default:
+          $ref: "#/components/responses/Problem"
+    post:
+      operationId: applyShardPlan
+      tags: [shards]
+      summary: Begin that
+      responses:
+        "200":
+          $ref: "#/components/responses/ShardPlan"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/shards/{shard}/split:
+    post:
+      operationId: splitShard
+      tags: [shards]
+      summary: Begin to split a shard
+      parameters:
+        - {name: shard, in: path, required: true, schema: {type: integer}}
+        - {name: tier, in: query, description: Of the new shard., schema: {enum: [hot, warm, cold]}}
+      responses:
+        "200":
+          $ref: "#/components/responses/ShardPlan"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/shards/nodes/{name}/drain:
+    put:
+      operationId: drainNode
+      tags: [shards]
+      summary: Move all copies away from a node
+      parameters:
+        - {name: name, in: path, required: true, schema: {type: string}}
+      responses:
+        "200":
+          $ref: "#/components/responses/Shards"
+        default:
+          $ref: "#/components/responses/Problem"
+    delete:
+      operationId: keepNode
+      tags: [shards]
+      summary: Let a node have copies again
+      parameters:
+        - {name: name, in: path, required: true, schema: {type: string}}
+      responses:
+        "200":
+          $ref: "#/components/responses/Shards"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/move:
     get:
       operationId: moveStatus
@@ -1992,7 +2062,7 @@ paths:
                     items:
                       type: object
                       properties:
-                        source: {enum: [server, members, backup, volumes, move, feeds, peers]}
+                        source: {enum: [server, members, shards, backup, volumes, move, feeds, peers]}
                         name: {type: string}
                         subject: {type: string}
                         message: {type: string}
@@ -2365,6 +2435,67 @@ components:
         type: array
         items: {enum: [critical, high, normal, low]}
   responses:
+    Shards:
+      description: The nodes and shards. Shard 0 is the directory.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [epoch, balances, count, under_way, nodes, shards, alerts]
+            properties:
+              epoch: {type: integer}
+              balances: {type: boolean, description: Whether plans are carried out by themselves.}
+              count: {type: integer, description: Of all shards of documents.}
+              under_way: {type: integer, description: "Shards that come, go or move."}
+              nodes:
+                type: array
+                items:
+                  type: object
+                  properties:
+                    name: {type: string}
+                    address: {type: string}
+                    region: {type: string}
+                    zone: {type: string}
+                    state: {enum: [up, silent, lost, draining, drained]}
+                    copies: {type: integer}
+                    bytes: {type: integer}
+                    capacity: {type: integer}
+              shards:
+                type: array
+                items:
+                  type: object
+                  properties:
+                    id: {type: integer}
+                    slots: {type: string}
+                    state: {type: string}
+                    region: {type: string}
+                    tier: {type: string}
+                    leader: {type: string}
+                    copies: {type: object, description: By node., additionalProperties: {enum: [joining, voting, leaving]}}
+                    documents: {type: integer}
+                    bytes: {type: integer}
+                    requests_per_second: {type: integer}
+                    bytes_per_day: {type: integer}
+              next: {type: integer, description: The from of the next page.}
+              alerts: {type: object, additionalProperties: {type: string}}
+    ShardPlan:
+      description: Steps that can be taken at once, and what cannot be done.
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [steps, stuck]
+            properties:
+              steps:
+                type: array
+                items:
+                  type: object
+                  properties:
+                    shard: {type: integer}
+                    reason: {enum: [repair, drain, spread, size, heat, balance, merge, order]}
+                    text: {type: string}
+                    bytes: {type: integer}
+              stuck: {type: array, items: {type: string}}
     Cluster:
       description: The members.
       content:

@@ -158,6 +158,7 @@ final class ApiListeners implements Listeners {
                   .withFeeds(parts.feeds())
                   .withBackups(parts.backups())
                   .withMembership(membership)
+                  .withShards(parts.shards())
                   .router());
       made.put(api.name(), api);
     }

@@ -11,6 +11,7 @@ import dev.pinfold.node.config.BackupConfig;
 import dev.pinfold.node.config.ClusterConfig;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.StoreKind;
+import dev.pinfold.node.documents.ShardsPort;
 import dev.pinfold.node.feeds.FeedWork;
 import dev.pinfold.node.metrics.MeteredPinStore;
 import dev.pinfold.node.metrics.NodeMetrics;
@@ -184,7 +185,8 @@ public final class Node implements AutoCloseable {
             uploads,
             volumeWork,
             backup,
-            caches.buckets());
+            caches.buckets(),
+            startShards(config, metrics, readiness, closing));
     List<Listener> made = List.copyOf(listeners.of(parts));
     for (Listener listener : made) {
       // Before its start: one that began to listen and then failed has something to close.
@@ -223,6 +225,19 @@ public final class Node implements AutoCloseable {
     closing.add("uploads", uploads::close);
     uploads.start();
     return uploads;
+  }
+
+  /// Null unless it is a node of shards.
+  private static @Nullable ShardsPort startShards(
+      NodeConfig config, NodeMetrics metrics, Readiness readiness, Closing closing) {
+    if (config.shards() == null) {
+      return null;
+    }
+    ShardsPort shards = ShardsPort.start(config.shards(), config.data());
+    closing.add("shards", shards.node()::close);
+    metrics.shards(shards.node()::status);
+    readiness.check("shards", shards.node()::unready);
+    return shards;
   }
 
   /// Opens the archive, and takes the database from it if that is wanted; null if there is none.

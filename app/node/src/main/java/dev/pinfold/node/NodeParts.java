@@ -5,6 +5,7 @@ import dev.pinfold.http.admin.Backups;
 import dev.pinfold.http.admin.Feeds;
 import dev.pinfold.http.cluster.Uploads;
 import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.documents.ShardsPort;
 import dev.pinfold.node.metrics.NodeMetrics;
 import dev.pinfold.node.volume.VolumeWork;
 import dev.pinfold.pins.jobs.Jobs;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param uploads what an IPFS daemon takes for the APIs; null without one
 /// @param volume null if the data lies in a plain directory
 /// @param backups null if the server makes none
+/// @param shards null unless it is a node of shards
 /// @param buckets of the rate limits; null unless they are shared with other servers
 /// @param mover which store serves, and what moves all pins to another one
 public record NodeParts(
@@ -31,4 +33,5 @@ public record NodeParts(
     @Nullable Uploads uploads,
     @Nullable VolumeWork volume,
     @Nullable Backups backups,
-    OwnerRateLimit.@Nullable Buckets buckets) {}
+    OwnerRateLimit.@Nullable Buckets buckets,
+    @Nullable ShardsPort shards) {}

@@ -18,7 +18,7 @@ record SingleNode(Node node, ApiListeners listeners, @Nullable DocumentsListener
     closing.add("node", node::close);
     DocumentsListener documents = null;
     if (config.mongodb().enabled()) {
-      documents = new DocumentsListener(config, node.parts().services());
+      documents = new DocumentsListener(config, node.parts().services(), node.parts().shards());
       closing.add("documents", documents::close);
       node.parts().readiness().check("documents", documents::failure);
     }

@@ -38,6 +38,7 @@ public final class AdminApi {
   private volatile @Nullable Checkpoints checkpoints;
   private volatile @Nullable Backups backups;
   private volatile @Nullable Membership membership;
+  private volatile @Nullable Shards shards;
   private volatile @Nullable Volumes volumes;
   private volatile Feeds feeds = List::of;
 
@@ -81,6 +82,7 @@ public final class AdminApi {
             () -> feeds,
             () -> backups,
             () -> membership,
+            () -> shards,
             () -> volumes));
     owners(
         new OwnersResource(owners, services.departures(), store, audit),
@@ -99,6 +101,7 @@ public final class AdminApi {
     checkpoints(new CheckpointsResource(() -> checkpoints, audit));
     backup(new BackupResource(() -> backups, services.work().restoreMark(), store, audit));
     cluster(new ClusterResource(() -> membership, audit));
+    shards(new ShardsResource(() -> shards, audit));
     feeds(new FeedsResource(() -> feeds, clock, audit));
     routes.get("/v1/search", new SearchResource(services, () -> feeds)::search);
     routes.get("/v1/events", new EventsResource(services.audit())::list);
@@ -247,6 +250,16 @@ public final class AdminApi {
         .post("/v1/cluster/compare", cluster::compare);
   }
 
+  private void shards(ShardsResource resource) {
+    routes
+        .get("/v1/shards", resource::status)
+        .get("/v1/shards/plan", resource::plan)
+        .post("/v1/shards/plan", resource::apply)
+        .post("/v1/shards/{shard}/split", resource::split)
+        .put("/v1/shards/nodes/{name}/drain", resource::drain)
+        .delete("/v1/shards/nodes/{name}/drain", resource::keep);
+  }
+
   /// The routes that each member of a cluster answers for itself, also without a leader.
   public static Router ofMember(Front front, Membership membership) {
     Router.Builder own = Router.builder(RouteRights.ADMIN);
@@ -257,6 +270,12 @@ public final class AdminApi {
   /// Lets the API change the members of a cluster. Without one, it answers that there is none.
   public AdminApi withMembership(@Nullable Membership given) {
     membership = given;
+    return this;
+  }
+
+  /// Lets the API tell of shards, and change them. Without them, it answers that there are none.
+  public AdminApi withShards(@Nullable Shards given) {
+    shards = given;
     return this;
   }
 

@@ -21,6 +21,7 @@ record AlertsResource(
     Supplier<Feeds> feeds,
     Supplier<@Nullable Backups> backups,
     Supplier<@Nullable Membership> membership,
+    Supplier<@Nullable Shards> shards,
     Supplier<@Nullable Volumes> volumes) {
 
   private static final int TOLD_MAX = 50;
@@ -64,6 +65,12 @@ record AlertsResource(
       members
           .alerts()
           .forEach((name, message) -> alerts.add(new Alert("members", name, "", message)));
+    }
+    Shards spread = shards.get();
+    if (spread != null) {
+      spread
+          .alerts()
+          .forEach((name, message) -> alerts.add(new Alert("shards", name, "", message)));
     }
     Backups backup = backups.get();
     if (backup != null) {

@@ -90,6 +90,8 @@ public final class RouteRights {
           read        GET     /v1/checkpoints
           read        GET     /v1/backup
           read        GET     /v1/cluster
+          read        GET     /v1/shards
+          read        GET     /v1/shards/plan
           read        GET     /v1/volumes
           read        GET     /v1/alerts
           read        GET     /v1/overview
@@ -135,6 +137,10 @@ public final class RouteRights {
           administer  DELETE  /v1/cluster/members/{name}
           administer  POST    /v1/cluster/transfer
           administer  POST    /v1/cluster/compare
+          administer  POST    /v1/shards/plan
+          administer  POST    /v1/shards/{shard}/split
+          administer  PUT     /v1/shards/nodes/{name}/drain
+          administer  DELETE  /v1/shards/nodes/{name}/drain
           administer  POST    /v1/feeds/{name}/pause
           administer  POST    /v1/feeds/{name}/resume
           administer  POST    /v1/feeds/{name}/check

@@ -23,14 +23,23 @@ public final class ClusterCommand {
             .with("transfer", MemberCommands.Transfer::new)
             .with("compare", CompareCommand::new)
             .with("certify", CertifyCommand::new)
-            .with("recover", RecoverCommand::new),
+            .with("recover", RecoverCommand::new)
+            .with("shards", ShardsCommand::new)
+            .with("plan", PlacementCommands.Plan::new)
+            .with("apply", PlacementCommands.Apply::new)
+            .with("split", PlacementCommands.Split::new)
+            .with("drain", PlacementCommands.Drain::new)
+            .with("backup", ContentCommands.Backup::new)
+            .with("restore", ContentCommands.Restore::new)
+            .with("load", ContentCommands.Load::new),
         arguments,
-        "Tells how the members of a replicated store are, and changes them.",
+        "Tells how the members of a replicated store or the shards of documents are, and changes them.",
         "",
         "Examples:",
         "  MEMBERS=one=10.0.0.1:9098,two=10.0.0.2:9098,three=10.0.0.3:9098",
         "  pinfold cluster certify --to tls $MEMBERS",
         "  pinfold serve --store replicated --cluster $MEMBERS --member-tls tls/one",
-        "  pinfold cluster status");
+        "  pinfold cluster status",
+        "  pinfold cluster shards");
   }
 }

@@ -7,6 +7,8 @@ import dev.pinfold.cql.capacity.CapacityPlan;
 import dev.pinfold.cql.capacity.Demand;
 import dev.pinfold.cql.capacity.Quantity;
 import dev.pinfold.cql.capacity.Sizes;
+import dev.pinfold.shards.plan.Policy;
+import dev.pinfold.shards.plan.Sizing;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -29,7 +31,8 @@ import picocli.CommandLine.Option;
       "  pinfold plan --pins 100M --peers 50 --owners 10k",
       "  pinfold plan --pins 1e12 --peers 10000 --owners 1e7 --largest-owner 1e11",
       "  pinfold plan --pins 1G --peers 200 --changes-per-second 2k --json",
-      "  pinfold plan --pins 1G --peers 200 --data-centres 2 --node-disk 4TB"
+      "  pinfold plan --pins 1G --peers 200 --data-centres 2 --node-disk 4TB",
+      "  pinfold plan --documents 2.5PB --node-disk 2TB"
     })
 public final class PlanCommand implements Callable<Integer> {
 
@@ -40,10 +43,10 @@ public final class PlanCommand implements Callable<Integer> {
 
   @Mixin CommonOptions common = new CommonOptions();
 
-  @Option(names = "--pins", required = true, paramLabel = "N", description = "CIDs.")
+  @Option(names = "--pins", paramLabel = "N", description = "CIDs.")
   String pins = "";
 
-  @Option(names = "--peers", required = true, paramLabel = "N", description = "IPFS peers.")
+  @Option(names = "--peers", paramLabel = "N", description = "IPFS peers.")
   String peers = "";
 
   @Option(
@@ -161,9 +164,51 @@ public final class PlanCommand implements Callable<Integer> {
           "What a node can send or compare a second beside its work (default: ${DEFAULT-VALUE}).")
   String nodeStream = "";
 
+  @Option(
+      names = "--documents",
+      paramLabel = "BYTES",
+      description =
+          "In the place of --pins: shards of documents, of so many bytes with their indexes. Takes --replication, --node-disk and --node-stream.")
+  @Nullable String documents;
+
+  @Option(
+      names = "--shard-size",
+      paramLabel = "BYTES",
+      description = "From which those are split (default: as shards.split-size).")
+  @Nullable String shardSize;
+
+  private Sizing.Demand ofDocuments(String bytes) {
+    Policy usual = Policy.DEFAULT;
+    Policy policy =
+        new Policy(
+            (int) Quantity.parse("replication", replication, 1, 7),
+            shardSize == null
+                ? usual.splitBytes()
+                : (long) Quantity.parse("shard-size", shardSize, 1e6, LARGEST),
+            usual.hotRate(),
+            usual.movesPerNode(),
+            usual.movesMax(),
+            usual.leastGain(),
+            usual.pause(),
+            usual.mergePause());
+    return new Sizing.Demand(
+        Quantity.parse("documents", bytes, 1, 1e20),
+        policy,
+        Quantity.parse("node-disk", nodeDisk, 1e8, LARGEST),
+        Sizing.COPIES_MAX,
+        Sizing.COPY_MEMORY,
+        Quantity.parse("node-stream", nodeStream, 1, LARGEST));
+  }
+
   @Override
   public Integer call() {
     Output output = common.output();
+    if (documents == null ? pins.isEmpty() || peers.isEmpty() : !pins.isEmpty()) {
+      throw common.usage("it needs --pins and --peers, or --documents");
+    }
+    if (documents != null) {
+      return SizingPrinter.print(ofDocuments(documents), output).number();
+    }
     Sizes sizes = Sizes.measured();
     CapacityPlan plan = CapacityPlan.of(demand(sizes), sizes);
     PlanPrinter printer = new PlanPrinter(output, sizes);

@@ -2,7 +2,7 @@
 
 import { html } from '../lit-html/lit-html.js'
 import { number, size, t, word } from '../core/text.js'
-import { ago, badge, card, command, facts, heading, quiet, reason, room, text, time } from '../parts/bits.js'
+import { ago, badge, card, chips, command, facts, heading, quiet, reason, room, text, time } from '../parts/bits.js'
 import { live } from '../parts/live.js'
 import { alertList } from '../parts/summaries.js'
 import { table } from '../parts/table.js'
@@ -31,6 +31,25 @@ const membersView = ({ members }) => [
   command`pinfold cluster add NAME=HOST:PORT`,
   command`pinfold cluster transfer NAME`,
   command`pinfold cluster remove NAME`
+]
+
+const shardsView = ({ nodes, shards, count, under_way: moving }) => [
+  facts([[t('shards'), number(count)], [t('shards.moving'), number(moving)]]),
+  table(nodes, [
+    [t('shards.node'), node => [text(node.name), ' ', badge(node.state)], 'wide'],
+    [t('shards.zone'), node => text([node.region, node.zone].filter(Boolean).join(' / '))],
+    [t('shards.copies'), node => number(node.copies)],
+    [t('room'), node => room(node.bytes, Math.max(0, node.capacity - node.bytes))]
+  ]),
+  table(shards, [
+    [t('shards.slots'), shard => [`${shard.id}: ${shard.slots}`, reason(shard.state === 'ready' ? '' : shard.state)], 'wide'],
+    [t('shards.copies'), shard => chips(Object.keys(shard.copies))],
+    [t('status.leader'), shard => shard.leader ?? '–'],
+    [t('used'), shard => 'bytes' in shard ? size(shard.bytes) : '–'],
+    [t('shards.rate'), shard => 'bytes' in shard ? number(shard.requests_per_second) : '–']
+  ]),
+  command`pinfold cluster shards`,
+  command`pinfold cluster plan`
 ]
 
 function nextSteps ({ phase, paused }) {
@@ -82,4 +101,5 @@ export default () => html`
     ${part(t('members'), 'cluster', membersView, t('members.none'), command`pinfold cluster --help`)}
     ${part(t('move'), 'move', moveView, t('move.none'), command`pinfold migrate --to cql --dry-run`)}
     ${part(t('volumes'), 'volumes', volumesView, t('volumes.none'), command`pinfold zfs plan`)}
-  </div>`
+  </div>
+  ${part(t('shards'), 'shards?limit=25', shardsView, t('shards.none'), command`pinfold cluster shards --help`)}`

@@ -115,7 +115,10 @@ final class ConfigReader {
 
   private void wrong(Setting<?> setting, String wrong, String allowed, String origin) {
     unsound.add(setting);
-    mistakes.add(new ConfigMistake(setting.path(), wrong, allowed, origin));
+    ConfigMistake mistake = new ConfigMistake(setting.path(), wrong, allowed, origin);
+    if (!mistakes.contains(mistake)) {
+      mistakes.add(mistake);
+    }
   }
 
   /// Notes that the value of a key is secret, and with it the file that it stands in.

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.Socket;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// A member of a cluster, and where the others reach it.
@@ -46,6 +47,38 @@ public record MemberAddress(String name, ListenAddress address) {
               .with("found", text));
     }
     return member;
+  }
+
+  /// The one of a list that this server is; null if that has mistakes.
+  ///
+  /// @param option that names it, as it is added to an advice
+  static @Nullable MemberAddress self(
+      List<MemberAddress> members,
+      ConfigReader reader,
+      Setting<?> list,
+      Setting<@Nullable String> named,
+      String option) {
+    String name = reader.get(named);
+    List<String> names = members.stream().map(MemberAddress::name).distinct().toList();
+    if (Math.min(names.size(), members.stream().map(MemberAddress::address).distinct().count())
+        < members.size()) {
+      reader.wrong(list, "a name or an address is there twice", "one of its own for each");
+      return null;
+    }
+    List<MemberAddress> found =
+        members.stream()
+            .filter(member -> name == null ? member.isHere() : member.name().equals(name))
+            .toList();
+    if (found.size() == 1) {
+      return found.getFirst();
+    }
+    reader.wrong(
+        named,
+        name == null
+            ? found.size() + " members have an address of this machine"
+            : "no member has that name",
+        "one of " + String.join(", ", names) + option);
+    return null;
   }
 
   /// Whether its address is one of this machine.

@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 /// @param changesKept how many changes the feed keeps
 /// @param backup null for none
 /// @param replicated null unless the store is
+/// @param shards null unless documents are kept in shards
 /// @param cql ScyllaDB or Cassandra, if pins are kept there
 /// @param privateFiles the files that secrets were read from
 /// @param given what is not as by default, by its path, without secrets
@@ -58,6 +59,7 @@ public record NodeConfig(
     LogConfig log,
     @Nullable BackupConfig backup,
     @Nullable ReplicatedConfig replicated,
+    @Nullable ShardsConfig shards,
     CqlStoreConfig cql,
     FeedsConfig feeds,
     CachesConfig caches,
@@ -178,6 +180,7 @@ public record NodeConfig(
             LogConfig.read(reader),
             BackupConfig.read(reader, data, store),
             ReplicatedConfig.read(reader, store),
+            ShardsConfig.read(reader, store),
             CqlStoreConfig.read(reader),
             FeedsConfig.read(reader, layers.feeds()),
             CachesConfig.read(reader, store),
@@ -186,6 +189,7 @@ public record NodeConfig(
     ListenerRules.check(config, reader);
     ListenerRules.checkDocuments(config, reader);
     ReplicatedConfig.check(config, reader);
+    ShardsConfig.check(config, reader);
     if (!reader.mistakes().isEmpty()) {
       throw invalid(reader.mistakes());
     }

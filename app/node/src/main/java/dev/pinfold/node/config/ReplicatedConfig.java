@@ -23,7 +23,7 @@ public record ReplicatedConfig(
   /// Reads it; null if the store is another one, or it has mistakes.
   static @Nullable ReplicatedConfig read(ConfigReader reader, StoreKind store) {
     List<MemberAddress> members = reader.get(ReplicatedSettings.MEMBERS);
-    String name = reader.get(ReplicatedSettings.NAME);
+    reader.get(ReplicatedSettings.NAME);
     ListenAddress listen = reader.get(ReplicatedSettings.LISTEN);
     Path tls = reader.get(ReplicatedSettings.TLS);
     boolean plaintext = reader.get(ReplicatedSettings.PLAINTEXT);
@@ -48,7 +48,7 @@ public record ReplicatedConfig(
     }
     MemberAddress self =
         reader.sound(ReplicatedSettings.MEMBERS, ReplicatedSettings.NAME)
-            ? self(members, name, reader)
+            ? self(members, reader)
             : null;
     return self == null
         ? null
@@ -61,9 +61,7 @@ public record ReplicatedConfig(
             tuning);
   }
 
-  private static @Nullable MemberAddress self(
-      List<MemberAddress> members, @Nullable String name, ConfigReader reader) {
-    List<String> names = members.stream().map(MemberAddress::name).distinct().toList();
+  private static @Nullable MemberAddress self(List<MemberAddress> members, ConfigReader reader) {
     if (members.isEmpty() || members.size() > MemberOptions.MEMBERS_MAX) {
       reader.wrong(
           ReplicatedSettings.MEMBERS,
@@ -71,28 +69,8 @@ public record ReplicatedConfig(
           "1 to " + MemberOptions.MEMBERS_MAX + " of " + MemberAddress.ALLOWED + " (--cluster)");
       return null;
     }
-    if (Math.min(names.size(), members.stream().map(MemberAddress::address).distinct().count())
-        < members.size()) {
-      reader.wrong(
-          ReplicatedSettings.MEMBERS,
-          "a name or an address is there twice",
-          "one of its own for each");
-      return null;
-    }
-    List<MemberAddress> found =
-        members.stream()
-            .filter(member -> name == null ? member.isHere() : member.name().equals(name))
-            .toList();
-    if (found.size() == 1) {
-      return found.getFirst();
-    }
-    reader.wrong(
-        ReplicatedSettings.NAME,
-        name == null
-            ? found.size() + " members have an address of this machine"
-            : "no member has that name",
-        "one of " + String.join(", ", names) + " (--member)");
-    return null;
+    return MemberAddress.self(
+        members, reader, ReplicatedSettings.MEMBERS, ReplicatedSettings.NAME, " (--member)");
   }
 
   /// Checks it against the rest of a configuration.

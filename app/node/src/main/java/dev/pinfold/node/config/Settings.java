@@ -388,6 +388,7 @@ final class Settings {
     DEFINED.addAll(CachesConfig.ALL);
     DEFINED.addAll(BackupSettings.ALL);
     DEFINED.addAll(ReplicatedSettings.ALL);
+    DEFINED.addAll(ShardsSettings.ALL);
     DEFINED.addAll(CqlSettings.ALL);
   }
 
@@ -441,6 +442,7 @@ final class Settings {
         "backup", "A continuous backup of the embedded store, from which every moment comes back.");
     sections.put("backup.s3", "");
     sections.put("replicated", "The members of a cluster, if the store is replicated.");
+    sections.put("shards", "The nodes that keep documents together, if this is one.");
     sections.put("cql", "ScyllaDB or Cassandra, if pins are kept there.");
     sections.put("cql.retry", "When a statement that failed is sent again.");
     sections.put(

@@ -27,9 +27,14 @@ public final class DocumentsListener implements AutoCloseable {
   private final Database database;
   private final MongoServer server;
 
-  public DocumentsListener(NodeConfig config, Services services) {
+  /// @param shards that have the documents; null if they are in the data directory
+  public DocumentsListener(NodeConfig config, Services services, @Nullable ShardsPort shards) {
     Path directory = config.data().resolve("documents");
-    if (config.backup() != null || config.store() == StoreKind.CQL) {
+    if (shards != null && Database.isIn(directory)) {
+      LOG.warn(
+          "the documents in {} are not served: `pinfold cluster load` puts them into the shards",
+          directory);
+    } else if (shards == null && (config.backup() != null || config.store() == StoreKind.CQL)) {
       LOG.warn(
           "the documents are in {} alone: neither the backup nor a keyspace has them", directory);
     }
@@ -41,7 +46,10 @@ public final class DocumentsListener implements AutoCloseable {
             text -> account(services.owners().tokens().authenticate(text)),
             Map.of(PinsCollection.NAME, new PinsCollection(services)),
             services.clock());
-    this.database = Database.open(directory, config.database());
+    this.database =
+        shards == null
+            ? Database.open(directory, config.database())
+            : shards.node().cluster().database();
     try {
       this.server = MongoServer.start(database, options);
     } catch (RuntimeException e) {

@@ -13,6 +13,7 @@ import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.replication.ClusterStatus;
+import dev.pinfold.shards.ShardNode;
 import dev.pinfold.volumes.replica.ReplicaStatus;
 import dev.pinfold.volumes.watch.Watcher;
 import io.prometheus.metrics.core.metrics.Counter;
@@ -175,6 +176,11 @@ public final class NodeMetrics {
               mark.holdsUnpins() ? 1 : 0);
           return figures.build();
         });
+  }
+
+  /// From now on a scrape has the figures of the shards.
+  public void shards(Supplier<ShardNode.Status> status) {
+    registry.register(new ShardMetrics(status));
   }
 
   /// From now on a scrape has the figures of the cluster.

@@ -1,8 +1,8 @@
 package dev.pinfold.mongo.access;
 
 import dev.pinfold.documents.Database;
+import dev.pinfold.mongo.store.KnownRecords;
 import dev.pinfold.mongo.store.Namespace;
-import dev.pinfold.mongo.store.Records;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Fields;
 import dev.pinfold.mongo.values.Values;
@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BinaryOperator;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
@@ -29,26 +28,28 @@ public final class Users {
 
   private record User(BsonDocument stored, Account account) {}
 
-  private final Records records;
-  private final Map<String, User> users = new ConcurrentHashMap<>();
+  private final KnownRecords<User> users;
+  private volatile @Nullable User root;
   private final byte[] decoy = Scram.random();
   private volatile boolean open;
   private @Nullable String ofRoot;
 
   /// @param password of root; null if there is no such user
   public Users(Database database, @Nullable String password) {
-    this.records = new Records(database, "users");
-    records.all().forEach((name, stored) -> users.put(name, user(name, stored)));
+    this.users = new KnownRecords<>(database, "users", Users::user);
+    this.open = true;
     if (password != null) {
       setRoot(password);
     }
-    this.open = users.isEmpty();
+  }
+
+  private @Nullable User find(String name) {
+    return name.equals(ROOT) ? root : users.all().get(name);
   }
 
   public synchronized void setRoot(String password) {
     if (!password.equals(ofRoot)) {
-      users.put(
-          ROOT,
+      root =
           user(
               ROOT,
               Values.document(
@@ -57,7 +58,7 @@ public final class Users {
                   "keys",
                   Scram.keys(password),
                   "roles",
-                  List.of(Values.document("role", ROOT, "db", "admin")))));
+                  List.of(Values.document("role", ROOT, "db", "admin"))));
       ofRoot = password;
       open = false;
     }
@@ -89,12 +90,19 @@ public final class Users {
 
   /// Whether it has had no user since its start, so that nobody is asked who she is.
   public boolean isOpen() {
+    if (open && !users.all().isEmpty()) {
+      open = false;
+    }
     return open;
   }
 
   /// Those of a user; for any other name, keys that look alike and match no password.
   BsonDocument keys(String name) {
-    User user = users.get(name);
+    User user = find(name);
+    if (user == null) {
+      users.refresh();
+      user = find(name);
+    }
     return user == null
         ? Values.document(
             "salt",
@@ -108,15 +116,18 @@ public final class Users {
 
   /// A user's account, as long as she has these keys.
   @Nullable Account account(String name, BsonDocument keys) {
-    User user = users.get(name);
+    User user = find(name);
     return user != null && keys.equals(user.stored().get("keys")) ? user.account() : null;
   }
 
   /// Creates or changes a user by the `pwd` and `roles` of a command.
   public synchronized void put(String name, String database, Fields command, boolean isNew) {
-    Code.USER_EXISTS.unless(!isNew || !users.containsKey(name), "there is a user " + name);
+    users.refresh();
+    Code.USER_EXISTS.unless(!isNew || find(name) == null, "there is a user " + name);
     Code.BAD_VALUE.unless(
-        name.matches("[^\\s\\p{Cntrl}]{1,128}") && !name.equals(ROOT) && users.size() < USERS_MAX,
+        name.matches("[^\\s\\p{Cntrl}]{1,128}")
+            && !name.equals(ROOT)
+            && users.all().size() < USERS_MAX,
         "this is no name for a user; root has the password that the server is started with");
     BsonDocument stored =
         isNew ? Values.document("db", database) : Values.copy(require(name).stored());
@@ -133,36 +144,36 @@ public final class Users {
                           role.isString() ? Values.document("role", role, "db", database) : role)
                   .toList()));
     }
-    User user = user(name, stored);
-    records.put(name, stored);
-    users.put(name, user);
+    users.put(name, stored);
     open = false;
   }
 
   private User require(String name) {
-    return Optional.ofNullable(name.equals(ROOT) ? null : users.get(name))
+    return Optional.ofNullable(users.all().get(name))
         .orElseThrow(() -> Code.USER_NOT_FOUND.of("no user " + name + " was created"));
   }
 
   public synchronized void drop(String name) {
+    users.refresh();
     require(name);
-    records.put(name, null);
-    users.remove(name);
+    users.put(name, null);
   }
 
   /// As `usersInfo` has them.
   public List<BsonDocument> all() {
-    return new TreeMap<>(users)
-        .entrySet().stream()
-            .map(
-                user ->
-                    Values.document(
-                        "user",
-                        user.getKey(),
-                        "db",
-                        user.getValue().stored().get("db"),
-                        "roles",
-                        user.getValue().stored().get("roles")))
-            .toList();
+    users.refresh();
+    Map<String, User> all = new TreeMap<>(users.all());
+    all.compute(ROOT, (_, _) -> root);
+    return all.entrySet().stream()
+        .map(
+            user ->
+                Values.document(
+                    "user",
+                    user.getKey(),
+                    "db",
+                    user.getValue().stored().get("db"),
+                    "roles",
+                    user.getValue().stored().get("roles")))
+        .toList();
   }
 }

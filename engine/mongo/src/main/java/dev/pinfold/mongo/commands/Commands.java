@@ -35,6 +35,18 @@ import org.jspecify.annotations.Nullable;
 public final class Commands implements AutoCloseable {
   private static final String COMMON =
       " $db lsid txnNumber autocommit startTransaction $clusterTime $readPreference readConcern writeConcern maxTimeMS comment apiVersion apiStrict apiDeprecationErrors recoveryToken ";
+  /// Commands that must know what other servers of the same shards have just changed.
+  private static final Set<String> OF_CATALOG =
+      Set.of(
+          "create",
+          "collMod",
+          "drop",
+          "dropDatabase",
+          "listCollections",
+          "listIndexes",
+          "createIndexes",
+          "dropIndexes");
+
   private static final Account NOBODY = new Account("nobody at all", Map.of(), null);
 
   /// The part of the heap that sorts, groups and transactions share.
@@ -110,12 +122,20 @@ public final class Commands implements AutoCloseable {
           && Set.of(Code.WRITE_CONFLICT, Code.NO_SUCH_TRANSACTION, Code.LOCK_TIMEOUT)
               .contains(failure.code())) {
         answer.put("errorLabels", Values.of(List.of("TransientTransactionError")));
+      } else if (failure.code() == Code.HOST_UNREACHABLE && command.containsKey("txnNumber")) {
+        boolean within =
+            command.containsKey("autocommit") && !command.containsKey("commitTransaction");
+        answer.put(
+            "errorLabels",
+            Values.of(List.of(within ? "TransientTransactionError" : "RetryableWriteError")));
       } else if (Set.of(Code.CHANGE_STREAM_FATAL_ERROR, Code.CHANGE_STREAM_HISTORY_LOST)
           .contains(failure.code())) {
         answer.put("errorLabels", Values.of(List.of("NonResumableChangeStreamError")));
       }
     }
-    return answer.append("operationTime", new BsonTimestamp(Math.max(1, database.sequence())));
+    return answer.append(
+        "operationTime",
+        new BsonTimestamp(database.isSharded() ? 1 : Math.max(1, database.sequence())));
   }
 
   public static BsonDocument failure(CommandException failure) {
@@ -156,6 +176,9 @@ public final class Commands implements AutoCloseable {
       Fields.of(request.command.of(), request.command.all(), entry.fields());
     }
     checkConcerns(request);
+    if (OF_CATALOG.contains(request.command.of())) {
+      store.catalog().refresh();
+    }
     request.startClock(entry.needs() == Needs.READ);
     BsonDocument answer = entry.run().apply(request);
     request.sync();
@@ -169,14 +192,14 @@ public final class Commands implements AutoCloseable {
         "this database can only be read");
   }
 
-  /// Each write is synced before its answer, and there is one copy.
+  /// Each write is synced before its answer; on shards, by a majority.
   private static void checkConcerns(Request request) {
     BsonValue copies = request.command.document("writeConcern").get("w", Values.of(1));
     Code.UNKNOWN_REPL_WRITE_CONCERN.unless(
         !copies.isString() || Values.text(copies).equals("majority"),
         "the only mode of writes is majority");
     Code.UNSATISFIABLE_WRITE_CONCERN.unless(
-        copies.isString() || Numbers.count(copies) <= 1, "there is one copy of the data");
+        copies.isString() || Numbers.count(copies) <= 1, "w is 1 or majority");
     Fields reading =
         Fields.of("readConcern", request.command.document("readConcern"), "level afterClusterTime");
     Code.NOT_IMPLEMENTED.unless(

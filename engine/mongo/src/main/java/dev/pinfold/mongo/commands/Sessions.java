@@ -171,6 +171,10 @@ final class Sessions {
         return new BsonDocument();
       }
       Transaction open = transaction;
+      if (open == null && commits && request.server.store.isCommittedElsewhere(receipt)) {
+        committed = true;
+        return new BsonDocument();
+      }
       if (open == null) {
         throw Code.NO_SUCH_TRANSACTION.of(
             "the transaction was aborted, or has taken more than a minute");

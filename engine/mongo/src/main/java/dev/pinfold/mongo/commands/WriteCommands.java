@@ -97,7 +97,13 @@ final class WriteCommands {
   private static CommandException ofStatement(RuntimeException thrown) {
     CommandException failure = CommandException.of(thrown);
     return switch (failure.code()) {
-      case WRITE_CONFLICT, INTERNAL_ERROR, OUT_OF_DISK_SPACE, MAX_TIME_M_S_EXPIRED -> throw failure;
+      case WRITE_CONFLICT,
+          HOST_UNREACHABLE,
+          INCOMPLETE_TRANSACTION_HISTORY,
+          INTERNAL_ERROR,
+          OUT_OF_DISK_SPACE,
+          MAX_TIME_M_S_EXPIRED ->
+          throw failure;
       default -> failure;
     };
   }

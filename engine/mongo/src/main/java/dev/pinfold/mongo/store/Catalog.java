@@ -1,14 +1,15 @@
 package dev.pinfold.mongo.store;
 
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Collection;
 import dev.pinfold.documents.Database;
+import dev.pinfold.documents.query.IndexRule;
 import dev.pinfold.documents.value.Path;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Values;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.Nullable;
 
@@ -18,16 +19,35 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Safe for use by many threads.
 public final class Catalog {
+  private static final String NOTES = "catalog";
+
   private final Database database;
   private final ChangeLog changes;
-  private final Records records;
-  private final Map<String, BsonDocument> notes;
+  private final KnownRecords<BsonDocument> notes;
 
   Catalog(Database database, ChangeLog changes) {
     this.database = database;
     this.changes = changes;
-    this.records = new Records(database, "catalog");
-    this.notes = new ConcurrentHashMap<>(records.all());
+    this.notes = new KnownRecords<>(database, NOTES, (_, note) -> note);
+  }
+
+  /// The id that a document has in a copy of its database, where collections have other numbers;
+  /// null if it has no place there.
+  ///
+  /// @param numbers those in the copy, by those in the original
+  public static @Nullable String idInCopy(
+      String collection, String id, Map<Integer, Integer> numbers) {
+    if (!collection.equals("$" + NOTES)) {
+      return id;
+    }
+    int end = id.indexOf('/');
+    Integer number = numbers.get(Integer.parseInt(id, 0, end, 10));
+    return number == null ? null : number + id.substring(end);
+  }
+
+  /// Takes what other servers have changed until now.
+  public void refresh() {
+    notes.refresh();
   }
 
   public boolean has(Namespace namespace) {
@@ -59,12 +79,12 @@ public final class Catalog {
 
   /// @param about the name of an index; empty for the collection
   @Nullable BsonDocument note(Namespace namespace, String about) {
-    return notes.get(noteId(namespace, about));
+    Map<String, BsonDocument> all = notes.all();
+    return all.isEmpty() ? null : all.get(noteId(namespace, about));
   }
 
   void note(Namespace namespace, String about, @Nullable BsonDocument value) {
-    records.put(noteId(namespace, about), value);
-    notes.compute(noteId(namespace, about), (_, _) -> value);
+    notes.put(noteId(namespace, about), value);
   }
 
   /// Those of `create`.
@@ -88,8 +108,23 @@ public final class Catalog {
     if (!has(namespace)) {
       synchronized (this) {
         if (!has(namespace)) {
-          database.collection(namespace.stored()).createIndex(Ids.INDEX, Path.of(Ids.MEMBER));
+          ensureIndex(
+              database.collection(namespace.stored()),
+              Ids.INDEX,
+              IndexRule.NONE,
+              Path.of(Ids.MEMBER));
         }
+      }
+    }
+  }
+
+  /// Makes an index, unless another server has just made it.
+  static void ensureIndex(Collection collection, String name, IndexRule rule, Path path) {
+    try {
+      collection.createIndex(name, rule, path);
+    } catch (ProblemException e) {
+      if (!e.problem().code().equals("index_exists")) {
+        throw e;
       }
     }
   }
@@ -99,9 +134,9 @@ public final class Catalog {
       String prefix = noteId(namespace, "");
       require(namespace).drop();
       changes.record("drop", namespace, null);
-      for (String id : notes.keySet().stream().filter(each -> each.startsWith(prefix)).toList()) {
-        records.put(id, null);
-        notes.remove(id);
+      for (String id :
+          notes.all().keySet().stream().filter(each -> each.startsWith(prefix)).toList()) {
+        notes.put(id, null);
       }
     }
   }

@@ -38,12 +38,13 @@ public final class ChangeLog {
     this.database = database;
     this.clock = clock;
     this.events = new Records(database, "changes");
-    BsonDocument watched = events.get(WATCHED);
+    BsonDocument watched = database.isSharded() ? null : events.get(WATCHED);
     this.recordsUntil = watched == null ? 0 : watched.getInt64("until").getValue();
   }
 
   /// Notes that somebody watches.
   synchronized void watch() {
+    Code.NOT_IMPLEMENTED.unless(!database.isSharded(), "Pinfold has no change streams on shards");
     if (recordsUntil < clock.millis() + KEPT.toMillis()) {
       long until = clock.millis() + KEPT.plusHours(1).toMillis();
       events.letEnd();

@@ -3,6 +3,7 @@ package dev.pinfold.mongo.store;
 import dev.pinfold.documents.Access;
 import dev.pinfold.documents.DatabaseTransaction;
 import dev.pinfold.documents.transaction.Durability;
+import dev.pinfold.documents.value.Edit;
 import dev.pinfold.documents.value.Path;
 import dev.pinfold.mongo.language.Selection;
 import dev.pinfold.mongo.language.Update;
@@ -48,7 +49,7 @@ public final class Direct implements Workspace, AutoCloseable {
     if (ids != null && ids.size() == 1) {
       return selection.among(Stream.ofNullable(store.get(namespace, Ids.key(ids.getFirst()))));
     }
-    Snapshot snapshot = new Snapshot(store.database, store.catalog());
+    Snapshot snapshot = store.forQuery();
     open.add(snapshot);
     return snapshot
         .find(namespace, selection, _ -> {})

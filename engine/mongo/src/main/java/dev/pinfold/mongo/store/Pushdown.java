@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.bson.BsonArray;
@@ -45,6 +46,9 @@ record Pushdown(Schema schema, Collation collation, BooleanSupplier hasIds) {
   /// Beyond this, a double and a long that are equal may be written differently.
   private static final double EXACT_MAX = 0x1p53;
 
+  /// How a pattern begins that only ids with a placement key match.
+  private static final Pattern PLACED = Pattern.compile("\\^\\\\\\{\\w");
+
   /// The only ids that a filter can match; null if it does not say.
   static @Nullable List<BsonValue> ids(Selection selection) {
     return Filters.conjuncts(selection.filter())
@@ -55,6 +59,30 @@ record Pushdown(Schema schema, Collation collation, BooleanSupplier hasIds) {
             ids ->
                 selection.context().collation().equals(Collation.SIMPLE)
                     || ids.stream().noneMatch(id -> id.isString() || id.isDocument()))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /// A filter on the engine's ids that names the placement key of all that a selection can match;
+  /// null if that has none.
+  static @Nullable Filter placement(Selection selection) {
+    return Filters.conjuncts(selection.filter())
+        .filter(condition -> condition.getKey().equals("_id"))
+        .map(
+            condition ->
+                condition.getValue() instanceof BsonDocument operators && operators.size() == 1
+                    ? operators.get("$regex", Values.MISSING)
+                    : condition.getValue() instanceof BsonRegularExpression regex
+                        ? regex
+                        : Values.MISSING)
+        .flatMap(
+            given ->
+                Stream.ofNullable(
+                    given instanceof BsonRegularExpression regex && regex.getOptions().isEmpty()
+                        ? regex.getPattern()
+                        : given.isString() ? Values.text(given) : null))
+        .filter(pattern -> PLACED.matcher(pattern).lookingAt() && !pattern.contains("|"))
+        .<Filter>map(pattern -> new Filter.Regex(Path.of("_id"), TextPattern.parse(pattern, "")))
         .findFirst()
         .orElse(null);
   }

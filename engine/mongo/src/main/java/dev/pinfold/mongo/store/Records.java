@@ -55,7 +55,7 @@ public final class Records {
   public Map<String, BsonDocument> all() {
     Map<String, BsonDocument> all = new TreeMap<>();
     if (database.collectionNumber(name) >= 0) {
-      try (ReadView view = database.readView();
+      try (ReadView view = database.queryView();
           DocumentCursor cursor = view.scan(name, null)) {
         while (cursor.next()) {
           all.put(cursor.id(), parse(cursor.json()));
@@ -67,11 +67,18 @@ public final class Records {
 
   /// Stores one durably, or removes it.
   public void put(String id, @Nullable BsonDocument value) {
-    database.transact(
-        transaction ->
-            value == null
-                ? transaction.delete(name, id)
-                : transaction.put(name, id, json(value, null)));
+    database.transact(transaction -> put(transaction, id, value));
+  }
+
+  boolean put(DatabaseTransaction transaction, String id, @Nullable BsonDocument value) {
+    return value == null
+        ? transaction.delete(name, id)
+        : transaction.put(name, id, json(value, null));
+  }
+
+  @Nullable BsonDocument get(DatabaseTransaction transaction, String id) {
+    byte[] json = transaction.get(name, id);
+    return json == null ? null : parse(json);
   }
 
   /// Stores one that ends; [#letEnd] comes before.
@@ -95,9 +102,11 @@ public final class Records {
     if (!indexed) {
       synchronized (this) {
         if (database.collection(name).indexes().isEmpty()) {
-          database
-              .collection(name)
-              .createIndex("until", IndexRule.endingAfter(Duration.ZERO), Path.of("until"));
+          Catalog.ensureIndex(
+              database.collection(name),
+              "until",
+              IndexRule.endingAfter(Duration.ZERO),
+              Path.of("until"));
         }
         indexed = true;
       }

@@ -1,15 +1,16 @@
 package dev.pinfold.mongo.store;
 
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.documents.Database;
 import dev.pinfold.documents.IndexCursor;
 import dev.pinfold.documents.IndexScan;
 import dev.pinfold.documents.ReadView;
 import dev.pinfold.documents.query.Explanation;
+import dev.pinfold.documents.query.Filter;
 import dev.pinfold.documents.query.Query;
 import dev.pinfold.documents.query.Rows;
 import dev.pinfold.documents.query.Sort;
 import dev.pinfold.documents.value.OrderedKey;
+import dev.pinfold.documents.value.Path;
 import dev.pinfold.mongo.language.Pulled;
 import dev.pinfold.mongo.language.Selection;
 import dev.pinfold.mongo.values.Code;
@@ -39,12 +40,14 @@ final class Snapshot implements AutoCloseable {
 
   private final Catalog catalog;
   private final ReadView view;
+  private final boolean sharded;
   private final Set<Runnable> open = new HashSet<>();
   private boolean closed;
 
-  Snapshot(Database database, Catalog catalog) {
+  Snapshot(ReadView view, Catalog catalog, boolean sharded) {
     this.catalog = catalog;
-    this.view = database.readView();
+    this.view = view;
+    this.sharded = sharded;
   }
 
   private synchronized <T extends @Nullable Object> T guarded(Supplier<T> read) {
@@ -70,18 +73,24 @@ final class Snapshot implements AutoCloseable {
     if (ids != null) {
       return selection.among(ofIds(ids, key -> get(namespace, key)));
     }
+    Filter placement = sharded ? Pushdown.placement(selection) : null;
     Pushdown pushdown =
         new Pushdown(
-            catalog.require(namespace).schema(),
+            guarded(
+                () ->
+                    view.schema(
+                        namespace.stored(), Objects.requireNonNullElseGet(placement, Filter::all))),
             selection.context().collation(),
-            () -> hasIds(namespace));
+            () -> placement == null && hasIds(namespace));
+    Filter filter =
+        placement == null
+            ? pushdown.filter(selection.filter())
+            : new Filter.And(List.of(placement, pushdown.filter(selection.filter())));
     Sort sort = selection.sorts() ? pushdown.sort(Objects.requireNonNull(selection.sort())) : null;
     // The planner weighs an index in the order of the sort by the limit.
     int limit =
         sort == null || selection.wanted() > Integer.MAX_VALUE ? 0 : (int) selection.wanted();
-    Query query =
-        new Query(
-            pushdown.filter(selection.filter()), sort == null ? Sort.NONE : sort, limit, null);
+    Query query = new Query(filter, sort == null ? Sort.NONE : sort, limit, null);
     Found found = guarded(() -> new Found(namespace, query));
     Stream<BsonDocument> documents = stream(found::next, () -> found.rows.close());
     Explanation plan = guarded(() -> found.rows.explain());
@@ -91,11 +100,15 @@ final class Snapshot implements AutoCloseable {
     }
     return selection.sorts()
         ? selection.among(documents)
-        : inUsualOrder(namespace, selection, plan, documents);
+        : inUsualOrder(namespace, selection, filter, plan, documents);
   }
 
   private Stream<BsonDocument> inUsualOrder(
-      Namespace namespace, Selection selection, Explanation plan, Stream<BsonDocument> documents) {
+      Namespace namespace,
+      Selection selection,
+      Filter filter,
+      Explanation plan,
+      Stream<BsonDocument> documents) {
     IndexScan ids = plan.plan().equals("scan") ? ids(namespace) : null;
     if (ids != null) {
       // A scan is several times as fast as the index of ids, and may find only a few.
@@ -107,6 +120,19 @@ final class Snapshot implements AutoCloseable {
         if (first != null && first.size() <= FEW) {
           return ofIds(first, key -> get(namespace, key));
         }
+      }
+      if (sharded) { // A look-up for each document would be a request for each.
+        Found all =
+            guarded(
+                () ->
+                    new Found(
+                        namespace,
+                        new Query(
+                            filter,
+                            new Sort(List.of(new Sort.Field(Path.of(Ids.MEMBER), false))),
+                            0,
+                            null)));
+        return selection.matching(stream(all::next, () -> all.rows.close()));
       }
       IndexCursor cursor = guarded(ids::open);
       return selection.matching(

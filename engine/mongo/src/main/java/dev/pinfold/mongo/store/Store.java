@@ -8,6 +8,7 @@ import dev.pinfold.documents.query.Explanation;
 import dev.pinfold.documents.transaction.Durability;
 import dev.pinfold.documents.transaction.UniqueValues;
 import dev.pinfold.mongo.language.Selection;
+import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Collation;
 import dev.pinfold.mongo.values.Values;
 import java.time.Clock;
@@ -32,6 +33,9 @@ public final class Store {
   /// Says, in the commit of a write, that a session has made it. A driver that sends it again after
   /// a crash is not obeyed twice.
   public record Receipt(String session, long number) {}
+
+  /// In a receipt: its number must not be committed any more.
+  private static final String VOID = "void";
 
   final Database database;
 
@@ -66,13 +70,42 @@ public final class Store {
   /// The number of the last write of a session that was committed; -1 if none is known.
   public long lastReceipt(String session) {
     BsonDocument receipt = receipts.get(session);
-    return receipt == null ? -1 : receipt.getInt64("n").getValue();
+    return receipt == null
+        ? -1
+        : receipt.getInt64("n").getValue() - (receipt.containsKey(VOID) ? 1 : 0);
+  }
+
+  /// Whether another server of the same shards has committed a transaction. If it has not, it never
+  /// will.
+  public boolean isCommittedElsewhere(Receipt receipt) {
+    if (!database.isSharded()) {
+      return false;
+    }
+    receipts.letEnd();
+    return database.transact(
+        database.access().writes(receipts.name(), receipt.session()),
+        transaction -> {
+          BsonDocument last = receipts.get(transaction, receipt.session());
+          if (last != null && last.getInt64("n").getValue() >= receipt.number()) {
+            return last.getInt64("n").getValue() == receipt.number() && !last.containsKey(VOID);
+          }
+          receipts.put(
+              transaction,
+              receipt.session(),
+              Values.document("n", receipt.number(), VOID, true),
+              clock.instant().plus(RECEIPTS_KEPT));
+          return false;
+        });
+  }
+
+  Snapshot forQuery() {
+    return new Snapshot(database.queryView(), catalog, database.isSharded());
   }
 
   /// How a selection is found; null if by ids.
   public @Nullable Explanation explain(Namespace namespace, Selection selection) {
     List<Explanation> plans = new ArrayList<>();
-    try (Snapshot snapshot = new Snapshot(database, catalog)) {
+    try (Snapshot snapshot = forQuery()) {
       snapshot.find(namespace, selection, plans::add).close();
     }
     return plans.isEmpty() ? null : plans.getFirst();
@@ -103,6 +136,13 @@ public final class Store {
         access,
         durability,
         transaction -> {
+          if (receipt != null
+              && database.isSharded()) { // A driver may send a write again to another server.
+            BsonDocument last = receipts.get(transaction, receipt.session());
+            Code.INCOMPLETE_TRANSACTION_HISTORY.unless(
+                last == null || last.getInt64("n").getValue() < receipt.number(),
+                "another server has had this write: it is not made again");
+          }
           List<Map.Entry<Namespace, Change>> made = body.apply(transaction);
           changes.record(transaction, made, catalog);
           if (receipt != null && !made.isEmpty()) {

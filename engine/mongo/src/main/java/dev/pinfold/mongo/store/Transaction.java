@@ -2,6 +2,7 @@ package dev.pinfold.mongo.store;
 
 import dev.pinfold.documents.Access;
 import dev.pinfold.documents.transaction.Durability;
+import dev.pinfold.documents.value.Edit;
 import dev.pinfold.mongo.language.Selection;
 import dev.pinfold.mongo.values.Allowance;
 import dev.pinfold.mongo.values.Code;
@@ -31,7 +32,8 @@ public final class Transaction implements Workspace, AutoCloseable {
 
   public Transaction(Store store, Allowance memory) {
     this.store = store;
-    this.snapshot = new Snapshot(store.database, store.catalog());
+    this.snapshot =
+        new Snapshot(store.database.readView(), store.catalog(), store.database.isSharded());
     this.memory = memory;
   }
 

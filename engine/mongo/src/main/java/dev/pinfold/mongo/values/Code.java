@@ -9,6 +9,7 @@ import org.bson.BsonDocument;
 public enum Code {
   INTERNAL_ERROR(1),
   BAD_VALUE(2),
+  HOST_UNREACHABLE(6),
   FAILED_TO_PARSE(9),
   USER_NOT_FOUND(11),
   UNAUTHORIZED(13),

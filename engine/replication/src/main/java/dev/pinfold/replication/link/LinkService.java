@@ -55,6 +55,7 @@ public record LinkService(
   public Runnable listen() {
     Server server =
         addTo(NettyServerBuilder.forAddress(address))
+            .directExecutor()
             .sslContext(GrpcUtil.buildSslContextForServer(tls))
             .build();
     try {

@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -42,6 +43,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /// Random transactions of all kinds on a real database, and read views beside them; what they saw
 /// is searched for anomalies. Public, so that it can be loaded again beside mutated classes.
@@ -183,6 +185,10 @@ public final class HistoryRun implements Callable<List<String>> {
 
   /// Learns from the feed what became of those, and that none is lost that was acknowledged.
   private void resolve(Database database) {
+    if (database.isSharded()) {
+      resolveByMarks(database);
+      return;
+    }
     Map<String, Long> commits = new HashMap<>();
     database
         .changes(0, Integer.MAX_VALUE)
@@ -209,6 +215,25 @@ public final class HistoryRun implements Callable<List<String>> {
                     operations)));
   }
 
+  /// Likewise where there is no feed.
+  private void resolveByMarks(Database database) {
+    Set<String> marks =
+        database.collection(MARKS).find(Query.ALL).documents().stream()
+            .map(Document::id)
+            .collect(Collectors.toSet());
+    for (Observed told : history) {
+      if (told.name().startsWith("t")
+          && marks.contains(told.name()) != (told.fate() == Fate.COMMITTED)) {
+        failures.add(told.name() + " was told " + told.fate() + ", wrongly");
+      }
+    }
+    unknown.forEach(
+        (name, operations) ->
+            add(
+                new Observed(
+                    name, marks.contains(name) ? Fate.COMMITTED : Fate.ABORTED, 0, operations)));
+  }
+
   private void fill(Database database) {
     if (indexed) {
       database.collection("docs").createIndex("k", Path.of("k"));
@@ -223,7 +248,7 @@ public final class HistoryRun implements Callable<List<String>> {
           new Observed(
               "filling" + i,
               Fate.COMMITTED,
-              database.sequence(),
+              database.isSharded() ? 0 : database.sequence(),
               List.of(new Grow("d" + i + ".k", value))));
     }
   }
@@ -269,12 +294,14 @@ public final class HistoryRun implements Callable<List<String>> {
     } catch (Aborted e) {
       add(new Observed(name, Fate.ABORTED, 0, List.copyOf(operations)));
     } catch (RuntimeException e) {
-      if (e instanceof ProblemException lost && lost.problem().code().equals("not_leader")) {
+      if (e instanceof ProblemException lost
+          && Set.of("not_leader", "outcome_unknown").contains(lost.problem().code())) {
         unknown.put(name, List.copyOf(operations));
         return;
       }
       if (!(e instanceof ProblemException problem)
-          || !problem.problem().code().equals("transaction_restarted")) {
+          || !Set.of("transaction_restarted", "shard_unavailable")
+              .contains(problem.problem().code())) {
         failures.add(name + " failed: " + e);
       }
       add(new Observed(name, Fate.ABORTED, 0, List.copyOf(operations)));

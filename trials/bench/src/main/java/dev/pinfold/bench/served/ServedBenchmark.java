@@ -69,6 +69,7 @@ public final class ServedBenchmark {
       case DISK -> new DiskPart(plan, sets, report).run();
       case BACKUP -> new BackupPart(plan, sets, report).run();
       case CLUSTER -> new ClusterPart(plan, sets, report).run();
+      case SHARDS -> new ShardsPart(plan, sets, report).run();
       case CONSOLE -> new ConsolePart(plan, sets, report).run();
       case SEARCH -> new SearchPart(plan, sets, report).run();
       case FEEDS -> new FeedsPart(plan, sets, report).run();

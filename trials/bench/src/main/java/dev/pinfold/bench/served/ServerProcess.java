@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /// `pinfold serve` in a process of its own.
 final class ServerProcess implements AutoCloseable {
@@ -202,6 +203,13 @@ final class ServerProcess implements AutoCloseable {
   /// The time of processors that it has used so far.
   long processorNanos() {
     return process.toHandle().info().totalCpuDuration().orElse(Duration.ZERO).toNanos();
+  }
+
+  /// How many threads (`task`) or open files (`fd`) it has.
+  long count(String what) throws IOException {
+    try (Stream<Path> all = Files.list(Path.of("/proc/" + process.pid(), what))) {
+      return all.count();
+    }
   }
 
   /// A figure of its memory as Linux has it, in bytes: `VmHWM` is the most that it has had.

@@ -1,0 +1,88 @@
+package dev.pinfold.http.admin;
+
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.http.Exchange;
+import dev.pinfold.http.json.Json;
+import dev.pinfold.http.json.JsonWriter;
+import dev.pinfold.pins.service.AuditEvent;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Tells of the shards of documents, and changes them.
+record ShardsResource(Supplier<@Nullable Shards> shards, Audit audit) {
+  private static final int PAGE = 100;
+  private static final int PAGE_MAX = 10_000;
+
+  private Shards require() {
+    Shards there = shards.get();
+    if (there == null) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.NOT_FOUND,
+              "no_shards",
+              "this server is no node of shards: see docs/shards.md"));
+    }
+    return there;
+  }
+
+  private static void answer(Exchange exchange, Consumer<JsonWriter> answer) {
+    exchange.json(Json.document(answer::accept));
+  }
+
+  void status(Exchange exchange) {
+    Parameters parameters = Parameters.of(exchange, "from", "limit");
+    answer(
+        exchange,
+        require()
+            .status(
+                (int) parameters.number("from", 0, 0, Integer.MAX_VALUE),
+                (int) parameters.number("limit", PAGE, 0, PAGE_MAX)));
+  }
+
+  void plan(Exchange exchange) {
+    Parameters.of(exchange);
+    answer(exchange, require().plan(false));
+  }
+
+  void apply(Exchange exchange) {
+    Parameters.of(exchange);
+    done(exchange, require().plan(true), "applied the plan of shards");
+  }
+
+  void split(Exchange exchange) {
+    String tier = Parameters.of(exchange, "tier").text("tier");
+    String shard = exchange.path("shard");
+    if (!shard.matches("\\d{1,9}")) {
+      throw Parameters.invalid("shard", shard, "the number of a shard");
+    }
+    if (tier != null && !List.of("hot", "warm", "cold").contains(tier)) {
+      throw Parameters.invalid("tier", tier, "hot, warm or cold");
+    }
+    done(exchange, require().split(Integer.parseInt(shard), tier), "split shard " + shard);
+  }
+
+  void drain(Exchange exchange) {
+    drain(exchange, true);
+  }
+
+  void keep(Exchange exchange) {
+    drain(exchange, false);
+  }
+
+  private void drain(Exchange exchange, boolean draining) {
+    Parameters.of(exchange);
+    require().drain(exchange.path("name"), draining);
+    done(
+        exchange,
+        require().status(0, 0),
+        (draining ? "began" : "ended") + " to drain " + exchange.path("name"));
+  }
+
+  private void done(Exchange exchange, Consumer<JsonWriter> answer, String what) {
+    audit.note(exchange, AuditEvent.Kind.CLUSTER_CHANGED, null, what);
+    answer(exchange, answer);
+  }
+}

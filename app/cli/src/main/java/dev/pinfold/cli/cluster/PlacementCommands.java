@@ -1,0 +1,224 @@
+package dev.pinfold.cli.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.cli.command.Json;
+import dev.pinfold.cli.command.Output;
+import dev.pinfold.cli.command.SizeText;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// The commands that say where shards should be, and bring them there. The nodes do the work: it
+/// goes on if a command is ended.
+final class PlacementCommands {
+  private static final Duration LOOK = Duration.ofSeconds(1);
+
+  private PlacementCommands() {}
+
+  /// What they share.
+  abstract static class Placing implements Callable<Integer> {
+    @Mixin CommonOptions common = new CommonOptions();
+    @Mixin ServerOptions server = new ServerOptions();
+
+    JsonNode ask(String method, String path) {
+      return Objects.requireNonNull(server.admin().ask(method, "/v1/shards" + path, null));
+    }
+
+    /// Prints the steps of a plan.
+    JsonNode print(JsonNode plan) {
+      Output output = common.output();
+      for (JsonNode step : plan.path("steps")) {
+        output.thing(
+            step,
+            step.path("shard").asText(),
+            "shard "
+                + step.path("shard")
+                + ": "
+                + step.path("text").asText()
+                + " ("
+                + step.path("reason").asText()
+                + ", "
+                + SizeText.of(step.path("bytes").asLong())
+                + ")");
+      }
+      output.flush();
+      return plan;
+    }
+
+    /// Tells what a plan cannot do.
+    int end(JsonNode plan) {
+      plan.path("stuck")
+          .forEach(
+              what ->
+                  common
+                      .output()
+                      .note(Json.object("stuck", what.asText()), "STUCK " + what.asText()));
+      return (plan.path("stuck").isEmpty() ? ExitCode.DONE : ExitCode.NOT_FOUND).number();
+    }
+
+    JsonNode look() throws InterruptedException {
+      Thread.sleep(LOOK);
+      return ShardsCommand.ask(server.admin(), 0, 0);
+    }
+  }
+
+  /// One that waits for the end of what it begins.
+  abstract static class Waiting extends Placing {
+    @Option(names = "--no-wait", description = "Only begin it.")
+    boolean noWait;
+  }
+
+  @Command(
+      name = "plan",
+      description = "Prints what would be moved, split and merged now. Changes nothing.",
+      footer = {
+        "",
+        "Example:",
+        "  pinfold cluster plan",
+        "It ends with 1 if something should be done and cannot."
+      })
+  static final class Plan extends Placing {
+    @Override
+    public Integer call() {
+      JsonNode plan = print(ask("GET", "/plan"));
+      if (plan.path("steps").isEmpty()) {
+        common.output().note("there is no step to take now");
+      }
+      return end(plan);
+    }
+  }
+
+  @Command(
+      name = "apply",
+      description = "Carries out plans, one after the other, until nothing is left to do.",
+      footer = {
+        "",
+        "Example:",
+        "  pinfold cluster apply",
+        "It ends with 1 if something should be done and cannot."
+      })
+  static final class Apply extends Waiting {
+    @Override
+    public Integer call() throws InterruptedException {
+      JsonNode plan = print(ask("POST", "/plan"));
+      while (!noWait) {
+        boolean calm = look().path("under_way").asInt() == 0;
+        if (calm && plan.path("steps").isEmpty() && ask("GET", "/plan").path("steps").isEmpty()) {
+          common.output().note("nothing is left to do");
+          break;
+        }
+        plan = ask("GET", "/plan");
+        if (!plan.path("steps").isEmpty()) {
+          plan = print(ask("POST", "/plan"));
+        } else if (!plan.path("stuck").isEmpty() && !calm) {
+          break;
+        }
+      }
+      return end(plan);
+    }
+  }
+
+  @Command(
+      name = "split",
+      description = "Gives half of a shard's documents to a new shard.",
+      footer = {"", "Example:", "  pinfold cluster split 3"})
+  static final class Split extends Waiting {
+    @Parameters(paramLabel = "SHARD", description = "Its number.")
+    int shard;
+
+    @Option(
+        names = "--tier",
+        paramLabel = "TIER",
+        description = "Of the new shard: hot, warm or cold (default: the same).")
+    @Nullable String tier;
+
+    private JsonNode seen() {
+      return ShardsCommand.ask(server.admin(), shard, 1).path("shards").path(0);
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+      JsonNode before = seen().path("slots");
+      print(
+          ask(
+              "POST",
+              "/" + shard + "/split" + (tier == null ? "" : "?tier=" + ApiClient.encode(tier))));
+      if (noWait) {
+        return ExitCode.DONE.number();
+      }
+      while (seen().path("state").asText().startsWith("giving")) {
+        Thread.sleep(LOOK);
+      }
+      boolean split = !seen().path("slots").equals(before);
+      common
+          .output()
+          .note(
+              split
+                  ? "shard " + shard + " is split"
+                  : "the split was undone; the logs of the nodes say why");
+      return (split ? ExitCode.DONE : ExitCode.NOT_FOUND).number();
+    }
+  }
+
+  @Command(
+      name = "drain",
+      description = "Moves all copies away from a node, running or not.",
+      footer = {
+        "",
+        "Examples:",
+        "  pinfold cluster drain three",
+        "  pinfold cluster drain three --undo",
+        "A node that is drained and stopped is forgotten."
+      })
+  static final class Drain extends Waiting {
+    @Parameters(paramLabel = "NODE", description = "Its name.")
+    String name = "";
+
+    @Option(names = "--undo", description = "Let it have copies again.")
+    boolean undo;
+
+    private boolean hasCopies(JsonNode status) {
+      return status
+          .path("nodes")
+          .valueStream()
+          .anyMatch(
+              node -> node.path("name").asText().equals(name) && node.path("copies").asInt() > 0);
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+      JsonNode status = ask(undo ? "DELETE" : "PUT", "/nodes/" + ApiClient.encode(name) + "/drain");
+      while (!undo && !noWait && hasCopies(status)) {
+        status = look();
+        JsonNode plan = ask("GET", "/plan");
+        if (hasCopies(status)
+            && status.path("under_way").asInt() == 0
+            && !plan.path("stuck").isEmpty()
+            && plan.path("steps")
+                .valueStream()
+                .noneMatch(step -> step.path("reason").asText().equals("drain"))) {
+          return end(plan);
+        }
+      }
+      common
+          .output()
+          .thing(
+              Json.object("node", name, "draining", !undo),
+              name,
+              name
+                  + (undo
+                      ? " may have copies again"
+                      : hasCopies(status) ? " is draining" : " has no copy, and can be stopped"));
+      return ExitCode.DONE.number();
+    }
+  }
+}

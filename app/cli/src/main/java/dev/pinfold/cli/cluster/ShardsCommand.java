@@ -1,0 +1,137 @@
+package dev.pinfold.cli.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.client.ServerOptions;
+import dev.pinfold.cli.command.Column;
+import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.cli.command.Output;
+import dev.pinfold.cli.command.SizeText;
+import dev.pinfold.cli.command.Table;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/// `pinfold cluster shards`.
+@Command(
+    name = "shards",
+    description = "Lists the nodes that keep documents, and their shards.",
+    footer = {
+      "",
+      "Examples:",
+      "  NODES=one=127.0.0.1:9200,two=127.0.0.1:9300,three=127.0.0.1:9400",
+      "  pinfold serve --set shards.nodes=$NODES --set shards.name=one --set mongodb.enabled=true",
+      "  pinfold cluster shards",
+      "  pinfold cluster shards --nodes",
+      "It ends with 1 if there is an alert."
+    })
+final class ShardsCommand implements Callable<Integer> {
+  @Mixin CommonOptions common = new CommonOptions();
+  @Mixin ServerOptions server = new ServerOptions();
+
+  @Option(names = "--nodes", description = "List the nodes instead.")
+  boolean nodes;
+
+  static JsonNode ask(ApiClient admin, long from, int limit) {
+    return Objects.requireNonNull(
+        admin.ask("GET", "/v1/shards?from=" + from + "&limit=" + limit, null));
+  }
+
+  @Override
+  public Integer call() {
+    ApiClient admin = server.admin();
+    Output output = common.output();
+    JsonNode status = ask(admin, 0, nodes ? 0 : 1_000);
+    if (nodes) {
+      printNodes(status, output);
+    } else {
+      printShards(status, admin, output);
+    }
+    output.flush();
+    status.path("alerts").forEach(alert -> output.note("ALERT " + alert.asText()));
+    return (status.path("alerts").isEmpty() ? ExitCode.DONE : ExitCode.NOT_FOUND).number();
+  }
+
+  private static String size(JsonNode bytes) {
+    return bytes.isNumber()
+        ? (bytes.asLong() < 0 ? "-" : "") + SizeText.of(Math.abs(bytes.asLong()))
+        : "";
+  }
+
+  private static void printNodes(JsonNode status, Output output) {
+    try (Table table =
+        output.table(
+            Column.whole("NAME"),
+            Column.whole("ADDRESS"),
+            Column.whole("STATE"),
+            Column.whole("REGION").wide(),
+            Column.whole("ZONE"),
+            Column.number("COPIES"),
+            Column.number("SIZE"),
+            Column.number("CAPACITY"))) {
+      for (JsonNode node : status.path("nodes")) {
+        table.row(
+            node,
+            node.path("name").asText(),
+            node.path("address").asText(),
+            node.path("state").asText(),
+            node.path("region").asText(),
+            node.path("zone").asText(),
+            node.path("copies").asText(),
+            size(node.path("bytes")),
+            size(node.path("capacity")));
+      }
+    }
+  }
+
+  private static void printShards(JsonNode first, ApiClient admin, Output output) {
+    try (Table table =
+        output.table(
+            Column.number("SHARD"),
+            Column.whole("SLOTS"),
+            Column.whole("STATE"),
+            Column.whole("LEADER"),
+            Column.whole("COPIES"),
+            Column.number("DOCUMENTS"),
+            Column.number("SIZE"),
+            Column.number("REQ/S"),
+            Column.number("A DAY").wide(),
+            Column.whole("REGION").wide(),
+            Column.whole("TIER").wide())) {
+      for (JsonNode page = first;
+          page != null;
+          page = page.has("next") ? ask(admin, page.path("next").asLong(), 1_000) : null) {
+        for (JsonNode shard : page.path("shards")) {
+          String copies =
+              shard
+                  .path("copies")
+                  .propertyStream()
+                  .map(
+                      copy ->
+                          copy.getKey()
+                              + (copy.getValue().asText().equals("voting")
+                                  ? ""
+                                  : "(" + copy.getValue().asText() + ")"))
+                  .collect(Collectors.joining(","));
+          table.row(
+              shard,
+              shard.path("id").asText(),
+              shard.path("slots").asText(),
+              shard.path("state").asText(),
+              shard.path("leader").asText("-"),
+              copies,
+              shard.path("documents").asText(),
+              size(shard.path("bytes")),
+              shard.path("requests_per_second").asText(),
+              size(shard.path("bytes_per_day")),
+              shard.path("region").asText(),
+              shard.path("tier").asText());
+        }
+      }
+    }
+  }
+}

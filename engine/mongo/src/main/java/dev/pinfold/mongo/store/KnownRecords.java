@@ -1,0 +1,96 @@
+package dev.pinfold.mongo.store;
+
+import dev.pinfold.documents.Database;
+import dev.pinfold.mongo.values.Values;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+import org.bson.BsonDocument;
+import org.bson.types.ObjectId;
+import org.jspecify.annotations.Nullable;
+
+/// [Records] that are all in memory. On shards other servers change them too: that is looked for
+/// each second, and what cannot find out fails.
+///
+/// Safe for use by many threads.
+public final class KnownRecords<T> {
+  private static final Duration FRESH = Duration.ofSeconds(1);
+
+  private final Database database;
+  private final String kind;
+  private final Records records;
+
+  /// On shards, a record for each kind that changes with any of its records.
+  private final Records versions;
+
+  private final BiFunction<String, BsonDocument, T> read;
+  private volatile Map<String, T> known = new ConcurrentHashMap<>();
+  private volatile long looked = System.nanoTime() - 2 * FRESH.toNanos();
+  private @Nullable BsonDocument version;
+  private boolean loaded;
+
+  /// @param read makes of a record what is kept
+  public KnownRecords(Database database, String kind, BiFunction<String, BsonDocument, T> read) {
+    this.database = database;
+    this.kind = kind;
+    this.records = new Records(database, kind);
+    this.versions = new Records(database, "versions");
+    this.read = read;
+    if (!database.isSharded()) {
+      load();
+    }
+  }
+
+  private void load() {
+    Map<String, T> all = new ConcurrentHashMap<>();
+    records.all().forEach((id, stored) -> all.put(id, read.apply(id, stored)));
+    known = all;
+    loaded = true;
+  }
+
+  /// By their ids; not to be changed.
+  public Map<String, T> all() {
+    if (database.isSharded() && isStale()) {
+      synchronized (this) {
+        if (isStale()) {
+          refresh();
+        }
+      }
+    }
+    return known;
+  }
+
+  private boolean isStale() {
+    return System.nanoTime() - looked > FRESH.toNanos();
+  }
+
+  /// Takes what other servers have changed until now.
+  public synchronized void refresh() {
+    if (!database.isSharded()) {
+      return;
+    }
+    long start = System.nanoTime();
+    BsonDocument now = versions.get(kind);
+    if (!loaded || !Objects.equals(now, version)) {
+      load();
+      version = now;
+    }
+    looked = start;
+  }
+
+  /// Stores one durably, or removes it.
+  public synchronized void put(String id, @Nullable BsonDocument value) {
+    T kept = value == null ? null : read.apply(id, value);
+    database.transact(
+        transaction -> {
+          records.put(transaction, id, value);
+          if (database.isSharded()) {
+            versions.put(transaction, kind, Values.document("at", new ObjectId().toHexString()));
+          }
+          return true;
+        });
+    known.compute(id, (_, _) -> kept);
+  }
+}

@@ -1,0 +1,276 @@
+package dev.pinfold.shards.leader;
+
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.replication.Leadership;
+import dev.pinfold.replication.Member;
+import dev.pinfold.shards.map.Amendment;
+import dev.pinfold.shards.map.Event;
+import dev.pinfold.shards.map.Node;
+import dev.pinfold.shards.map.Rules;
+import dev.pinfold.shards.map.Shard;
+import dev.pinfold.shards.map.ShardMap;
+import dev.pinfold.shards.map.Transfer;
+import dev.pinfold.shards.plan.Plan;
+import dev.pinfold.shards.plan.Planner;
+import dev.pinfold.shards.wire.Caller;
+import dev.pinfold.shards.wire.Refusals;
+import dev.pinfold.shards.wire.Reply;
+import dev.pinfold.shards.wire.Request;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// The leader of the directory: puts events on record, hears the nodes, and begins the steps of
+/// plans.
+public final class DirectoryLeader implements Leader {
+  private static final System.Logger LOG = System.getLogger(DirectoryLeader.class.getName());
+
+  /// For so long a heartbeat waits for an amendment.
+  private static final Duration BEAT = Duration.ofSeconds(1);
+
+  /// A transfer whose source is fenced for longer is undone.
+  private static final Duration FENCE_MAX = Duration.ofSeconds(10);
+
+  /// Between plans that are made by themselves, at least; and so many times what the last one took.
+  private static final Duration PLAN_PAUSE = Duration.ofSeconds(1);
+  private static final int PLAN_SHARE = 20;
+
+  private final String self;
+  private final Steering steering;
+  private final Leadership leadership;
+  private final MapStore store;
+  private final Chores chores;
+  private final ShardMap map = new ShardMap();
+  private final Census census = new Census();
+
+  /// Held while the map is amended, and while a plan is made of it.
+  private final Object amending = new Object();
+
+  /// When each open transfer was first seen behind its fence.
+  private final Map<Long, Long> fenced = new HashMap<>();
+
+  private volatile Map<String, String> alerts = Map.of();
+  private long nextPlan = System.nanoTime();
+
+  /// Begins its work.
+  ///
+  /// @param self the name of its node
+  /// @param known that node's map
+  /// @throws ProblemException `directory_lost`
+  public DirectoryLeader(
+      String self, ShardMap known, Steering steering, Member member, Leadership leadership) {
+    this.self = self;
+    this.steering = steering;
+    this.leadership = leadership;
+    this.store = new MapStore(leadership.database());
+    this.chores = new Chores("the directory", leadership);
+    Amendment stored = store.load();
+    if (stored == null && known.epoch() > 1) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.CORRUPT,
+              "directory_lost",
+              "all copies of the directory have lost their data: restore a backup into a new cluster"));
+    }
+    if (stored == null) {
+      stored = known.whole();
+      store.save(stored);
+    }
+    map.apply(stored);
+    Membership membership = new Membership(member, map, this::amend, Runnable::run);
+    chores.start(
+        "copies",
+        () -> {
+          membership.follow(Objects.requireNonNull(map.shard(Shard.DIRECTORY)));
+          return false;
+        });
+    chores.start("plans", this::steer);
+    chores.follow(map);
+  }
+
+  private void amend(Event event) {
+    synchronized (amending) {
+      Amendment amendment = Rules.amend(map, event, System.currentTimeMillis());
+      if (amendment != null) {
+        store.save(amendment);
+        map.apply(amendment);
+      }
+    }
+  }
+
+  @Override
+  public void answer(Request request, Caller caller) {
+    caller.reply(
+        request instanceof Request.Heartbeat beat
+            ? hear(beat)
+            : leadership.use(_ -> answer(request)));
+  }
+
+  private Object answer(Request request) {
+    return switch (request) {
+      case Request.Propose propose -> {
+        if (propose.event() != null) {
+          amend(propose.event());
+        }
+        yield new Reply.Amended(map.since(propose.since()));
+      }
+      case Request.Survey survey -> census.overview(map, self, steering, survey);
+      case Request.MakePlan make -> {
+        chores.await(census::isComplete, Office.PATIENCE);
+        yield plan(EnumSet.allOf(Plan.Reason.class), make.begin());
+      }
+      case Request.Divide divide -> divide(divide);
+      default ->
+          throw new IllegalArgumentException(request.getClass() + " is not for the directory");
+    };
+  }
+
+  private Reply.Tidings hear(Request.Heartbeat beat) {
+    census.note(beat);
+    try {
+      map.awaitAfter(beat.since(), BEAT);
+    } catch (InterruptedException _) {
+      throw Refusals.cancelled();
+    }
+    return new Reply.Tidings(map.since(beat.since()), census.pressures(), alerts);
+  }
+
+  private Planner planner() {
+    return new Planner(map, census.loads(), steering.policy(), System.currentTimeMillis());
+  }
+
+  private Plan plan(Set<Plan.Reason> reasons, boolean begin) {
+    synchronized (amending) {
+      Plan plan = planner().plan(reasons);
+      if (begin) {
+        plan.steps().forEach(this::begin);
+      }
+      return plan;
+    }
+  }
+
+  private void begin(Plan.Step step) {
+    LOG.log(
+        System.Logger.Level.INFO,
+        "shard "
+            + step.shard()
+            + ": "
+            + step.text()
+            + " ("
+            + step.reason().name().toLowerCase(Locale.ROOT)
+            + ")");
+    amend(step.event());
+  }
+
+  private Plan divide(Request.Divide divide) {
+    synchronized (amending) {
+      Shard shard = map.shard(divide.shard());
+      if (shard == null || shard.id() == Shard.DIRECTORY) {
+        throw new ProblemException(
+            Problem.of(
+                Problem.Kind.NOT_FOUND,
+                "shard_not_found",
+                "there is no shard " + divide.shard() + " of documents"));
+      }
+      Plan.Step step = planner().split(shard, divide.tier());
+      begin(step);
+      return new Plan(List.of(step), List.of());
+    }
+  }
+
+  private boolean steer() {
+    undoLongFences();
+    if (System.nanoTime() - nextPlan < 0) {
+      return false;
+    }
+    long start = System.nanoTime();
+    try {
+      census.trim(map);
+      watchNodes();
+      alerts = census.alerts(map, steering);
+      if (map.header().lastShard() == 0) {
+        beginCluster();
+      } else if (census.isComplete()
+          && (steering.balances() || map.nodes().stream().anyMatch(Node::draining))) {
+        plan(
+            steering.balances() ? EnumSet.allOf(Plan.Reason.class) : EnumSet.of(Plan.Reason.DRAIN),
+            true);
+      }
+    } finally {
+      nextPlan =
+          System.nanoTime()
+              + Math.clamp(
+                  PLAN_SHARE * (System.nanoTime() - start),
+                  PLAN_PAUSE.toNanos(),
+                  5 * PLAN_PAUSE.toNanos());
+    }
+    return false;
+  }
+
+  private void undoLongFences() {
+    List<Long> now =
+        map.transfers().stream()
+            .filter(transfer -> transfer.step() == Transfer.Step.FENCED)
+            .map(Transfer::id)
+            .toList();
+    fenced.keySet().retainAll(Set.copyOf(now));
+    for (long id : now) {
+      if (System.nanoTime() - fenced.computeIfAbsent(id, _ -> System.nanoTime())
+          > FENCE_MAX.toNanos()) {
+        LOG.log(
+            System.Logger.Level.WARNING,
+            "transfer " + id + " is undone: its source has been fenced for too long");
+        amend(new Event.Undo(id));
+      }
+    }
+  }
+
+  private void watchNodes() {
+    for (Node node : map.nodes()) {
+      if (node.draining() && census.isSilent(node.name()) && map.shardsOn(node.name()).isEmpty()) {
+        amend(new Event.Forget(node.name()));
+      } else if (node.lost()
+          ? census.isUp(node.name())
+          : census.silence(node.name()).compareTo(steering.lostAfter()) > 0) {
+        amend(new Event.SetLost(node.name(), !node.lost()));
+      }
+    }
+  }
+
+  /// When all founders are there, the directory gets its copies, and then the first shards are
+  /// made.
+  private void beginCluster() {
+    if (map.nodes().stream()
+        .map(Node::address)
+        .collect(Collectors.toSet())
+        .containsAll(steering.founders())) {
+      synchronized (amending) {
+        if (plan(EnumSet.of(Plan.Reason.REPAIR), true).steps().isEmpty()
+            && !Objects.requireNonNull(map.shard(Shard.DIRECTORY)).isMoving()) {
+          amend(planner().begin(steering.initial(), steering.tier()));
+        }
+      }
+    }
+  }
+
+  /// Events may be told again.
+  @Override
+  public void retire() {}
+
+  @Override
+  public boolean hasEnded() {
+    return leadership.hasEnded();
+  }
+
+  @Override
+  public void close() {
+    chores.close();
+  }
+}

@@ -1,0 +1,95 @@
+package dev.pinfold.shards.leader;
+
+import dev.pinfold.documents.DocumentCursor;
+import dev.pinfold.documents.ReadView;
+import dev.pinfold.documents.transaction.Change;
+import dev.pinfold.documents.transaction.CommittedChanges;
+import dev.pinfold.shards.map.Listing;
+import dev.pinfold.shards.map.Orders;
+import dev.pinfold.shards.map.Slots;
+import dev.pinfold.shards.wire.Reply;
+import dev.pinfold.shards.wire.Request;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// What the source of a transfer tells its target. Each answer has documents as they are now, so
+/// the target may ask for anything again.
+record Giving(Office office) {
+  private static final int DOCUMENTS_MAX = 500;
+  private static final int BYTES_MAX = 2 << 20;
+
+  Reply.Delivery pull(Request.Pull pull) {
+    long start = System.nanoTime();
+    long commit = office.database.sequence();
+    List<Reply.Moved> found = new ArrayList<>();
+    long bytes = 0;
+    try (ReadView view = office.database.readView()) {
+      for (int collection :
+          office.collections().stream().filter(number -> number >= pull.collection()).toList()) {
+        try (DocumentCursor all =
+            view.scan(
+                Listing.stored(collection),
+                pull.slots().from(),
+                pull.slots().to(),
+                collection == pull.collection() ? pull.after() : null)) {
+          while (found.size() < DOCUMENTS_MAX && bytes < BYTES_MAX && all.next()) {
+            byte[] document = all.read().portable();
+            found.add(new Reply.Moved(collection, all.id(), document));
+            bytes += document.length;
+          }
+        }
+      }
+    }
+    verify(pull.slots(), start);
+    return new Reply.Delivery(found, commit, !found.isEmpty(), null);
+  }
+
+  Reply.Delivery follow(Request.Follow follow) {
+    long start = System.nanoTime();
+    Orders orders = office.orders();
+    boolean sealed =
+        orders != null && orders.isFenced()
+            ? office.chores.await(
+                () -> office.isSealedFor(follow.transfer()), Duration.ofMillis(50))
+            : false;
+    List<CommittedChanges> commits = office.database.changes(follow.after(), DOCUMENTS_MAX);
+    Map<Map.Entry<Integer, String>, Reply.Moved> found = new LinkedHashMap<>();
+    long reached = follow.after();
+    long bytes = 0;
+    int taken = 0;
+    try (ReadView view = office.database.readView()) {
+      for (; taken < commits.size() && found.size() < DOCUMENTS_MAX && bytes < BYTES_MAX; taken++) {
+        reached = commits.get(taken).sequence();
+        for (Change change : commits.get(taken).changes()) {
+          int collection = Listing.numberOf(change.collection());
+          if (collection != 0
+              && follow.slots().has(office.host.map().slot(change.id()))
+              && !found.containsKey(Map.entry(collection, change.id()))) {
+            byte[] document = Operations.portable(view.read(change.collection(), change.id()));
+            found.put(
+                Map.entry(collection, change.id()),
+                new Reply.Moved(collection, change.id(), document));
+            bytes += document == null ? 0 : document.length;
+          }
+        }
+      }
+      boolean more = taken < commits.size() || taken == DOCUMENTS_MAX;
+      Map<String, Long> counters =
+          sealed && !more ? Office.counters(view, "", follow.slots()) : null;
+      verify(follow.slots(), start);
+      return new Reply.Delivery(List.copyOf(found.values()), reached, more, counters);
+    }
+  }
+
+  /// What was read counts if the slots are still its own: afterwards it deletes their documents.
+  private void verify(Slots slots, long since) {
+    office.confirm(since);
+    Orders orders = office.orders();
+    if (orders == null || !orders.shard().slots().covers(slots)) {
+      throw office.elsewhere("the slots are not its own");
+    }
+  }
+}

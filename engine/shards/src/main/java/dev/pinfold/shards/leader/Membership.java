@@ -1,0 +1,57 @@
+package dev.pinfold.shards.leader;
+
+import dev.pinfold.replication.ClusterStatus;
+import dev.pinfold.replication.Member;
+import dev.pinfold.replication.Report;
+import dev.pinfold.shards.map.Copy;
+import dev.pinfold.shards.map.Event;
+import dev.pinfold.shards.map.Node;
+import dev.pinfold.shards.map.Shard;
+import dev.pinfold.shards.map.ShardMap;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/// Makes the members of a group those that its shard has as copies, and tells the directory how far
+/// that is.
+///
+/// @param report tells the directory
+/// @param handOver takes a change that hands the lead on
+record Membership(
+    Member member, ShardMap map, Consumer<Event> report, Consumer<Runnable> handOver) {
+  /// @param shard of an epoch that no earlier leader has gone beyond
+  void follow(Shard shard) {
+    if (shard.stage() == Shard.Stage.NEW) {
+      report.accept(new Event.Founded(shard.id()));
+      return;
+    }
+    if (!shard.isMoving()) {
+      return;
+    }
+    ClusterStatus status = member.status();
+    Report self = status.self();
+    Set<String> members = self.charter().members().keySet();
+    for (Copy copy : shard.copies()) {
+      Node node = map.node(copy.node());
+      if (copy.role() == Copy.Role.LEAVING) {
+        leave(shard, copy, self);
+      } else if (node != null && !members.contains(copy.member())) {
+        member.administration().add(copy.member(), node.address(copy.port()));
+      } else if (copy.role() == Copy.Role.JOINING
+          && status.members().stream()
+              .anyMatch(seen -> seen.name().equals(copy.member()) && seen.isIn())) {
+        report.accept(new Event.Joined(shard.id(), copy.number()));
+      }
+    }
+  }
+
+  private void leave(Shard shard, Copy copy, Report self) {
+    if (copy.member().equals(self.name())) {
+      handOver.accept(() -> member.administration().transfer(null));
+      return;
+    }
+    if (self.charter().members().containsKey(copy.member())) {
+      member.administration().remove(copy.member());
+    }
+    report.accept(new Event.Left(shard.id(), copy.number()));
+  }
+}

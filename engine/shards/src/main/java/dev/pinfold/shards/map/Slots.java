@@ -1,0 +1,50 @@
+package dev.pinfold.shards.map;
+
+import dev.pinfold.documents.ReadView;
+
+/// A range of slots.
+///
+/// @param to the slot behind the last
+public record Slots(int from, int to) {
+  public static final Slots ALL = new Slots(0, ReadView.SLOTS);
+  public static final Slots NONE = new Slots(0, 0);
+
+  public int size() {
+    return to - from;
+  }
+
+  public boolean isEmpty() {
+    return from == to;
+  }
+
+  public boolean has(int slot) {
+    return slot >= from && slot < to;
+  }
+
+  public boolean covers(Slots other) {
+    return other.from >= from && other.to <= to;
+  }
+
+  /// Where one of so many equal parts begins.
+  public int partStart(int part, int parts) {
+    return from + (int) ((long) size() * part / parts);
+  }
+
+  /// With a range that borders on it.
+  Slots with(Slots more) {
+    return isEmpty() ? more : new Slots(Math.min(from, more.from), Math.max(to, more.to));
+  }
+
+  /// Without a range at one of its ends.
+  Slots without(Slots less) {
+    if (less.covers(this)) {
+      return NONE;
+    }
+    return less.from == from ? new Slots(less.to, to) : new Slots(from, less.from);
+  }
+
+  @Override
+  public String toString() {
+    return isEmpty() ? "none" : "%06x-%06x".formatted(from, to - 1);
+  }
+}

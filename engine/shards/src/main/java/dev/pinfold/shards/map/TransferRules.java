@@ -1,0 +1,93 @@
+package dev.pinfold.shards.map;
+
+/// The steps of splits and merges.
+record TransferRules(Draft draft) {
+  void split(Event.Split split) {
+    Shard source = idle(split.shard());
+    if (split.at() <= source.slots().from() || split.at() >= source.slots().to()) {
+      throw Draft.conflict(
+          "invalid_split",
+          "shard " + source.id() + " has the slots " + source.slots() + ": both halves need some");
+    }
+    Shard target = Rules.newShard(draft, Slots.NONE, split.tier(), split.layout());
+    draft.shards.add(target);
+    begin(source, target, new Slots(split.at(), source.slots().to()));
+  }
+
+  void merge(Event.Merge merge) {
+    Shard source = idle(merge.source());
+    Shard target = idle(merge.target());
+    if (source.slots().to() != target.slots().from()
+        && target.slots().to() != source.slots().from()) {
+      throw Draft.conflict(
+          "invalid_merge",
+          "the slots of shards "
+              + source.id()
+              + " and "
+              + target.id()
+              + " do not border on each other");
+    }
+    begin(source, target, source.slots());
+  }
+
+  private Shard idle(int id) {
+    Shard shard = draft.shard(id);
+    if (shard.slots().isEmpty()
+        || shard.stage() != Shard.Stage.READY
+        || draft.map.transferOf(id) != null) {
+      throw Draft.conflict(
+          "shard_busy", "shard " + id + " has no slots, or gives or takes some already");
+    }
+    return shard;
+  }
+
+  private void begin(Shard source, Shard target, Slots slots) {
+    draft.shards.add(source.changedAt(draft.now));
+    draft.transfers.add(
+        new Transfer(
+            ++draft.lastNumber, source.id(), target.id(), slots, Transfer.Step.COPYING, draft.now));
+  }
+
+  void fence(long id) {
+    Transfer transfer = draft.map.transfer(id);
+    if (transfer != null && transfer.step() == Transfer.Step.COPYING) {
+      draft.transfers.add(transfer.at(Transfer.Step.FENCED, draft.now));
+    }
+  }
+
+  /// One amendment gives the slots to the target, and ends the fence.
+  void flip(long id) {
+    Transfer transfer = draft.map.transfer(id);
+    if (transfer != null && transfer.step() == Transfer.Step.FENCED) {
+      Shard source = draft.shard(transfer.source());
+      Shard target = draft.shard(transfer.target());
+      draft.shards.add(source.with(source.slots().without(transfer.slots())).changedAt(draft.now));
+      draft.shards.add(target.with(target.slots().with(transfer.slots())).changedAt(draft.now));
+      draft.transfers.add(transfer.at(Transfer.Step.FLIPPED, draft.now));
+    }
+  }
+
+  void undo(long id) {
+    Transfer transfer = draft.map.transfer(id);
+    if (transfer == null || !transfer.isOpen()) {
+      return;
+    }
+    draft.shards.add(draft.shard(transfer.source()).changedAt(draft.now));
+    if (draft.shard(transfer.target()).slots().isEmpty()) {
+      draft.removed.shards().add(transfer.target());
+      draft.removed.transfers().add(id);
+    } else {
+      draft.transfers.add(transfer.at(Transfer.Step.UNDONE, draft.now));
+    }
+  }
+
+  void end(long id) {
+    Transfer transfer = draft.map.transfer(id);
+    if (transfer != null && !transfer.isOpen()) {
+      draft.removed.transfers().add(id);
+      if (draft.shard(transfer.source()).slots().isEmpty()) {
+        draft.removed.shards().add(transfer.source());
+      }
+    }
+  }
+}

@@ -1,0 +1,215 @@
+package dev.pinfold.shards.plan;
+
+import dev.pinfold.shards.map.Node;
+import dev.pinfold.shards.map.Shard;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// The nodes as a plan leaves them, and which of them a copy should go to.
+final class Sites {
+  /// A node.
+  static final class Site {
+    final Node node;
+    final Zone zone;
+    final List<Shard> shards = new ArrayList<>();
+    private long weight;
+    private int copies;
+    private int arriving;
+
+    private Site(Node node, Zone zone) {
+      this.node = node;
+      this.zone = zone;
+    }
+
+    double fill() {
+      return fillWith(0);
+    }
+
+    double fillWith(long more) {
+      return (double) (weight + more) / node.capacity();
+    }
+
+    private boolean fits(long more) {
+      return copies < node.copiesMax() && fillWith(more) <= Policy.FILL_MAX;
+    }
+  }
+
+  /// The usable nodes that may fail together, the emptiest first.
+  static final class Zone {
+    private static final Comparator<Site> BY_FILL =
+        Comparator.comparingDouble(Site::fill).thenComparing(site -> site.node.name());
+    final String region;
+    private final TreeSet<Site> all = new TreeSet<>(BY_FILL);
+
+    /// Those that may be sent another copy now.
+    private final TreeSet<Site> free = new TreeSet<>(BY_FILL);
+
+    private Zone(String region) {
+      this.region = region;
+    }
+  }
+
+  /// The zones that a shard's copies belong in.
+  static final class Region {
+    final String name;
+    final List<Zone> zones = new ArrayList<>();
+    final List<Site> sites = new ArrayList<>();
+    long capacity;
+
+    /// Of the copies of the shards that belong here.
+    long weight;
+
+    private Region(String name) {
+      this.name = name;
+    }
+
+    double fillWith(long more) {
+      return (double) (weight + more) / capacity;
+    }
+  }
+
+  private final Policy policy;
+  private final Map<String, Site> byName = new HashMap<>();
+  private final Region anywhere = new Region("");
+
+  /// Those with nodes enough for all copies of a shard.
+  private final SortedMap<String, Region> regions = new TreeMap<>();
+
+  private boolean ordered;
+
+  Sites(List<Node> nodes, Policy policy) {
+    this.policy = policy;
+    Map<List<String>, Zone> zones = new HashMap<>();
+    for (Node node : nodes) {
+      Region region = regions.computeIfAbsent(node.region(), Region::new);
+      Zone zone =
+          zones.computeIfAbsent(
+              List.of(node.region(), node.zone()),
+              _ -> {
+                Zone made = new Zone(node.region());
+                region.zones.add(made);
+                anywhere.zones.add(made);
+                return made;
+              });
+      Site site = new Site(node, zone);
+      byName.put(node.name(), site);
+      if (node.isUsable()) {
+        for (Region each : List.of(region, anywhere)) {
+          each.sites.add(site);
+          each.capacity += node.capacity();
+        }
+      }
+    }
+    regions.values().removeIf(region -> region.sites.size() < policy.copies());
+  }
+
+  Site of(String node) {
+    return Objects.requireNonNull(byName.get(node));
+  }
+
+  int usable() {
+    return anywhere.sites.size();
+  }
+
+  Region home(String region) {
+    return regions.getOrDefault(region, anywhere);
+  }
+
+  /// Those that new shards can belong in.
+  List<Region> homes() {
+    return regions.isEmpty() ? List.of(anywhere) : List.copyOf(regions.values());
+  }
+
+  /// Counts a copy.
+  ///
+  /// @param arrives whether it is on its way
+  void add(Site site, long weight, boolean arrives) {
+    change(site, weight, 1, arrives ? 1 : 0);
+  }
+
+  /// Counts less for a copy, which keeps its port for now.
+  void relieve(Site site, long weight) {
+    change(site, -weight, 0, 0);
+  }
+
+  private void change(Site site, long weight, int copies, int arriving) {
+    if (ordered) {
+      site.zone.all.remove(site);
+      site.zone.free.remove(site);
+    }
+    site.weight += weight;
+    site.copies += copies;
+    site.arriving += arriving;
+    if (ordered) {
+      order(site);
+    }
+  }
+
+  private void order(Site site) {
+    if (site.node.isUsable()) {
+      site.zone.all.add(site);
+      if (site.arriving < policy.movesPerNode()) {
+        site.zone.free.add(site);
+      }
+    }
+  }
+
+  /// Where a copy should go.
+  ///
+  /// @param site null if it has to wait for those that are on their way
+  /// @param neighbours how many other copies of its shard are in that zone
+  record Choice(@Nullable Site site, int neighbours) {}
+
+  /// The emptiest node in the zones that have fewest copies of a shard; null if none has room.
+  ///
+  /// @param staying the nodes of its other copies
+  /// @param leaving that of the one that is replaced, or null
+  /// @param waits whether it keeps to the limit of moves at once
+  @Nullable Choice choose(
+      Region region, List<Site> staying, @Nullable Site leaving, long weight, boolean waits) {
+    if (!ordered) {
+      ordered = true;
+      anywhere.sites.forEach(this::order);
+    }
+    Predicate<Site> takes =
+        site -> !site.equals(leaving) && !staying.contains(site) && site.fits(weight);
+    int fewest = Integer.MAX_VALUE;
+    Site best = null;
+    for (Zone zone : region.zones) {
+      int neighbours = (int) staying.stream().filter(site -> site.zone.equals(zone)).count();
+      Site any = neighbours > fewest ? null : first(zone.all, takes);
+      if (any == null) {
+        continue;
+      }
+      Site found = waits ? first(zone.free, takes) : any;
+      if (neighbours < fewest
+          || best == null
+          || (found != null && found.fillWith(weight) < best.fillWith(weight))) {
+        best = found;
+      }
+      fewest = neighbours;
+    }
+    return fewest == Integer.MAX_VALUE ? null : new Choice(best, fewest);
+  }
+
+  private static @Nullable Site first(TreeSet<Site> sites, Predicate<Site> takes) {
+    for (Site site : sites) {
+      if (site.fill() > Policy.FILL_MAX) {
+        break;
+      }
+      if (takes.test(site)) {
+        return site;
+      }
+    }
+    return null;
+  }
+}

@@ -1,0 +1,148 @@
+package dev.pinfold.shards.router;
+
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.documents.Access;
+import dev.pinfold.documents.Collection;
+import dev.pinfold.documents.Database;
+import dev.pinfold.documents.DatabaseTransaction;
+import dev.pinfold.documents.ReadView;
+import dev.pinfold.documents.transaction.Check;
+import dev.pinfold.documents.transaction.Durability;
+import dev.pinfold.documents.transaction.Engine;
+import dev.pinfold.shards.map.Listing;
+import dev.pinfold.shards.map.Shard;
+import dev.pinfold.shards.plan.Load;
+import dev.pinfold.shards.plan.Overview;
+import dev.pinfold.shards.wire.Request;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The documents of all shards as one database. Safe for use by many threads.
+public final class ShardedDatabase extends Database {
+  private final Router router;
+  private final Catalog catalog;
+  private final Runnable close;
+
+  /// @param close is run when it is closed
+  public ShardedDatabase(Router router, Runnable close) {
+    super(Durability.SYNCED);
+    this.router = router;
+    this.catalog = new Catalog(router);
+    this.close = close;
+  }
+
+  @Override
+  protected Engine engine() {
+    throw new ProblemException(
+        Problem.of(
+            Problem.Kind.INVALID,
+            "not_on_shards",
+            "shards have no common files, locks, feed or numbers of commits"));
+  }
+
+  @Override
+  public boolean isSharded() {
+    return true;
+  }
+
+  @Override
+  public Collection collection(String name) {
+    return new ShardedCollection(catalog, name);
+  }
+
+  @Override
+  public List<String> collections() {
+    router.insistOn(null);
+    return router.map().listings().stream().map(Listing::name).sorted().toList();
+  }
+
+  @Override
+  public int collectionNumber(String name) {
+    Listing listing = catalog.find(name);
+    return listing == null ? -1 : listing.number();
+  }
+
+  @Override
+  public long counter(String name) {
+    try (ReadView view = queryView()) {
+      return view.counter(name);
+    }
+  }
+
+  @Override
+  public ReadView readView() {
+    return new ShardedView(router, catalog, true);
+  }
+
+  @Override
+  public ReadView queryView() {
+    return new ShardedView(router, catalog, false);
+  }
+
+  @Override
+  public <T extends @Nullable Object> T transact(
+      String label, Access access, Durability wanted, Function<DatabaseTransaction, T> body) {
+    return ShardedTransaction.run(catalog, label, access.declared(), false, body);
+  }
+
+  /// Returns null: the copies of shards mend themselves.
+  @Override
+  public @Nullable Problem failure() {
+    return null;
+  }
+
+  /// Each commit is durable when it returns.
+  @Override
+  public void sync() {}
+
+  @Override
+  public String identity() {
+    return router.map().header().cluster().replace("-", "").substring(0, 2 * Long.BYTES);
+  }
+
+  @Override
+  public Check.Report check(boolean files, LongConsumer progress) {
+    List<Check.Report> reports =
+        router.askOwners(null, route -> new Request.Inspect(route, files), Check.Report.class);
+    long documents = reports.stream().mapToLong(Check.Report::documents).sum();
+    progress.accept(documents);
+    return new Check.Report(
+        0,
+        router.map().listings().size(),
+        documents,
+        reports.stream().mapToLong(Check.Report::records).sum(),
+        reports.stream().mapToLong(Check.Report::indexEntries).sum(),
+        reports.stream().flatMap(report -> report.findings().stream()).toList());
+  }
+
+  /// What the shards take on the disks of their leaders, as they last reported: all of it as
+  /// documents.
+  @Override
+  public Map<String, Map<String, Long>> statistics() {
+    Overview all =
+        router.insist(
+            () ->
+                router.ask(
+                    Shard.DIRECTORY, new Request.Survey(0, Integer.MAX_VALUE), Overview.class));
+    long bytes =
+        all.shards().stream()
+            .flatMap(shard -> Stream.ofNullable(shard.load()))
+            .mapToLong(Load::allBytes)
+            .sum();
+    return Map.of(
+        "documents",
+        Map.of("bytes_on_disk", bytes, "bytes_in_memory", 0L),
+        "indexes",
+        Map.of("bytes_on_disk", 0L, "bytes_in_memory", 0L));
+  }
+
+  @Override
+  public void close() {
+    close.run();
+  }
+}

@@ -1,0 +1,248 @@
+package dev.pinfold.shards.router;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.documents.ReadView;
+import dev.pinfold.documents.index.IndexEntry;
+import dev.pinfold.documents.query.Filter;
+import dev.pinfold.documents.query.FilterSlots;
+import dev.pinfold.documents.query.IndexDefinition;
+import dev.pinfold.documents.schema.Schema;
+import dev.pinfold.documents.storage.RecordCursor;
+import dev.pinfold.documents.value.Portable;
+import dev.pinfold.documents.value.ValueReader;
+import dev.pinfold.shards.map.CounterShare;
+import dev.pinfold.shards.map.Index;
+import dev.pinfold.shards.map.Listing;
+import dev.pinfold.shards.wire.Refusals;
+import dev.pinfold.shards.wire.Reply;
+import dev.pinfold.shards.wire.Request;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// A view of shards. Safe for use by many threads, which take turns.
+final class ShardedView extends ReadView {
+  private final Router router;
+  private final Catalog catalog;
+
+  /// Whether it is one moment of all shards, or has moments of those that are read.
+  private final boolean whole;
+
+  private final List<Cut> cuts = new ArrayList<>();
+  private final Map<String, Optional<Listing>> listings = new ConcurrentHashMap<>();
+  private final Shards shards = new Shards();
+  private final long age;
+  private int cursors;
+  private boolean closed;
+
+  ShardedView(Router router, Catalog catalog, boolean whole) {
+    this.router = router;
+    this.catalog = catalog;
+    this.whole = whole;
+    this.age = router.age();
+    if (whole) {
+      cuts.add(router.insist(() -> new Cut(router, router.routes(null), age)));
+    }
+  }
+
+  private @Nullable Listing listing(String collection) {
+    return listings
+        .computeIfAbsent(collection, name -> Optional.ofNullable(catalog.find(name)))
+        .orElse(null);
+  }
+
+  @Override
+  protected ShardedSource source(String collection) {
+    return new ShardedSource(catalog, shards, collection, listing(collection), false);
+  }
+
+  @Override
+  protected @Nullable IndexDefinition index(String collection, String name) {
+    Listing listing = listing(collection);
+    Index index = listing == null ? null : listing.index(name);
+    return index == null || !index.ready() ? null : index.definition();
+  }
+
+  @Override
+  protected RecordCursor entries(
+      String collection, IndexDefinition index, byte[] from, byte[] to, boolean down) {
+    return source(collection)
+        .entries(
+            index,
+            IndexEntry.position(from),
+            IndexEntry.position(to),
+            down,
+            item -> IndexEntry.key(index.id(), item.place()));
+  }
+
+  /// It is read behind the moment, and only widens: so it has all that the documents have.
+  @Override
+  public Schema schema(String collection, Filter filter) {
+    shards.reading(() -> shards.legs(FilterSlots.of(filter, catalog.map().hash())));
+    return catalog.schema(collection, filter);
+  }
+
+  @Override
+  public @Nullable ValueReader read(String collection, String id) {
+    return read(collection, List.of(id)).getFirst();
+  }
+
+  @Override
+  public List<@Nullable ValueReader> read(String collection, List<String> ids) {
+    Map<String, byte[]> found = source(collection).documents(ids);
+    List<@Nullable ValueReader> documents = new ArrayList<>();
+    for (String id : ids) {
+      byte[] document = found.get(id);
+      documents.add(document == null ? null : Portable.reader(document));
+    }
+    return documents;
+  }
+
+  @Override
+  public long counter(String name) {
+    return counters(CounterShare.prefix(name)).getOrDefault(name, 0L);
+  }
+
+  @Override
+  public void counters(String prefix, BiConsumer<String, Long> action) {
+    counters(prefix).forEach(action);
+  }
+
+  private Map<String, Long> counters(String prefix) {
+    Map<String, Long> sums =
+        new TreeMap<>(Comparator.comparing(name -> name.getBytes(UTF_8), Arrays::compareUnsigned));
+    shards
+        .reading(
+            () ->
+                shards.ask(shards.legs(null), _ -> new Request.Count(prefix), Reply.Counted.class))
+        .forEach(
+            counted ->
+                counted
+                    .counters()
+                    .forEach(
+                        (share, value) ->
+                            sums.merge(CounterShare.counter(share), value, Long::sum)));
+    sums.values().removeIf(sum -> sum == 0);
+    return sums;
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    cuts.forEach(Cut::close);
+    cuts.clear();
+  }
+
+  private final class Shards implements Reach {
+    @Override
+    public List<Leg> legs(@Nullable Set<Integer> slots) {
+      synchronized (ShardedView.this) {
+        requireOpen();
+        for (Cut cut : cuts) {
+          List<Leg> legs = cut.legs(slots);
+          if (legs != null) {
+            return legs;
+          }
+        }
+        if (slots != null && slots.isEmpty()) {
+          return List.of();
+        }
+        cuts.add(new Cut(router, router.routes(slots), age));
+        return Objects.requireNonNull(cuts.getLast().legs(slots));
+      }
+    }
+
+    private void requireOpen() {
+      if (closed) {
+        throw new IllegalStateException("the view is closed");
+      }
+    }
+
+    private boolean isKept(Leg leg) {
+      return cuts.stream().anyMatch(cut -> cut.has(leg));
+    }
+
+    @Override
+    public <T> List<T> ask(List<Leg> legs, Function<Leg, Request> request, Class<T> reply) {
+      synchronized (ShardedView.this) {
+        requireOpen();
+        if (!legs.stream().allMatch(this::isKept)) {
+          throw Refusals.elsewhere("the view has lost a shard");
+        }
+        try {
+          return Leg.askAll(legs, request, reply, () -> {});
+        } catch (ProblemException e) {
+          if (Refusals.isPassing(e)) {
+            cuts.forEach(Cut::close);
+            cuts.clear();
+          }
+          throw e;
+        }
+      }
+    }
+
+    @Override
+    public int cursor() {
+      synchronized (ShardedView.this) {
+        return ++cursors;
+      }
+    }
+
+    @Override
+    public <T extends @Nullable Object> T reading(Supplier<T> read) {
+      if (!whole) {
+        return router.insist(read);
+      }
+      try {
+        synchronized (ShardedView.this) {
+          requireOpen();
+          if (cuts.isEmpty()) {
+            throw Refusals.elsewhere("the view has lost a shard");
+          }
+          return read.get();
+        }
+      } catch (ProblemException e) {
+        throw Refusals.isPassing(e)
+            ? new ProblemException(
+                Problem.of(
+                    Problem.Kind.BUSY,
+                    "view_lost",
+                    "a copy of a shard that had the view's moment has stopped or moved: take another view"),
+                e)
+            : e;
+      }
+    }
+
+    @Override
+    public void close(List<Leg> legs, int cursor) {
+      synchronized (ShardedView.this) {
+        try {
+          if (!closed) {
+            ask(
+                legs.stream().filter(this::isKept).toList(),
+                _ -> new Request.Close(cursor),
+                Boolean.class);
+          }
+        } catch (ProblemException e) { // A shard that is lost has no cursor.
+          if (!Refusals.isPassing(e)) {
+            throw e;
+          }
+        }
+      }
+    }
+  }
+}

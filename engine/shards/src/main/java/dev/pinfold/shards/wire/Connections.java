@@ -1,0 +1,105 @@
+package dev.pinfold.shards.wire;
+
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.replication.link.Dialer;
+import dev.pinfold.replication.link.Link;
+import dev.pinfold.replication.link.MutualTls;
+import dev.pinfold.replication.link.Topic;
+import dev.pinfold.shards.map.Amendment;
+import dev.pinfold.shards.map.Shard;
+import java.time.Duration;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Opens conversations with the nodes of a cluster, on links that are used again.
+///
+/// Safe for use by many threads.
+public final class Connections implements AutoCloseable {
+  /// In which a node that is there answers what needs no work.
+  public static final Duration PATIENCE = Duration.ofSeconds(4);
+
+  private static final int IDLE_MAX = 256;
+
+  private final Dialer dialer;
+  private final Supplier<String> cluster;
+  private final Map<String, Deque<Link>> idle = new ConcurrentHashMap<>();
+
+  /// @param name of who calls
+  /// @param tls null for none
+  /// @param cluster its id
+  public Connections(String name, @Nullable MutualTls tls, Supplier<String> cluster) {
+    this.dialer = new Dialer(name, tls == null ? null : tls.read());
+    this.cluster = cluster;
+  }
+
+  public Conversation open(String address) {
+    Deque<Link> links = idle(address);
+    Link link = links.pollLast();
+    while (link != null && !link.isOpen()) {
+      link = links.pollLast();
+    }
+    return new Conversation(
+        this, address, link == null ? dialer.open(address, Topic.TENANT, cluster.get()) : link);
+  }
+
+  private Deque<Link> idle(String address) {
+    return idle.computeIfAbsent(
+        address, _ -> new java.util.concurrent.LinkedBlockingDeque<>(IDLE_MAX));
+  }
+
+  void keep(String address, Link link) {
+    if (!link.isOpen() || !idle(address).offerLast(link)) {
+      link.close();
+    }
+  }
+
+  /// Asks what is answered at once. If it is not, further requests take a new connection.
+  ///
+  /// @throws ProblemException [Link#BROKEN]
+  public <T> T ask(String address, Request request, Class<T> reply) {
+    try (Conversation conversation = open(address)) {
+      return conversation.ask(request, reply, PATIENCE);
+    } catch (ProblemException e) {
+      forget(address);
+      throw e;
+    }
+  }
+
+  boolean answers(String address) {
+    try {
+      return ask(address, new Request.Ping(), Boolean.class);
+    } catch (ProblemException _) {
+      return false;
+    }
+  }
+
+  private void forget(String address) {
+    dialer.redial(address);
+    for (Link link = idle(address).poll(); link != null; link = idle(address).poll()) {
+      link.close();
+    }
+  }
+
+  /// The map of whatever cluster a node is in; nothing if it is in none.
+  ///
+  /// @throws ProblemException [Link#BROKEN]
+  public List<Amendment> discover(String address) {
+    try (Link link = dialer.open(address, Topic.REPORT, "")) {
+      return new Conversation(this, address, link)
+          .ask(new Request.Probe(Shard.DIRECTORY, 0), Reply.Probed.class, PATIENCE)
+          .amendments();
+    } catch (ProblemException e) {
+      forget(address);
+      throw e;
+    }
+  }
+
+  @Override
+  public void close() {
+    dialer.close();
+  }
+}

@@ -1,0 +1,62 @@
+package dev.pinfold.shards.wire;
+
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.replication.link.Link;
+import java.io.ByteArrayOutputStream;
+import java.time.Duration;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/// Messages of any size on a link: each frame ends with a byte that says what it is.
+final class Frames {
+  private static final int BYTES_MAX = 1 << 20;
+
+  /// More than the largest transaction takes.
+  private static final int MESSAGE_BYTES_MAX = 512 << 20;
+
+  private static final byte LAST = 0;
+  private static final byte MORE = 1;
+  private static final byte PROBLEM = 2;
+  private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  private Frames() {}
+
+  static void send(Link link, Object message) {
+    byte[] json = Json.encode(message);
+    for (int from = 0; from < json.length; from += BYTES_MAX) {
+      int to = Math.min(json.length, from + BYTES_MAX);
+      byte[] frame = Arrays.copyOfRange(json, from, to + 1);
+      frame[to - from] = to < json.length ? MORE : message instanceof Problem ? PROBLEM : LAST;
+      link.send(frame);
+    }
+  }
+
+  /// A message as it has arrived.
+  record Message(byte[] json, boolean isProblem) {}
+
+  /// The next message; null if none begins in time.
+  static @Nullable Message poll(Link link, Duration patience) {
+    byte[] frame = link.poll(patience);
+    if (frame == null) {
+      return null;
+    }
+    ByteArrayOutputStream json = new ByteArrayOutputStream(frame.length);
+    while (true) {
+      json.write(frame, 0, frame.length - 1);
+      byte kind = frame[frame.length - 1];
+      if (kind != MORE) {
+        return new Message(json.toByteArray(), kind == PROBLEM);
+      }
+      if (json.size() > MESSAGE_BYTES_MAX) {
+        link.close();
+        throw new ProblemException(
+            Problem.of(
+                Problem.Kind.LIMIT,
+                "message_too_large",
+                "a message between nodes has more than " + MESSAGE_BYTES_MAX + " bytes"));
+      }
+      frame = link.receive(PATIENCE);
+    }
+  }
+}

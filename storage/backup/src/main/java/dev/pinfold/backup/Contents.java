@@ -1,0 +1,136 @@
+package dev.pinfold.backup;
+
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.documents.Collection;
+import dev.pinfold.documents.Database;
+import dev.pinfold.documents.IndexOptions;
+import dev.pinfold.documents.ReadView;
+import dev.pinfold.documents.query.IndexDefinition;
+import dev.pinfold.documents.query.IndexRule;
+import dev.pinfold.documents.value.Path;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/// What a database has at one moment, beside its documents.
+///
+/// @param counters by their names
+record Contents(List<Described> collections, Map<String, Long> counters) {
+  private static final int FORMAT = 1;
+
+  /// A collection.
+  ///
+  /// @param number that it had
+  record Described(String name, int number, Map<IndexDefinition, IndexRule> indexes) {}
+
+  static Contents of(Database database, ReadView view) {
+    List<Described> collections = new ArrayList<>();
+    Map<String, Long> counters = new LinkedHashMap<>();
+    for (String name : database.collections()) {
+      Collection collection = database.collection(name);
+      Map<IndexDefinition, IndexRule> indexes = new LinkedHashMap<>();
+      collection.indexes().forEach(index -> indexes.put(index, collection.rule(index)));
+      collections.add(new Described(name, database.collectionNumber(name), indexes));
+    }
+    view.counters("", counters::put);
+    return new Contents(collections, counters);
+  }
+
+  /// Makes the collections, without indexes yet.
+  ///
+  /// @return their numbers there, by those that they had
+  Map<Integer, Integer> begin(Database into) {
+    Map<Integer, Integer> numbers = new HashMap<>();
+    for (Described each : collections) {
+      into.collection(each.name()).copy(Map.of());
+      numbers.put(each.number(), into.collectionNumber(each.name()));
+    }
+    return numbers;
+  }
+
+  /// Makes the indexes that are not there, and gives the counters their values.
+  void finish(Database into) {
+    for (Described each : collections) {
+      Collection collection = into.collection(each.name());
+      each.indexes()
+          .forEach(
+              (index, rule) -> {
+                if (collection.indexes().stream()
+                    .noneMatch(own -> own.name().equals(index.name()))) {
+                  collection.createIndex(
+                      index.name(), index.paths(), new IndexOptions(index.sparse()), rule, _ -> {});
+                }
+              });
+    }
+    Map<String, Long> missing = new HashMap<>(counters);
+    try (ReadView view = into.readView()) {
+      view.counters("", (name, value) -> missing.merge(name, -value, Long::sum));
+    }
+    into.transact(
+        transaction -> {
+          missing.forEach(transaction::add);
+          return true;
+        });
+  }
+
+  void write(DataOutputStream out) throws IOException {
+    out.writeInt(FORMAT);
+    out.writeInt(collections.size());
+    for (Described each : collections) {
+      out.writeUTF(each.name());
+      out.writeInt(each.number());
+      out.writeInt(each.indexes().size());
+      for (Map.Entry<IndexDefinition, IndexRule> index : each.indexes().entrySet()) {
+        Duration lifetime = index.getValue().lifetime();
+        out.writeUTF(index.getKey().name());
+        out.writeUTF(
+            index.getKey().paths().stream().map(Path::toString).collect(Collectors.joining("\n")));
+        out.writeBoolean(index.getKey().sparse());
+        out.writeBoolean(index.getValue().unique());
+        out.writeLong(lifetime == null ? -1 : lifetime.toMillis());
+      }
+    }
+    out.writeInt(counters.size());
+    for (Map.Entry<String, Long> counter : counters.entrySet()) {
+      out.writeUTF(counter.getKey());
+      out.writeLong(counter.getValue());
+    }
+  }
+
+  static Contents read(DataInputStream in) throws IOException {
+    List<Described> collections = new ArrayList<>();
+    Map<String, Long> counters = new LinkedHashMap<>();
+    if (in.readInt() != FORMAT) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.INVALID,
+              "backup_newer",
+              "a newer version of Pinfold wrote this backup: use that"));
+    }
+    for (int left = in.readInt(); left > 0; left--) {
+      Described each = new Described(in.readUTF(), in.readInt(), new LinkedHashMap<>());
+      for (int indexes = in.readInt(); indexes > 0; indexes--) {
+        IndexDefinition index =
+            new IndexDefinition(
+                0, in.readUTF(), in.readUTF().lines().map(Path::parse).toList(), in.readBoolean());
+        boolean unique = in.readBoolean();
+        long lifetime = in.readLong();
+        each.indexes()
+            .put(index, new IndexRule(unique, lifetime < 0 ? null : Duration.ofMillis(lifetime)));
+      }
+      collections.add(each);
+    }
+    for (int left = in.readInt(); left > 0; left--) {
+      counters.put(in.readUTF(), in.readLong());
+    }
+    return new Contents(collections, counters);
+  }
+}

@@ -1,0 +1,273 @@
+package dev.pinfold.acceptance;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.mongodb.MongoException;
+import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.model.IndexOptions;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.bson.Document;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Documents outgrow one server: they are loaded into shards, used by a driver through all nodes,
+/// spread over a further one, saved, and restored to another cluster.
+@Tag("shards")
+class ShardsTest {
+  private static final int ORDERS = 2_000;
+
+  @TempDir Path directory;
+
+  private final int firstPort = 21_000 + 1_000 * ThreadLocalRandom.current().nextInt(8);
+  private final List<AutoCloseable> open = new ArrayList<>();
+
+  @AfterEach
+  void close() throws Exception {
+    for (AutoCloseable each : open.reversed()) {
+      each.close();
+    }
+  }
+
+  private String node(int node) {
+    return "n" + node + "=127.0.0.1:" + (firstPort + 100 * node);
+  }
+
+  private String mongo(int node) {
+    return "127.0.0.1:" + (firstPort + 100 * node + 99);
+  }
+
+  private String config(int node) {
+    return directory.resolve("n" + node + ".yaml").toString();
+  }
+
+  /// @param shards its keys below `shards`, if it has any
+  private ServerProcess serve(int node, String shards) throws Exception {
+    Files.writeString(
+        Path.of(config(node)),
+        "mongodb: {enabled: true, listen: \""
+            + mongo(node)
+            + "\"}\n"
+            + (shards.isEmpty()
+                ? ""
+                : "shards: {name: n"
+                    + node
+                    + ", tls: tls/n"
+                    + node
+                    + ", election-timeout: 2s, "
+                    + shards
+                    + "}\n"));
+    ServerProcess server =
+        ServerProcess.start(
+            "shards-n" + node, directory.resolve("n" + node), "--config", config(node));
+    open.add(server);
+    return server;
+  }
+
+  private String nodes(int... all) {
+    return IntStream.of(all)
+        .mapToObj(node -> '"' + node(node) + '"')
+        .collect(Collectors.joining(", ", "nodes: [", "]"));
+  }
+
+  private static void awaitReady(ServerProcess server) throws Exception {
+    Await.until("it is ready", () -> server.admin().get("/health/ready").status() == 200);
+  }
+
+  private MongoClient driver(String credentials, int... nodes) {
+    MongoClient client =
+        MongoClients.create(
+            "mongodb://"
+                + credentials
+                + IntStream.of(nodes).mapToObj(this::mongo).collect(Collectors.joining(",")));
+    open.add(client);
+    return client;
+  }
+
+  private static MongoCollection<Document> of(MongoClient client, String collection) {
+    return client.getDatabase("shop").getCollection(collection);
+  }
+
+  private static String cluster(ServerProcess server, String... words) throws Exception {
+    return PinfoldCommand.run(
+            Stream.of(
+                    Stream.of("cluster"),
+                    Stream.of(words),
+                    Stream.of("--server", server.admin().base().toString()))
+                .flatMap(some -> some)
+                .toArray(String[]::new))
+        .orFail()
+        .output();
+  }
+
+  private static void assertCode(int code, Executable work) {
+    assertEquals(code, assertThrows(MongoException.class, work).getCode());
+  }
+
+  @Test
+  void documentsOutgrowOneServer() throws Exception {
+    PinfoldCommand.run(
+            "cluster",
+            "certify",
+            "--to",
+            directory.resolve("tls").toString(),
+            IntStream.range(0, 5).mapToObj(this::node).collect(Collectors.joining(",")))
+        .orFail();
+    ServerProcess single = serve(5, "");
+    fill(driver("", 5));
+    assertEquals(0, single.stop());
+
+    List<ServerProcess> servers = new ArrayList<>();
+    for (int node = 0; node < 3; node++) {
+      servers.add(serve(node, nodes(0, 1, 2) + ", initial: 3, pause: 0s"));
+    }
+    for (ServerProcess server : servers) {
+      awaitReady(server);
+    }
+    PinfoldCommand.run(
+            "cluster", "load", "--config", config(0), directory.resolve("n5/documents").toString())
+        .orFail();
+    MongoClient client = driver("", 0, 1, 2);
+    assertShop(client);
+    assertPlaced(client);
+
+    // Money moves while the shards do, and a node is killed.
+    AtomicBoolean ended = new AtomicBoolean();
+    FutureTask<Integer> paid = new FutureTask<>(() -> pay(client, ended));
+    Thread.ofPlatform().daemon().start(paid);
+    assertTrue(cluster(servers.get(1), "split", "1").contains("split"));
+    awaitReady(serve(3, nodes(0, 3)));
+    Await.until(
+        "it has joined",
+        () -> servers.getFirst().admin().get("/v1/shards").json().path("nodes").size() == 4);
+    assertTrue(cluster(servers.get(2), "plan").contains("to n3 (balance"));
+    cluster(servers.get(2), "apply");
+    String backup = directory.resolve("backup").toString();
+    PinfoldCommand.run("cluster", "backup", "--config", config(1), "--to", backup, "--keep", "1")
+        .orFail();
+    servers.getFirst().kill();
+    assertTrue(cluster(servers.get(1), "drain", "n0").contains("has no copy"));
+    ended.set(true);
+    assertEquals(paid.get(), of(client, "payments").find().into(new ArrayList<>()).size());
+    assertShop(client);
+    Await.until(
+        "n0 is forgotten",
+        () -> servers.get(1).admin().get("/v1/shards").json().path("alerts").isEmpty());
+    assertEquals(5, cluster(servers.get(1), "shards").lines().count());
+    assertEquals(3, cluster(servers.get(1), "shards", "--nodes").lines().count());
+    assertTrue(servers.get(1).admin().get("/metrics").body().contains("pinfold_shards_shards 4"));
+
+    // A user of one node is one of all.
+    driver("", 1)
+        .getDatabase("admin")
+        .runCommand(
+            Document.parse(
+                "{createUser: 'ann', pwd: 'secret', roles: [{role: 'read', db: 'shop'}]}"));
+    assertEquals(ORDERS, of(driver("ann:secret@", 2), "orders").countDocuments());
+    assertCode(13, () -> of(driver("", 2), "orders").countDocuments());
+
+    awaitReady(serve(4, nodes(4) + ", copies: 1"));
+    PinfoldCommand.run("cluster", "restore", "--config", config(4), "--from", backup).orFail();
+    assertShop(driver("", 4));
+    assertTrue(
+        PinfoldCommand.run("cluster", "restore", "--config", config(4), "--from", backup)
+            .errors()
+            .contains("--again"));
+  }
+
+  private static void fill(MongoClient client) {
+    of(client, "gone").insertOne(new Document());
+    of(client, "gone").drop();
+    client
+        .getDatabase("shop")
+        .runCommand(Document.parse("{create: 'orders', validator: {n: {$gte: 0}}}"));
+    of(client, "orders")
+        .insertMany(
+            IntStream.range(0, ORDERS)
+                .mapToObj(i -> new Document("_id", i).append("n", i).append("kind", i % 4))
+                .toList());
+    of(client, "orders").createIndex(Document.parse("{n: 1}"), new IndexOptions().unique(true));
+    of(client, "accounts")
+        .insertMany(
+            IntStream.range(0, 20)
+                .mapToObj(i -> new Document("_id", i).append("sum", 100))
+                .toList());
+  }
+
+  private static void assertShop(MongoClient client) {
+    MongoCollection<Document> orders = of(client, "orders");
+    assertEquals(
+        IntStream.range(0, ORDERS).boxed().toList(),
+        orders.find().map(order -> order.getInteger("_id")).into(new ArrayList<>()));
+    assertEquals(
+        List.of(1_997, 1_993),
+        orders
+            .find(Document.parse("{kind: 1}"))
+            .sort(Document.parse("{n: -1}"))
+            .limit(2)
+            .map(order -> order.getInteger("n"))
+            .into(new ArrayList<>()));
+    assertCode(11_000, () -> orders.insertOne(new Document("n", 7)));
+    assertCode(121, () -> orders.insertOne(new Document("n", -1)));
+    assertEquals(
+        2_000,
+        of(client, "accounts")
+            .aggregate(List.of(Document.parse("{$group: {_id: 0, all: {$sum: '$sum'}}}")))
+            .first()
+            .getInteger("all"));
+  }
+
+  private static void assertPlaced(MongoClient client) {
+    MongoCollection<Document> notes = of(client, "notes");
+    notes.insertMany(
+        IntStream.range(0, 300)
+            .mapToObj(i -> new Document("_id", "{u" + i % 30 + "}" + i))
+            .toList());
+    assertEquals(
+        10,
+        notes
+            .find(new Document("_id", Pattern.compile("^\\{u7\\}")))
+            .into(new ArrayList<>())
+            .size());
+    assertCode(238, () -> notes.watch().cursor().close());
+  }
+
+  private static int pay(MongoClient client, AtomicBoolean ended) {
+    Random random = new Random(1);
+    int paid = 0;
+    try (ClientSession session = client.startSession()) {
+      for (; !ended.get(); paid++) {
+        session.withTransaction(
+            () -> {
+              for (int more : new int[] {1, -1}) {
+                of(client, "accounts")
+                    .updateOne(
+                        session,
+                        new Document("_id", random.nextInt(20)),
+                        new Document("$inc", new Document("sum", more)));
+              }
+              return of(client, "payments").insertOne(session, new Document());
+            });
+      }
+    }
+    return paid;
+  }
+}

@@ -1,0 +1,217 @@
+package dev.pinfold.bench.served;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pinfold.bench.Crew;
+import dev.pinfold.bench.InTurn;
+import dev.pinfold.bench.Report;
+import dev.pinfold.bench.Report.Goal;
+import dev.pinfold.documents.Collection;
+import dev.pinfold.documents.Database;
+import dev.pinfold.shards.Cluster;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/// Documents on shards, through the library: what a copy costs, transactions of one shard and of
+/// two against a put, and writers while a fourth node takes its share. All run on this machine,
+/// without TLS.
+record ShardsPart(Plan plan, PinSets sets, Report report) {
+  private static final int WRITERS = 64;
+  private static final int ROUNDS = 3;
+  private static final int SHARDS = 8;
+  private static final int FIRST_PORT = 12_000;
+  private static final byte[] DOCUMENT =
+      ("{\"name\":\"" + "n".repeat(200) + "\",\"size\":1}").getBytes(UTF_8);
+
+  void run() throws Exception {
+    cost();
+    List<ServerProcess> nodes = new ArrayList<>();
+    try (Cluster cluster = begin(nodes, SHARDS)) {
+      Database database = cluster.database();
+      Collection things = database.collection("things");
+      Runnable put = () -> things.put(id(), DOCUMENT);
+      List<InTurn.Way> ways =
+          List.of(
+              () -> rate(put),
+              () ->
+                  rate(
+                      () -> {
+                        String key = "{" + id() + "}";
+                        pair(database, key + "a", key + "b");
+                      }),
+              () -> rate(() -> pair(database, id(), id())));
+      InTurn.warmUp(plan.quick() ? 1 : 3, ways);
+      List<Double> rates = InTurn.medians(ROUNDS, ways);
+      ratio("two documents of one placement key / a put", rates.get(1), rates.get(0), null);
+      ratio("two documents of any shards / a put", rates.get(2), rates.get(0), null);
+      grow(cluster, nodes, put);
+    } finally {
+      nodes.forEach(ServerProcess::close);
+    }
+  }
+
+  private static String id() {
+    return Long.toHexString(ThreadLocalRandom.current().nextLong());
+  }
+
+  private static void pair(Database database, String one, String other) {
+    database.transact(
+        transaction ->
+            transaction.put("things", one, DOCUMENT) && transaction.put("things", other, DOCUMENT));
+  }
+
+  private static String address(int node) {
+    return "127.0.0.1:" + (FIRST_PORT + 100 * node);
+  }
+
+  private ServerProcess launch(int node, int shards) throws IOException {
+    String all =
+        IntStream.rangeClosed(0, Math.max(2, node))
+            .mapToObj(each -> "n" + each + "=" + address(each))
+            .collect(Collectors.joining(","));
+    return ServerProcess.launch(
+        plan,
+        sets.empty("n" + node),
+        "--set",
+        "shards.nodes=" + all,
+        "--set",
+        "shards.name=n" + node,
+        "--set",
+        "shards.initial=" + shards,
+        "--set",
+        "shards.election-timeout=2s");
+  }
+
+  private Cluster begin(List<ServerProcess> nodes, int shards) throws IOException {
+    for (int node = 0; node < 3; node++) {
+      nodes.add(launch(node, shards));
+    }
+    for (ServerProcess node : nodes) {
+      node.awaitReady();
+    }
+    return Cluster.connect(List.of(address(0)), null);
+  }
+
+  private void cost() throws Exception {
+    long[] few = idle(2);
+    long[] many = idle(14);
+    List<String> names = List.of("memory", "live heap", "threads", "open files", "processor");
+    List<String> units = List.of("KiB", "KiB", "threads", "files", "µs a second");
+    for (int i = 0; i < few.length; i++) {
+      report.figure(
+          Plan.Part.SHARDS,
+          names.get(i) + " of an idle copy",
+          0,
+          (many[i] - few[i]) / 36.0,
+          units.get(i),
+          null,
+          "42 copies against 6");
+    }
+  }
+
+  /// What three nodes take together.
+  private long[] idle(int shards) throws Exception {
+    List<ServerProcess> nodes = new ArrayList<>();
+    long[] sums = new long[5];
+    Duration span = Duration.ofSeconds(10);
+    try (Cluster _ = begin(nodes, shards)) {
+      Thread.sleep(span.multipliedBy(plan.quick() ? 1 : 3));
+      long before = nodes.stream().mapToLong(ServerProcess::processorNanos).sum();
+      Thread.sleep(span);
+      sums[4] =
+          (nodes.stream().mapToLong(ServerProcess::processorNanos).sum() - before)
+              / span.toMillis();
+      for (ServerProcess node : nodes) {
+        sums[0] += node.memoryBytes("VmRSS") >> 10;
+        sums[1] += node.liveHeapBytes() >> 10;
+        sums[2] += node.count("task");
+        sums[3] += node.count("fd");
+      }
+      return sums;
+    } finally {
+      for (ServerProcess node : nodes) {
+        node.kill();
+      }
+    }
+  }
+
+  private void grow(Cluster cluster, List<ServerProcess> nodes, Runnable put) throws Exception {
+    nodes.add(launch(3, SHARDS));
+    nodes.getLast().awaitReady();
+    rate(put);
+    report.begin();
+    double before = (rate(put) + rate(put)) / 2;
+    long start = System.nanoTime();
+    double during =
+        rate(
+            put,
+            () -> {
+              while (!(cluster.overview(0, 0).underWay() == 0
+                  && cluster.apply().steps().isEmpty())) {
+                Thread.sleep(250);
+              }
+              return true;
+            });
+    report.note(
+        "the fourth node has "
+            + cluster.overview(0, 0).nodes().getLast().copies()
+            + " copies after "
+            + (System.nanoTime() - start) / 1_000_000_000
+            + " s");
+    ratio(
+        WRITERS + " writers while a node takes its share / before",
+        during,
+        before,
+        Goal.atLeast(0.7));
+    ratio("afterwards / before", (rate(put) + rate(put)) / 2, before, null);
+  }
+
+  private double rate(Runnable write) throws IOException, InterruptedException {
+    return rate(
+        write,
+        () -> {
+          Thread.sleep(Duration.ofSeconds(plan.quick() ? 3 : 6));
+          return true;
+        });
+  }
+
+  /// Writes a second, until something is done. A write that fails ends the benchmark.
+  private static double rate(Runnable write, Callable<Boolean> meanwhile)
+      throws IOException, InterruptedException {
+    LongAdder done = new LongAdder();
+    AtomicBoolean ended = new AtomicBoolean();
+    long start = System.nanoTime();
+    Crew.run(
+        WRITERS + 1,
+        (member, crew) -> {
+          if (member == WRITERS) {
+            ended.set(meanwhile.call());
+          }
+          while (!ended.get() && !crew.hasFailed()) {
+            write.run();
+            done.increment();
+          }
+        });
+    return done.sum() * 1e9 / (double) (System.nanoTime() - start);
+  }
+
+  private void ratio(String work, double own, double other, @Nullable Goal goal) {
+    report.figure(
+        Plan.Part.SHARDS,
+        work,
+        0,
+        own / other,
+        "times",
+        goal,
+        Report.print(own) + " and " + Report.print(other) + " a second");
+  }
+}
