@@ -27,6 +27,8 @@ public abstract class DatabaseTransaction {
   /// Locks the paths that a query reads, in all documents that it may find.
   protected abstract void lockColumns(String collection, Query query);
 
+  /// Locks whole documents.
+  ///
   /// @param update whether for writing
   protected abstract void lockDocuments(String collection, Set<String> ids, boolean update);
 

@@ -92,6 +92,8 @@ public final class Importer {
     /// Those that [#encode] uses.
     NodeNames names();
 
+    /// Packs a document.
+    ///
     /// @param values receives the counts of its values
     byte[] encode(byte[] json, TypeCounts values);
 

@@ -10,6 +10,7 @@ import dev.pinfold.shards.map.Amendment;
 import dev.pinfold.shards.map.Copy;
 import dev.pinfold.shards.map.Shard;
 import dev.pinfold.shards.plan.Load;
+import java.io.File;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -44,6 +46,8 @@ final class Copies implements AutoCloseable {
     this.host = host;
   }
 
+  /// Starts, stops and deletes copies.
+  ///
   /// @param map as it is on the disk
   /// @return whether all run that should
   boolean follow(Amendment map) throws IOException {
@@ -57,7 +61,7 @@ final class Copies implements AutoCloseable {
       }
     }
     for (String name : options.volumes().names()) {
-      java.util.regex.Matcher parts = NAME.matcher(name);
+      Matcher parts = NAME.matcher(name);
       // Numbers are never given again: a map that has reached one and lacks it has removed it.
       if (!wanted.containsKey(name)
           && parts.matches()
@@ -130,8 +134,8 @@ final class Copies implements AutoCloseable {
     return running.values().stream().mapToLong(copy -> bytes(copy.directory().toFile())).sum();
   }
 
-  private static long bytes(java.io.File file) {
-    java.io.File[] inside = file.listFiles();
+  private static long bytes(File file) {
+    File[] inside = file.listFiles();
     return inside == null ? file.length() : Stream.of(inside).mapToLong(Copies::bytes).sum();
   }
 

@@ -5,6 +5,8 @@ import dev.pinfold.documents.DocumentCursor;
 import dev.pinfold.documents.ReadView;
 import dev.pinfold.documents.value.Portable;
 import dev.pinfold.documents.value.ValueReader;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -44,6 +46,8 @@ public record DocumentBackup(LongConsumer progress) {
 
   /// Says which id a document has in a copy of its database; null leaves it out.
   public interface Ids {
+    /// The id there.
+    ///
     /// @param numbers of the collections in the copy, by those in the original
     @Nullable String inCopy(String collection, String id, Map<Integer, Integer> numbers);
   }
@@ -58,7 +62,7 @@ public record DocumentBackup(LongConsumer progress) {
   private static byte[] packed(Writing writing) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (DataOutputStream out =
-        new DataOutputStream(new java.io.BufferedOutputStream(new GZIPOutputStream(bytes)))) {
+        new DataOutputStream(new BufferedOutputStream(new GZIPOutputStream(bytes)))) {
       writing.to(out);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -68,7 +72,7 @@ public record DocumentBackup(LongConsumer progress) {
 
   private static DataInputStream unpacked(Archive archive, String name) throws IOException {
     return new DataInputStream(
-        new java.io.BufferedInputStream(
+        new BufferedInputStream(
             new GZIPInputStream(new ByteArrayInputStream(archive.require(name)))));
   }
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.pinfold.bed.Commands;
 import dev.pinfold.bed.Pool;
+import dev.pinfold.documents.Collection;
 import dev.pinfold.shards.Cluster;
 import java.nio.file.Path;
 import java.util.List;
@@ -56,7 +57,7 @@ class ShardsOnZfsTest {
               "shards.datasets=hot=" + fast.name() + "/shards,cold=" + slow.name() + "/shards")) {
         Await.until("it is ready", () -> server.admin().get("/health/ready").status() == 200);
         try (Cluster cluster = Cluster.connect(List.of(ADDRESS), null)) {
-          dev.pinfold.documents.Collection things = cluster.database().collection("things");
+          Collection things = cluster.database().collection("things");
           IntStream.range(0, 50).forEach(i -> things.put("d" + i, "{}".getBytes(UTF_8)));
           PinfoldCommand.run(
                   "cluster",

@@ -11,9 +11,13 @@ public interface Shards {
   /// All nodes, and shards from an id on.
   Consumer<JsonWriter> status(int from, int limit);
 
+  /// What should be moved, split and merged now.
+  ///
   /// @param begin whether its steps are begun too
   Consumer<JsonWriter> plan(boolean begin);
 
+  /// Begins to split a shard.
+  ///
   /// @param tier of the new shard; null for the same
   Consumer<JsonWriter> split(int shard, @Nullable String tier);
 

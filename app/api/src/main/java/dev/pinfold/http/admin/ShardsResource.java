@@ -29,7 +29,7 @@ record ShardsResource(Supplier<@Nullable Shards> shards, Audit audit) {
   }
 
   private static void answer(Exchange exchange, Consumer<JsonWriter> answer) {
-    exchange.json(Json.document(answer::accept));
+    exchange.json(Json.document(answer));
   }
 
   void status(Exchange exchange) {

@@ -42,6 +42,8 @@ final class ContentCommands {
       return node.overrides();
     }
 
+    /// Does the work.
+    ///
     /// @return what is said of the result
     abstract String run(NodeConfig config, Database shards, DocumentBackup backup);
 

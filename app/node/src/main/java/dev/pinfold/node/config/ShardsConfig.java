@@ -17,7 +17,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -77,13 +76,13 @@ public record ShardsConfig(
                 self.name(),
                 address.host(),
                 address.port(),
-                Objects.requireNonNullElse(reader.get(ShardsSettings.REGION), ""),
-                Objects.requireNonNullElse(reader.get(ShardsSettings.ZONE), address.host()),
-                Objects.requireNonNullElse(reader.get(ShardsSettings.CAPACITY), 0L),
+                or(reader, ShardsSettings.REGION, ""),
+                or(reader, ShardsSettings.ZONE, address.host()),
+                or(reader, ShardsSettings.CAPACITY, 0L),
                 reader.get(ShardsSettings.COPIES_MAX).intValue(),
                 false,
                 false),
-            Objects.requireNonNullElse(reader.get(ShardsSettings.LISTEN), address.host()),
+            or(reader, ShardsSettings.LISTEN, address.host()),
             tls == null ? null : new MutualTls(tls),
             datasets(reader),
             reader.get(ShardsSettings.COPY_MEMORY),
@@ -97,6 +96,11 @@ public record ShardsConfig(
             steering(reader, nodes));
     config.check(reader, nodes);
     return config;
+  }
+
+  private static <T> T or(ConfigReader reader, Setting<@Nullable T> setting, T otherwise) {
+    T given = reader.get(setting);
+    return given == null ? otherwise : given;
   }
 
   private static Map<Tier, String> datasets(ConfigReader reader) {
@@ -131,8 +135,7 @@ public record ShardsConfig(
             .sorted(Comparator.comparing(MemberAddress::name))
             .map(node -> node.address().toString())
             .toList(),
-        Objects.requireNonNullElse(reader.get(ShardsSettings.INITIAL), 2L * nodes.size())
-            .intValue(),
+        or(reader, ShardsSettings.INITIAL, 2L * nodes.size()).intValue(),
         FIRST_TIER,
         policy,
         reader.get(ShardsSettings.BALANCE),

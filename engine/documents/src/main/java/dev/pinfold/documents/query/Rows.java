@@ -35,6 +35,12 @@ public final class Rows implements AutoCloseable {
     return results.row();
   }
 
+  /// The names by which [Row#packed] is read. On shards they are not those of the collection's
+  /// schema.
+  public NodeNames names() {
+    return source.names();
+  }
+
   /// The current document as JSON, without its id.
   public byte[] json() {
     return JsonWriter.toJson(row().packed(), 0, NodeNames.ROOT, source.names());

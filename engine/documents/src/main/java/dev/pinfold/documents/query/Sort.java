@@ -62,7 +62,7 @@ public record Sort(List<Field> fields) {
   private static final int BORDER = 0x04;
 
   /// The sort key of a document: it compares as the documents do, whatever follows it.
-  byte[] keyOf(String id, byte[] packed, NodeNames names) {
+  public byte[] keyOf(String id, byte[] packed, NodeNames names) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     for (Field field : fields) {
       int flip = field.descending() ? 0xFF : 0;

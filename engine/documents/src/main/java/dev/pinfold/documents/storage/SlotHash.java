@@ -35,6 +35,8 @@ public record SlotHash(long k0, long k1, boolean placed) {
     return (placed ? key.put((byte) 1) : key).array();
   }
 
+  /// The slot of an id.
+  ///
   /// @param id in UTF-8
   public int slot(byte[] id) {
     int end = keyEnd(id);

@@ -15,9 +15,13 @@ import dev.pinfold.documents.IndexOptions;
 import dev.pinfold.documents.Page;
 import dev.pinfold.documents.ReadView;
 import dev.pinfold.documents.transaction.Durability;
+import dev.pinfold.documents.value.Packed;
 import dev.pinfold.documents.value.Path;
+import dev.pinfold.documents.value.Portable;
+import dev.pinfold.documents.value.ValueReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -56,9 +60,12 @@ class IndexedAnswersTest {
         Database.open(directory.resolve("db"), DatabaseOptions.DEFAULT.with(Durability.BUFFERED));
     plain = database.collection("plain");
     indexed = database.collection("indexed");
+    Map<String, ValueReader> fillers = new HashMap<>();
     for (int i = 0; i < FILLERS; i++) {
-      put("filler" + i, "{}");
+      fillers.put("filler" + i, Portable.reader(Packed.emptyObject()));
     }
+    plain.copy(fillers);
+    indexed.copy(fillers);
   }
 
   @AfterEach
@@ -116,8 +123,7 @@ class IndexedAnswersTest {
       while (rows.next()) {
         Row row = rows.row();
         places.add(
-            HexFormat.of()
-                .formatHex(query.sort().keyOf(row.id(), row.packed(), collection.schema())));
+            HexFormat.of().formatHex(query.sort().keyOf(row.id(), row.packed(), rows.names())));
       }
     }
     return places;

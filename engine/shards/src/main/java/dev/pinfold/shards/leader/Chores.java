@@ -21,6 +21,8 @@ final class Chores {
 
   /// A piece of work, which may be done any number of times.
   interface Chore {
+    /// Does some of it.
+    ///
     /// @return whether there is more to do at once
     boolean step();
   }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -76,7 +77,7 @@ final class Decisions {
                                   .filter(all -> !all.contains(transaction))
                                   .isPresent());
             })
-        .gather(java.util.stream.Gatherers.windowFixed(DELETED_AT_ONCE))
+        .gather(Gatherers.windowFixed(DELETED_AT_ONCE))
         .forEach(
             some ->
                 office.database.transact(

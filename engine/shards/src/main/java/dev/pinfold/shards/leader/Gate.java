@@ -85,6 +85,8 @@ final class Gate {
     return closures.getLast();
   }
 
+  /// Opens it for a view.
+  ///
   /// @return whether no transaction was admitted meanwhile
   synchronized boolean open(Closure closure) {
     closures.remove(closure);

@@ -51,10 +51,10 @@ record Giving(Office office) {
     long start = System.nanoTime();
     Orders orders = office.orders();
     boolean sealed =
-        orders != null && orders.isFenced()
-            ? office.chores.await(
-                () -> office.isSealedFor(follow.transfer()), Duration.ofMillis(50))
-            : false;
+        orders != null
+            && orders.isFenced()
+            && office.chores.await(
+                () -> office.isSealedFor(follow.transfer()), Duration.ofMillis(50));
     List<CommittedChanges> commits = office.database.changes(follow.after(), DOCUMENTS_MAX);
     Map<Map.Entry<Integer, String>, Reply.Moved> found = new LinkedHashMap<>();
     long reached = follow.after();

@@ -1,6 +1,7 @@
 package dev.pinfold.shards.leader;
 
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.documents.Collection;
 import dev.pinfold.documents.DocumentCursor;
 import dev.pinfold.documents.ReadView;
 import dev.pinfold.documents.transaction.Expiry;
@@ -167,8 +168,7 @@ public final class ShardLeader implements Leader {
         Office.PATIENCE)) {
       throw office.elsewhere("a transaction waits for its decision");
     }
-    dev.pinfold.documents.Collection collection =
-        office.database.collection(office.collection(get.collection()));
+    Collection collection = office.database.collection(office.collection(get.collection()));
     return new Reply.Done(
         get.path() == null
             ? Operations.portable(collection.read(get.id()))

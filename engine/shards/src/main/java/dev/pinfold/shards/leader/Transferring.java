@@ -53,6 +53,8 @@ record Transferring(Office office, Decisions decisions) {
       boolean pulled,
       boolean whole) {}
 
+  /// Does what is next.
+  ///
   /// @return whether there is more to do at once
   boolean step(Orders orders, Transfer transfer) {
     boolean isTarget = transfer.target() == office.id;
@@ -147,6 +149,8 @@ record Transferring(Office office, Decisions decisions) {
     return true;
   }
 
+  /// Commits documents together with the progress.
+  ///
   /// @return false if the transfer is decided by now
   private boolean write(Transfer transfer, Reply.Delivery delivery, Progress progress) {
     List<Reply.Moved> documents =

@@ -23,6 +23,8 @@ public sealed interface Event {
   /// A shard's database is made.
   record Founded(int shard) implements Event {}
 
+  /// A node is to get a copy.
+  ///
   /// @param replaces see [Copy]
   record AddCopy(int shard, String node, long replaces) implements Event {}
 

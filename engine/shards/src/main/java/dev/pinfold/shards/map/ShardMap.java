@@ -15,8 +15,8 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,13 +29,13 @@ public final class ShardMap {
   /// Who has missed more amendments is given the whole map.
   private static final int RECENT_MAX = 1_000;
 
-  private final SortedMap<String, Node> nodes = new TreeMap<>();
+  private final Map<String, Node> nodes = new TreeMap<>();
   private final Map<Integer, Shard> shards = new LinkedHashMap<>();
   private final NavigableMap<Integer, Shard> byFirstSlot = new TreeMap<>();
   private final Map<String, Map<Integer, Shard>> byNode = new HashMap<>();
   private final Map<Long, Transfer> transfers = new LinkedHashMap<>();
   private final Map<Integer, Transfer> transferOf = new HashMap<>();
-  private final SortedMap<Integer, Listing> listings = new TreeMap<>();
+  private final Map<Integer, Listing> listings = new TreeMap<>();
   private final Map<String, Listing> byName = new HashMap<>();
   private final ArrayDeque<Amendment> recent = new ArrayDeque<>();
   private Header header = Header.NONE;
@@ -133,8 +133,9 @@ public final class ShardMap {
 
   /// Waits until it is behind an epoch, or for so long.
   public synchronized void awaitAfter(long epoch, Duration patience) throws InterruptedException {
-    if (header.epoch() <= epoch) {
-      wait(patience.toMillis());
+    long end = System.nanoTime() + patience.toNanos();
+    while (header.epoch() <= epoch && end - System.nanoTime() > 0) {
+      TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
     }
   }
 

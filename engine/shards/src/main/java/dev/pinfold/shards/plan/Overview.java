@@ -26,6 +26,8 @@ public record Overview(
     Map<String, String> alerts) {
   public static final List<String> ALERTS = List.of("node", "copies", "leader", "room");
 
+  /// A node.
+  ///
   /// @param up whether it was heard in the last seconds
   /// @param bytes of the shards that it has copies of
   public record NodeSeen(Node node, boolean up, int copies, long bytes) {
@@ -41,6 +43,8 @@ public record Overview(
     }
   }
 
+  /// A shard.
+  ///
   /// @param leader the node; null if none has reported
   public record ShardSeen(
       Shard shard, @Nullable String leader, @Nullable Load load, @Nullable Transfer transfer) {

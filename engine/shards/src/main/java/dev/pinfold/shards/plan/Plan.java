@@ -22,6 +22,8 @@ public record Plan(List<Step> steps, List<String> stuck) {
     ORDER
   }
 
+  /// A step.
+  ///
   /// @param text what it does, in words
   /// @param bytes that are sent for it
   public record Step(Reason reason, int shard, String text, long bytes, Event event) {}

@@ -10,6 +10,7 @@ import dev.pinfold.shards.map.Slots;
 import dev.pinfold.shards.map.Transfer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -117,7 +118,7 @@ public final class Planner {
     for (int i = 0; i < count; i++) {
       long weight = policy.copies() * Policy.COPY_BYTES;
       Sites.Region home =
-          java.util.Collections.min(
+          Collections.min(
               sites.homes(), Comparator.comparingDouble(region -> region.fillWith(weight)));
       home.weight += weight;
       List<String> nodes = new ArrayList<>(require(layout(home, Policy.COPY_BYTES, false)).nodes());
@@ -151,6 +152,8 @@ public final class Planner {
     return placed;
   }
 
+  /// The steps that can be begun now.
+  ///
   /// @param wanted the reasons for which steps are taken
   public Plan plan(Set<Plan.Reason> wanted) {
     List<Shard> misplaced =
@@ -327,7 +330,7 @@ public final class Planner {
               : Integer.MAX_VALUE;
         };
     Copy worst =
-        java.util.Collections.max(
+        Collections.max(
             shard.copies(),
             Comparator.comparingLong(crowd)
                 .thenComparingDouble(copy -> sites.of(copy.node()).fill()));
@@ -387,8 +390,7 @@ public final class Planner {
       return Plan.Reason.SIZE;
     }
     // If nearly all requests are for one document, no split would ever divide them.
-    return load.rate() >= policy.hotRate()
-            && java.util.Collections.max(load.rates()) < 0.9 * load.rate()
+    return load.rate() >= policy.hotRate() && Collections.max(load.rates()) < 0.9 * load.rate()
         ? Plan.Reason.HEAT
         : null;
   }
@@ -558,8 +560,7 @@ public final class Planner {
         continue;
       }
       Sites.Region to =
-          java.util.Collections.min(
-              homes, Comparator.comparingDouble(region -> region.fillWith(weight)));
+          Collections.min(homes, Comparator.comparingDouble(region -> region.fillWith(weight)));
       if (to.fillWith(weight) < Math.min(mean, from.fillWith(0) * (1 - policy.leastGain()))) {
         from.weight -= weight;
         to.weight += weight;

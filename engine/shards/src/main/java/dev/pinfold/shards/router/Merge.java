@@ -7,6 +7,7 @@ import dev.pinfold.shards.wire.Reply;
 import dev.pinfold.shards.wire.Request;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -29,6 +30,8 @@ final class Merge implements AutoCloseable {
 
   /// What is read.
   interface Scan {
+    /// What the shards are asked for.
+    ///
     /// @param order that the rows of a query are to come in; null leaves it to each shard
     /// @param behind the place of the last item; empty for the beginning
     Request.Scan from(@Nullable Order order, byte[] behind);
@@ -131,7 +134,7 @@ final class Merge implements AutoCloseable {
   /// An index costs a small shard little, while doing without may cost a large one much.
   private List<Reply.Batch> agree(List<Leg> legs, List<Order> orders) {
     try {
-      return open(legs, java.util.Collections.max(orders, Comparator.comparingInt(Order::index)));
+      return open(legs, Collections.max(orders, Comparator.comparingInt(Order::index)));
     } catch (ProblemException e) {
       if (!e.problem().code().equals("stale_page_token") || scan.plain() == null) {
         throw e;

@@ -15,6 +15,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -179,7 +180,7 @@ public final class Router {
     if (found == null) {
       List<Node> others = new ArrayList<>(map.nodes());
       others.removeAll(holders);
-      java.util.Collections.shuffle(others);
+      Collections.shuffle(others);
       found = firstLeader(others.subList(0, Math.min(STRANGERS, others.size())), id);
     }
     if (found == null) {

@@ -267,7 +267,7 @@ final class ShardedCollection extends Collection {
         copy(last);
       }
 
-      /// All is durable when it is written.
+      // All is durable when it is written.
       @Override
       public void sync() {}
     };

@@ -12,6 +12,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingDeque;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -47,8 +48,7 @@ public final class Connections implements AutoCloseable {
   }
 
   private Deque<Link> idle(String address) {
-    return idle.computeIfAbsent(
-        address, _ -> new java.util.concurrent.LinkedBlockingDeque<>(IDLE_MAX));
+    return idle.computeIfAbsent(address, _ -> new LinkedBlockingDeque<>(IDLE_MAX));
   }
 
   void keep(String address, Link link) {

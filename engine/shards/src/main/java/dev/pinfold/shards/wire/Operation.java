@@ -24,6 +24,8 @@ public sealed interface Operation {
   /// An access to a path of a document, or to what a query may match.
   record Wanted(int collection, String id, String path, boolean writes, byte @Nullable [] query) {}
 
+  /// Reads under a lock.
+  ///
   /// @param path null for the whole document in its portable form
   record Fetch(int collection, String id, @Nullable String path) implements OnDocument {}
 

@@ -37,6 +37,8 @@ public final class Reply {
     }
   }
 
+  /// A shard has followed a catalog.
+  ///
   /// @param failures why indexes cannot be built, by their ids
   public record Synced(Map<Integer, Problem> failures) {}
 

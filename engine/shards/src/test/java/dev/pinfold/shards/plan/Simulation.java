@@ -14,7 +14,9 @@ import dev.pinfold.shards.map.ShardMap;
 import dev.pinfold.shards.map.Slots;
 import dev.pinfold.shards.map.Transfer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.DoubleSummaryStatistics;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -110,8 +112,8 @@ final class Simulation {
             shard,
             map.shard(shard).slots(),
             0,
-            java.util.Collections.nCopies(Load.PARTS, size / Load.PARTS),
-            java.util.Collections.nCopies(Load.PARTS, 0.0),
+            Collections.nCopies(Load.PARTS, size / Load.PARTS),
+            Collections.nCopies(Load.PARTS, 0.0),
             0));
   }
 
@@ -337,7 +339,7 @@ final class Simulation {
   }
 
   /// Of the nodes that run.
-  java.util.DoubleSummaryStatistics fills() {
+  DoubleSummaryStatistics fills() {
     return map.nodes().stream()
         .filter(Node::isUsable)
         .mapToDouble(node -> bytesOn(node.name()) / CAPACITY)

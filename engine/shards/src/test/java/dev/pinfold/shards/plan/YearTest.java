@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.shards.map.Node;
 import dev.pinfold.shards.wire.Json;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -128,7 +129,7 @@ class YearTest {
                 .forEach(node -> simulation.outage(node.name(), 60 * Simulation.MINUTE)));
     simulation.at(
         start + 180 * Simulation.DAY,
-        () -> simulation.grow(java.util.Collections.nCopies(nodes * 3 / 100, "oceania")));
+        () -> simulation.grow(Collections.nCopies(nodes * 3 / 100, "oceania")));
     simulation.run(367 * Simulation.DAY);
     double all = simulation.bytes.values().stream().mapToDouble(bytes -> bytes).sum();
     double moved = all - simulation.bytes.get(Plan.Reason.SIZE);

@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.stream.Gatherers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -132,7 +133,7 @@ class ShardedHistoriesTest {
         "shards are idle",
         () -> {
           nodes.owners().stream()
-              .gather(java.util.stream.Gatherers.windowSliding(count))
+              .gather(Gatherers.windowSliding(count))
               .filter(some -> some.stream().allMatch(seen -> seen.transfer() == null))
               .max(
                   Comparator.comparingLong(

@@ -12,6 +12,7 @@ import dev.pinfold.documents.value.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -70,12 +71,12 @@ final class Accounts implements AutoCloseable {
 
   /// Fails if any transfer has.
   @Override
-  public void close() throws java.util.concurrent.ExecutionException {
+  public void close() throws ExecutionException {
     closed = true;
     threads.close();
     for (Future<?> writer : writers) {
       if (writer.state() == Future.State.FAILED) {
-        throw new java.util.concurrent.ExecutionException(writer.exceptionNow());
+        throw new ExecutionException(writer.exceptionNow());
       }
     }
   }

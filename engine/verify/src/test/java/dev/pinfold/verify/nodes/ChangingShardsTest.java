@@ -25,6 +25,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -150,7 +151,7 @@ class ChangingShardsTest {
       nodes.await(
           "all is even",
           () -> nodes.overview().underWay() == 0 && nodes.cluster().apply().steps().isEmpty());
-      java.util.IntSummaryStatistics copies =
+      IntSummaryStatistics copies =
           nodes.overview().nodes().stream().mapToInt(Overview.NodeSeen::copies).summaryStatistics();
       assertTrue(copies.getMax() - copies.getMin() <= 1, copies::toString);
       nodes.cluster().drain("n0", true);

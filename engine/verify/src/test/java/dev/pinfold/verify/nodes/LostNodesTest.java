@@ -32,6 +32,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Coordinators, leaders and disks are lost, and nodes fill up.
 @Tag("shards")
@@ -65,13 +67,8 @@ class LostNodesTest {
 
   /// The test is the coordinator, and ends when one shard is prepared, and the other has decided or
   /// not.
-  @org.junit.jupiter.params.ParameterizedTest
-  @org.junit.jupiter.params.provider.CsvSource({
-    "false, false",
-    "true, false",
-    "false, true",
-    "true, true"
-  })
+  @ParameterizedTest
+  @CsvSource({"false, false", "true, false", "false, true", "true, true"})
   void aPreparedShardLearnsTheDecision(boolean decided, boolean killed) {
     things.put("any", OLD);
     ShardMap map = new ShardMap();
