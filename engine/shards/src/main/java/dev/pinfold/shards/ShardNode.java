@@ -200,9 +200,8 @@ public final class ShardNode implements AutoCloseable {
     if (map.epoch() == 0) {
       findCluster();
     }
-    if (!joined
-        || map.node(options.self().name())
-            == null) { // One that was forgotten while it ran had been drained.
+    if (!joined || map.node(options.self().name()) == null) {
+      // One that was forgotten while it ran had been drained.
       router.amend(new Event.Join(options.self().with(joined, false)));
       joined = true;
     }

@@ -18,7 +18,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /// What a database has at one moment, beside its documents.
 ///
@@ -91,8 +90,10 @@ record Contents(List<Described> collections, Map<String, Long> counters) {
       for (Map.Entry<IndexDefinition, IndexRule> index : each.indexes().entrySet()) {
         Duration lifetime = index.getValue().lifetime();
         out.writeUTF(index.getKey().name());
-        out.writeUTF(
-            index.getKey().paths().stream().map(Path::toString).collect(Collectors.joining("\n")));
+        out.writeInt(index.getKey().paths().size());
+        for (Path path : index.getKey().paths()) {
+          out.writeUTF(path.toString());
+        }
         out.writeBoolean(index.getKey().sparse());
         out.writeBoolean(index.getValue().unique());
         out.writeLong(lifetime == null ? -1 : lifetime.toMillis());
@@ -118,9 +119,12 @@ record Contents(List<Described> collections, Map<String, Long> counters) {
     for (int left = in.readInt(); left > 0; left--) {
       Described each = new Described(in.readUTF(), in.readInt(), new LinkedHashMap<>());
       for (int indexes = in.readInt(); indexes > 0; indexes--) {
-        IndexDefinition index =
-            new IndexDefinition(
-                0, in.readUTF(), in.readUTF().lines().map(Path::parse).toList(), in.readBoolean());
+        String name = in.readUTF();
+        List<Path> paths = new ArrayList<>();
+        for (int count = in.readInt(); count > 0; count--) {
+          paths.add(Path.parse(in.readUTF()));
+        }
+        IndexDefinition index = new IndexDefinition(0, name, paths, in.readBoolean());
         boolean unique = in.readBoolean();
         long lifetime = in.readLong();
         each.indexes()

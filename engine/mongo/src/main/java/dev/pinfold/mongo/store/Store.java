@@ -136,8 +136,8 @@ public final class Store {
         access,
         durability,
         transaction -> {
-          if (receipt != null
-              && database.isSharded()) { // A driver may send a write again to another server.
+          if (receipt != null && database.isSharded()) {
+            // A driver may send a write again to another server.
             BsonDocument last = receipts.get(transaction, receipt.session());
             Code.INCOMPLETE_TRANSACTION_HISTORY.unless(
                 last == null || last.getInt64("n").getValue() < receipt.number(),

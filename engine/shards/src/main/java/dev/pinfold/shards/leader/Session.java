@@ -115,10 +115,8 @@ final class Session {
         locked.run();
         session.resolve();
         return;
-      } catch (
-          Restart
-              _) { // A wider schema has made its locks coarser than they were: another one has to
-        // end first.
+      } catch (Restart _) {
+        // A wider schema has made its locks coarser than they were: another one has to end first.
         LockSupport.parkNanos(LOOK.toNanos());
       } finally {
         session.end();
@@ -379,9 +377,9 @@ final class Session {
     }
     ended = true;
     cursors.close();
-    if (promise
-        != null) { // Its locks must not be free while it is undecided, so nothing is served until
-      // the next leader has them.
+    if (promise != null) {
+      // Its locks must not be free while it is undecided: nothing is served until a leader has
+      // them.
       office.close("a prepared transaction has failed");
     }
     held.close();

@@ -229,9 +229,8 @@ final class Coordinator implements Reach, AutoCloseable {
     ended = true;
     try {
       send(prepared, _ -> new Request.Commit(null), Boolean.class, () -> {});
-    } catch (
-        ProblemException
-            e) { // That shard learns the decision by itself, and has readers wait until then.
+    } catch (ProblemException e) {
+      // That shard learns the decision by itself, and has readers wait until then.
       LOG.log(
           System.Logger.Level.DEBUG,
           () -> "a shard was not told that " + id + " is committed: " + e);
