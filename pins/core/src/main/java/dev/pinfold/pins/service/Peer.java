@@ -23,9 +23,25 @@ public record Peer(
     Instant seen,
     Instant joined) {
 
+  /// Which ids there are, in words. They stand in keys and paths.
+  public static final String IDS = "1 to 128 letters, digits, '.', ':', '_' or '-'";
+
+  private static final int ID_CHARS_MAX = 128;
+
   public Peer {
     ipfsAddresses = List.copyOf(ipfsAddresses);
     tags = Map.copyOf(tags);
+  }
+
+  /// Whether a peer can have this id. A pattern is too slow for every line of an import.
+  public static boolean isId(String id) {
+    for (int i = 0; i < id.length(); i++) {
+      char c = id.charAt(i);
+      if (c >= 0x80 || !(Character.isLetterOrDigit(c) || "._:-".indexOf(c) >= 0)) {
+        return false;
+      }
+    }
+    return !id.isEmpty() && id.length() <= ID_CHARS_MAX;
   }
 
   Peer seen(Instant now) {

@@ -23,7 +23,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +45,6 @@ public final class Peers {
   /// The most peers.
   public static final int PEERS_MAX = 10_000;
 
-  private static final Pattern ID = Pattern.compile("[A-Za-z0-9.:_-]{1,128}");
   private static final JsonMapper JSON = new JsonMapper();
 
   private final Registry registry;
@@ -185,12 +183,9 @@ public final class Peers {
   /// @throws ProblemException `too_many_peers`, `invalid_peer`, and `peer_removed` if the peer was
   ///     removed and its agent has not been started again since
   public synchronized boolean heartbeat(Peer told, String session) {
-    if (!ID.matcher(told.id()).matches()) {
+    if (!Peer.isId(told.id())) {
       throw new ProblemException(
-          Problem.of(
-                  Problem.Kind.INVALID,
-                  "invalid_peer",
-                  "a peer's id has 1 to 128 letters, digits, '.', ':', '_' or '-'")
+          Problem.of(Problem.Kind.INVALID, "invalid_peer", "a peer's id has " + Peer.IDS)
               .with("peer", told.id()));
     }
     Instant now = clock.instant();
