@@ -123,7 +123,7 @@
     <!-- A tag names the part of the tests that a class or method belongs to; those without one run in every build:
          docs/testing.md. -->
     <tests.groups />
-    <tests.excludedGroups>backups,console,contracts,daemons,drivers,feeds,histories,kills,long,members,models,nodes,packages,shards</tests.excludedGroups>
+    <tests.excludedGroups>backups,console,contracts,daemons,drivers,feeds,histories,imports,kills,long,members,models,nodes,packages,shards</tests.excludedGroups>
     <surefire.excludeJUnit5Engines>zfs-guest</surefire.excludeJUnit5Engines>
 
     <!-- A fuzz test replays its stored inputs in the build. Without hooks it leaves the classes of other tests alone. -->

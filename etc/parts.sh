@@ -7,7 +7,7 @@
 # All that run tests but the one for guests with ZFS, which modules without such tests do not have.
 readonly OTHER_ENGINES=junit-jupiter,jqwik,archunit
 
-readonly PARTS=(lengths contracts nodes members shards kills daemons backups feeds drivers console models histories packages zfs long)
+readonly PARTS=(lengths contracts nodes members shards kills imports daemons backups feeds drivers console models histories packages zfs long)
 
 # What the sources are, uncommitted changes included: a part that passed on the same need not run again.
 source_id() {

@@ -211,6 +211,7 @@ class ImportExportTest {
   }
 
   @Test
+  @Tag("imports")
   void anExportCanBeImportedElsewhere() throws Exception {
     List<Line> lines = lines();
     Path first = directory.resolve("first.json");
@@ -233,6 +234,7 @@ class ImportExportTest {
   }
 
   @Test
+  @Tag("imports")
   void documentsMayBePrettyPrintedAndCompressed() throws Exception {
     List<Line> lines = lines().subList(0, 200);
     Path pretty = directory.resolve("pretty.json.gz");
@@ -249,6 +251,7 @@ class ImportExportTest {
   }
 
   @Test
+  @Tag("imports")
   void whatIsRefusedIsToldWithItsReason() throws Exception {
     List<Line> lines = lines().subList(0, 30);
     List<String> bad =
@@ -292,6 +295,7 @@ class ImportExportTest {
   }
 
   @Test
+  @Tag("imports")
   void aFileOfWhichAllIsRefusedIsReadToItsEnd() throws Exception {
     // Their reasons are more than connections hold while nobody reads.
     Path file =
@@ -307,6 +311,7 @@ class ImportExportTest {
   }
 
   @Test
+  @Tag("imports")
   void ofAFileThatWasCutAllThatIsWholeIsImported() throws Exception {
     List<Line> lines = lines().subList(0, 100);
     String text = Files.readString(file("whole.json", lines));
@@ -413,6 +418,7 @@ class ImportExportTest {
   }
 
   @Test
+  @Tag("imports")
   void aFileWithoutPinsIsAMistakeAndStopsNoOther() throws Exception {
     Path empty = Files.writeString(directory.resolve("empty.json"), "");
     Path list = Files.writeString(directory.resolve("list.txt"), cid("one") + " recursive\n");
@@ -437,6 +443,7 @@ class ImportExportTest {
   }
 
   @Test
+  @Tag("imports")
   void aClusterIsTakenOverWhileBothAreUsed() throws Exception {
     Path errors = directory.resolve("errors.txt");
     Path output = directory.resolve("output.txt");
@@ -496,6 +503,7 @@ class ImportExportTest {
   }
 
   @Test
+  @Tag("imports")
   void aClusterThatHasLostItsPinsTakesNoneAwayHere() throws Exception {
     try (ServerProcess old = server("lost");
         ServerProcess server = server("kept")) {
@@ -512,6 +520,7 @@ class ImportExportTest {
   }
 
   @Test
+  @Tag("imports")
   void optionsOverrideTheFile() throws Exception {
     List<Line> lines = lines().subList(0, 20);
     try (ServerProcess server = server("options")) {
