@@ -109,7 +109,7 @@ final class ContentCommands {
       footer = {
         "",
         "Example:",
-        "  pinfold cluster backup --config pinfold.yaml --to s3://backups/documents --keep 7",
+        "  pinfold cluster backup --config pinfold.yaml --to s3://backups/docs --keep 7",
         "It is encrypted with backup.key-file, if the configuration has one."
       })
   static final class Backup extends OnShards {
@@ -158,7 +158,7 @@ final class ContentCommands {
       footer = {
         "",
         "Example:",
-        "  pinfold cluster restore --config pinfold.yaml --from s3://backups/documents",
+        "  pinfold cluster restore --config pinfold.yaml --from s3://backups/docs",
         "The cluster may have other nodes and shards than the one that was saved."
       })
   static final class Restore extends Filling {

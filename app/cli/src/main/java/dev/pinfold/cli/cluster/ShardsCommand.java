@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
       "",
       "Examples:",
       "  NODES=one=127.0.0.1:9200,two=127.0.0.1:9300,three=127.0.0.1:9400",
-      "  pinfold serve --set shards.nodes=$NODES --set shards.name=one --set mongodb.enabled=true",
+      "  pinfold serve --set shards.nodes=$NODES --set shards.name=one",
       "  pinfold cluster shards",
       "  pinfold cluster shards --nodes",
       "It ends with 1 if there is an alert."
