@@ -29,6 +29,7 @@ tell_progress() {
 build_command() {
   local log=$target/build.log modules=("${poms[@]#"$root/"}")
   require_tools jdk maven
+  mkdir -p "$target"
   say 'building the command: once, and after a change of the sources'
   # Standard output belongs to the command that follows. Threads: two modules at a time need each other least. The compiler
   # of a build that takes seconds does not earn back what optimizing itself costs.
