@@ -110,6 +110,9 @@ public final class Rules {
 
   private static void begin(Draft draft, Event.Begin begin) {
     int count = draft.lastShard == 0 ? begin.shards().size() : 0;
+    if (count > 0) {
+      change(draft, Shard.DIRECTORY, directory -> directory.changedAt(draft.now));
+    }
     for (int i = 0; i < count; i++) {
       draft.shards.add(
           newShard(

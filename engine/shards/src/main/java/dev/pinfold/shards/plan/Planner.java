@@ -479,9 +479,14 @@ public final class Planner {
 
   private boolean isCold(Shard shard) {
     Load load = load(shard);
+    // One of the first shards may move at once, but is not merged before it could fill.
+    long since =
+        (shard.changed() == 0 ? Objects.requireNonNull(map.shard(Shard.DIRECTORY)) : shard)
+            .changed();
     return load != null
         && load.rate() < policy.hotRate() / 8
-        && isAtRest(shard, policy.mergePause());
+        && now - since >= policy.mergePause().toMillis()
+        && isAtRest(shard, Duration.ZERO);
   }
 
   // ---- balance

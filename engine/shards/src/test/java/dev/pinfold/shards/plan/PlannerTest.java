@@ -61,6 +61,15 @@ class PlannerTest {
   }
 
   @Test
+  void theFirstShardsHaveADayToFill() {
+    Simulation simulation = new Simulation(1, Policy.DEFAULT, Map.of("r", 3), 16);
+    simulation.run(Simulation.DAY / 2);
+    assertEquals(16, simulation.map.owners().size());
+    simulation.run(Simulation.DAY);
+    assertEquals(Plan.Reason.MERGE, plan(simulation).steps().getFirst().reason());
+  }
+
+  @Test
   void whatIsSplitIsMergedOnlyFarBelowAndLater() {
     Simulation simulation = settled(3, 8, 20 * GIB);
     simulation.measure(1, 33 * GIB);
