@@ -27,6 +27,7 @@ class DebianPackageTest {
       cd /
       export PINFOLD_CLUSTER_LISTEN=127.0.0.1:0 PINFOLD_PINNING_LISTEN=127.0.0.1:0 PINFOLD_ADMIN_LISTEN=127.0.0.1:0
       command=$(sed -n 's/^ExecStart=//p' /usr/lib/systemd/system/pinfold.service)
+      : >/tmp/out
       setpriv --reuid pinfold --regid pinfold --init-groups $command --instant-peers 1 >/tmp/out 2>/tmp/err &
       echo $! >/tmp/pid
       until grep -q 'IPFS Cluster API' /tmp/out; do kill -0 $(</tmp/pid) || { cat /tmp/err; exit 1; }; sleep 0.1; done
