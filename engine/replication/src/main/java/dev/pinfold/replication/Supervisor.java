@@ -218,6 +218,9 @@ final class Supervisor implements AutoCloseable {
 
   private void tell(Report.State state, String reason) {
     absence = new Absence(state, reason);
+    if (state == Report.State.REMOVED && tenant.keepsMembers()) {
+      return;
+    }
     seldom.say(
         reason,
         _ ->

@@ -13,4 +13,9 @@ public interface Tenant {
 
   /// Answers a link that the tenant of another member has opened by [Member#open].
   void answer(Link link);
+
+  /// Whether it adds and removes members itself. Then one that is not listed needs no operator.
+  default boolean keepsMembers() {
+    return false;
+  }
 }

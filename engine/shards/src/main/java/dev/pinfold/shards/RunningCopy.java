@@ -74,6 +74,11 @@ final class RunningCopy implements Tenant, AutoCloseable {
     }
   }
 
+  @Override
+  public boolean keepsMembers() {
+    return true;
+  }
+
   int shard() {
     return shard;
   }

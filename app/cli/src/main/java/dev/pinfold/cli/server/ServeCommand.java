@@ -98,6 +98,10 @@ public final class ServeCommand implements Callable<Integer> {
     return failure;
   }
 
+  private static String shown(URI api) {
+    return api.isOpaque() ? "disabled" : api.toString();
+  }
+
   static void announce(Server server, Output output) {
     URI proxy = server.proxyUri();
     if (output.isJson()) {
@@ -123,10 +127,10 @@ public final class ServeCommand implements Callable<Integer> {
               : "Member "
                   + server.member()
                   + " listens; \"pinfold cluster status\" tells how all are.");
-      output.line("  IPFS Cluster API      " + server.clusterUri());
-      output.line("  Pinning Service API   " + server.pinningUri());
-      output.line("  Pinfold's own API     " + server.adminUri());
-      output.line("  Console in a browser  " + server.adminUri());
+      output.line("  IPFS Cluster API      " + shown(server.clusterUri()));
+      output.line("  Pinning Service API   " + shown(server.pinningUri()));
+      output.line("  Pinfold's own API     " + shown(server.adminUri()));
+      output.line("  Console in a browser  " + shown(server.adminUri()));
       if (proxy != null) {
         output.line("  IPFS proxy            " + proxy);
       }
