@@ -147,7 +147,8 @@ record ShardsPart(Plan plan, PinSets sets, Report report) {
   private void grow(Cluster cluster, List<ServerProcess> nodes, Runnable put) throws Exception {
     nodes.add(launch(3, SHARDS));
     nodes.getLast().awaitReady();
-    rate(put);
+    InTurn.Way puts = () -> rate(put);
+    InTurn.warmUpWhileCold(plan.quick() ? 1 : 30, List.of(puts));
     report.begin();
     double before = (rate(put) + rate(put)) / 2;
     long start = System.nanoTime();
@@ -167,12 +168,14 @@ record ShardsPart(Plan plan, PinSets sets, Report report) {
             + " copies after "
             + (System.nanoTime() - start) / 1_000_000_000
             + " s");
+    double after = (rate(put) + rate(put)) / 2;
+    // The mean, as nodes that still get warmer would flatter it against the rate before.
     ratio(
-        WRITERS + " writers while a node takes its share / before",
+        WRITERS + " writers while a node takes its share / before and after",
         during,
-        before,
+        (before + after) / 2,
         Goal.atLeast(0.7));
-    ratio("afterwards / before", (rate(put) + rate(put)) / 2, before, null);
+    ratio("afterwards / before", after, before, null);
   }
 
   private double rate(Runnable write) throws IOException, InterruptedException {
