@@ -29,13 +29,27 @@ final class Census {
   private final long begun = System.nanoTime();
   private final Map<String, Long> heard = new ConcurrentHashMap<>();
   private final Map<String, Double> pressures = new ConcurrentHashMap<>();
-  private final Map<Integer, Integer> voters = new ConcurrentHashMap<>();
+
   private final Map<Integer, Load> loads = new ConcurrentHashMap<>();
   private final Map<Integer, Map.Entry<String, Long>> leaders = new ConcurrentHashMap<>();
+
+  /// By shard. One that nobody vouches for has too few: operators go by that before they stop a
+  /// node.
+  private final Map<Integer, Integer> voters = new ConcurrentHashMap<>();
+
+  /// The voters that each node has told last.
+  private final Map<String, Map<Integer, Integer>> counted = new ConcurrentHashMap<>();
 
   void note(Request.Heartbeat beat) {
     long now = System.nanoTime();
     heard.put(beat.node(), now);
+    Map<Integer, Integer> before = counted.put(beat.node(), beat.voters());
+    if (before != null) {
+      // It leads them no more, and may have lost its disk.
+      before.keySet().stream()
+          .filter(shard -> !beat.voters().containsKey(shard))
+          .forEach(voters::remove);
+    }
     voters.putAll(beat.voters());
     if (beat.pressure() > 0) {
       pressures.put(beat.node(), beat.pressure());
@@ -157,7 +171,7 @@ final class Census {
     alert(
         alerts,
         "copies",
-        "shards with too few copies that answer: ",
+        "shards with too few copies that are known to answer: ",
         ready.stream()
             .filter(
                 shard ->
@@ -167,7 +181,7 @@ final class Census {
                                         copy.role() == Copy.Role.VOTING && !isSilent(copy.node()))
                                 .count()
                             < wanted
-                        || voters.getOrDefault(shard.id(), wanted) < wanted)
+                        || voters.getOrDefault(shard.id(), 0) < wanted)
             .map(Shard::id));
     alert(
         alerts,

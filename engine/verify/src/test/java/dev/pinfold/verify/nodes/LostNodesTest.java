@@ -134,13 +134,22 @@ class LostNodesTest {
   @Test
   void aNodeThatHasLostItsDiskGetsAllBack() throws IOException {
     IntStream.range(0, 50).forEach(i -> things.put("kept" + i, OLD));
-    nodes.kill(0);
-    Disk.deleteTree(nodes.directory(0));
-    nodes.start(0);
+    // The next leader of the directory has heard nothing yet, and must not say that all is well.
+    Overview.ShardSeen directory = nodes.overview().shards().getFirst();
+    int lost = leader(directory);
+    int other =
+        directory.shard().copies().stream()
+            .mapToInt(copy -> Integer.parseInt(copy.node().substring(1)))
+            .filter(node -> node != lost)
+            .findFirst()
+            .orElseThrow();
+    nodes.kill(lost);
+    Disk.deleteTree(nodes.directory(lost));
+    nodes.start(lost);
     awaitCalm();
-    nodes.kill(1);
+    nodes.kill(other);
     IntStream.range(0, 50).forEach(i -> assertArrayEquals(OLD, things.get("kept" + i)));
-    nodes.start(1);
+    nodes.start(other);
   }
 
   @Test
@@ -155,7 +164,7 @@ class LostNodesTest {
           nodes.cluster().apply();
           return nodes.overview().nodes().get(2).copies() == 0;
         });
-    assertFalse(nodes.overview().alerts().containsKey("copies"));
+    nodes.await("none is missing", () -> !nodes.overview().alerts().containsKey("copies"));
     assertArrayEquals(OLD, things.get("kept"));
     nodes.start(2);
     nodes.await(
