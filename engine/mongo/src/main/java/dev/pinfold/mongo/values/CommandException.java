@@ -44,7 +44,7 @@ public final class CommandException extends RuntimeException {
       case "index_parallel_arrays" -> Code.CANNOT_INDEX_PARALLEL_ARRAYS;
       case "invalid_index" -> Code.CANNOT_CREATE_INDEX;
       case "changes_gone" -> Code.CHANGE_STREAM_HISTORY_LOST;
-      case "shard_unavailable", "outcome_unknown" -> Code.HOST_UNREACHABLE;
+      case "shard_unavailable", "outcome_unknown", "view_lost" -> Code.HOST_UNREACHABLE;
       case "disk_full" -> Code.OUT_OF_DISK_SPACE;
       case "document_too_large" -> Code.B_S_O_N_OBJECT_TOO_LARGE;
       default ->
