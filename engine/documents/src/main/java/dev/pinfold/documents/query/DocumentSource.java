@@ -45,8 +45,10 @@ public interface DocumentSource {
   RecordCursor documents(byte @Nullable [] after);
 
   /// Scans likewise, from `fromSlot` (inclusive) to `toSlot` (exclusive), what is seldom read
-  /// again.
-  RecordCursor documents(int fromSlot, int toSlot, byte @Nullable [] after);
+  /// again. Queries do not ask for it, so a source without slots can do without.
+  default RecordCursor documents(int fromSlot, int toSlot, byte @Nullable [] after) {
+    throw new UnsupportedOperationException("this source has no slots");
+  }
 
   /// Starts a query. Where the documents lie elsewhere, it goes to them.
   default Results query(Query query) {
