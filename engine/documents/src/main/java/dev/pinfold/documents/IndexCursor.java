@@ -16,14 +16,9 @@ public final class IndexCursor implements AutoCloseable {
   private byte[] entry = NONE;
   private boolean closed;
 
-  IndexCursor(
-      CollectionSource.Entries entries,
-      IndexDefinition index,
-      byte[] from,
-      byte[] to,
-      boolean down) {
+  IndexCursor(RecordCursor entries, IndexDefinition index) {
     this.index = index;
-    this.entries = entries.scan(from, to, down);
+    this.entries = entries;
   }
 
   /// Moves to the next entry; the first call moves to the first.

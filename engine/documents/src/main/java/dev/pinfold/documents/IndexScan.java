@@ -5,10 +5,15 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.index.IndexEntry;
 import dev.pinfold.documents.query.IndexDefinition;
 import dev.pinfold.documents.storage.Keys;
+import dev.pinfold.documents.storage.RecordCursor;
 import dev.pinfold.documents.transaction.Engine;
 import dev.pinfold.documents.value.OrderedKey;
+import dev.pinfold.documents.value.Path;
 import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A range scan of an index: the entries with given first values, and bounds on the next value. The
@@ -148,7 +153,48 @@ public final class IndexScan {
 
   /// Opens a cursor. It must be closed before the view is.
   public IndexCursor open() {
-    byte[] from = join(head, low);
+    return new IndexCursor(scan(low, down), index);
+  }
+
+  /// Counts entries, up to `max`, of documents that are in all scans of `with` and in none of
+  /// `without`. No document is read, and what one of `with` lacks is leapt over.
+  ///
+  /// The scans are of one collection, in any of its indexes. Each leaves the same paths free, in
+  /// the
+  /// same order, such as the time behind an owner and a tag, and behind an owner and a status.
+  public int count(int max, List<IndexScan> with, List<IndexScan> without) {
+    if (Stream.concat(with.stream(), without.stream()).anyMatch(o -> !o.free().equals(free()))) {
+      throw wrong("scans that are counted together leave the same paths free");
+    }
+    try (Intersection intersection = new Intersection()) {
+      return intersection.count(this, max, with, without);
+    }
+  }
+
+  /// The path of each value that is not fixed.
+  private List<Path> free() {
+    List<Path> paths = new ArrayList<>();
+    for (Path path : index.paths()) {
+      paths.add(path);
+      if (path.segments().getLast() instanceof Path.AnyMember) {
+        paths.add(path);
+      }
+    }
+    return paths.subList(equal, paths.size());
+  }
+
+  /// Where the fixed values end in the key of an entry.
+  int tailStart() {
+    return IndexEntry.key(index.id(), head).length;
+  }
+
+  /// The entries that have at least `tail` behind their fixed values, ascending.
+  RecordCursor fromTail(byte[] tail) {
+    return scan(Arrays.compareUnsigned(tail, low) > 0 ? tail : low, false);
+  }
+
+  private RecordCursor scan(byte[] least, boolean descending) {
+    byte[] from = join(head, least);
     byte[] to = join(head, high);
     byte[] position = behind;
     if (position != null && down) {
@@ -160,8 +206,8 @@ public final class IndexScan {
     if (Arrays.compareUnsigned(from, to) > 0) {
       to = from;
     }
-    return new IndexCursor(
-        entries, index, IndexEntry.key(index.id(), from), IndexEntry.key(index.id(), to), down);
+    return entries.scan(
+        IndexEntry.key(index.id(), from), IndexEntry.key(index.id(), to), descending);
   }
 
   private static byte[] bound(Object value) {

@@ -11,11 +11,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Chooses the index that drives a list of an owner's requests: of entries of the metadata and tags
 /// the rarest, else a whole name, else priorities that few requests have, else status and time.
+/// Statuses that few requests have come before metadata and tags.
 final class Leading {
 
   /// The most conditions, beside the first, that are looked up in an index.
@@ -23,6 +25,9 @@ final class Leading {
 
   /// How many entries show which condition is the rarest.
   private static final int LOOK_MAX = 100;
+
+  /// So many requests of a status are few: reading all of them takes as long as some pages.
+  private static final int FEW_MAX = 1_000;
 
   private Leading() {}
 
@@ -59,7 +64,7 @@ final class Leading {
   /// Entries that all requests of a query have, the newest first.
   static Newest open(ReadView view, RequestQuery query, Newest.@Nullable Place behind) {
     List<Condition> conditions = conditions(query);
-    if (!conditions.isEmpty()) {
+    if (!conditions.isEmpty() && !hasRareStatuses(view, query)) {
       Condition first = rarest(view, query.owner(), conditions);
       Newest lead = first.newest(view, query, behind);
       conditions.stream()
@@ -72,7 +77,59 @@ final class Leading {
     for (Condition each : alternatives(view, query)) {
       cursors.add(newest(each.scan(view, query.owner()), query, behind));
     }
-    return new Newest(cursors, 2, behind);
+    Newest lead = new Newest(cursors, 2, behind);
+    conditions.stream()
+        .limit(CONDITIONS_MAX)
+        .forEach(other -> lead.within(other.newest(view, query, behind)));
+    return lead;
+  }
+
+  private static boolean hasRareStatuses(ReadView view, RequestQuery query) {
+    return !query.statuses().isEmpty()
+        && requests(view, query.owner(), query.statuses()) <= FEW_MAX;
+  }
+
+  /// How many requests of an owner have one of the statuses.
+  static long requests(ReadView view, int owner, Set<PinStatus> statuses) {
+    long count = 0;
+    for (PinStatus status : statuses) {
+      count += view.counter(Counting.requests(owner, status));
+    }
+    return count;
+  }
+
+  /// Whether entries of indexes tell which requests match, without their documents.
+  static boolean isDecidedByEntries(RequestQuery query) {
+    return query.withTimes(null, null).withMetadata(Map.of()).withTags(Set.of()).isByStatus()
+        && conditions(query).stream()
+            .flatMap(condition -> condition.values().stream())
+            .allMatch(value -> RequestLists.isInEntries(value.toString()));
+  }
+
+  /// Counts up to `max` requests of a query that [#isDecidedByEntries].
+  static int count(ReadView view, RequestQuery query, int max) {
+    Set<PinStatus> wanted = statuses(query);
+    Set<PinStatus> others = EnumSet.complementOf(EnumSet.copyOf(wanted));
+    List<IndexScan> required = scans(view, query, conditions(query));
+    if (!required.isEmpty()
+        && requests(view, query.owner(), others) < requests(view, query.owner(), wanted)) {
+      return required
+          .getFirst()
+          .count(
+              max,
+              required.subList(1, required.size()),
+              scans(view, query, ofStatuses(view, query.owner(), others)));
+    }
+    int count = 0;
+    for (IndexScan status : scans(view, query, ofStatuses(view, query.owner(), wanted))) {
+      count += status.count(max - count, required, List.of());
+    }
+    return count;
+  }
+
+  private static List<IndexScan> scans(
+      ReadView view, RequestQuery query, List<Condition> conditions) {
+    return conditions.stream().map(each -> inTime(each.scan(view, query.owner()), query)).toList();
   }
 
   /// Each request of a query without other conditions has one of these.
@@ -91,9 +148,14 @@ final class Leading {
                   alternatives.add(new Condition(Indexing.BY_PRIORITY, List.of(priority.word()))));
       return alternatives;
     }
-    for (PinStatus status : statuses(query)) {
+    return ofStatuses(view, query.owner(), statuses(query));
+  }
+
+  private static List<Condition> ofStatuses(ReadView view, int owner, Set<PinStatus> statuses) {
+    List<Condition> alternatives = new ArrayList<>();
+    for (PinStatus status : statuses) {
       // The index may have to step over old entries of a status that no request has now.
-      if (view.counter(Counting.requests(query.owner(), status)) > 0) {
+      if (view.counter(Counting.requests(owner, status)) > 0) {
         alternatives.add(new Condition(Indexing.BY_STATUS, List.of(status.number())));
       }
     }
@@ -102,6 +164,11 @@ final class Leading {
 
   private static IndexCursor newest(
       IndexScan scan, RequestQuery query, Newest.@Nullable Place behind) {
+    IndexScan bounded = inTime(scan, query);
+    return (behind == null ? bounded : bounded.atMost(behind.created())).descending().open();
+  }
+
+  private static IndexScan inTime(IndexScan scan, RequestQuery query) {
     IndexScan bounded = scan;
     Instant after = query.after();
     if (after != null) {
@@ -115,10 +182,7 @@ final class Leading {
               ? bounded.lessThan(millis)
               : bounded.atMost(millis);
     }
-    if (behind != null) {
-      bounded = bounded.atMost(behind.created());
-    }
-    return bounded.descending().open();
+    return bounded;
   }
 
   /// The rarest condition, as far as the first entries of each show.

@@ -11,7 +11,6 @@ import dev.pinfold.documents.value.ValueReader;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
-import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.PinStore;
@@ -117,22 +116,13 @@ final class RequestLists {
   Tally count(RequestQuery asked, int max) {
     RequestQuery query = simple(asked);
     if (query.isByStatus()) {
-      long count = 0;
       try (ReadView view = database.readView()) {
-        for (PinStatus status : Leading.statuses(query)) {
-          count += view.counter(Counting.requests(query.owner(), status));
-        }
+        return new Tally(Leading.requests(view, query.owner(), Leading.statuses(query)), true);
       }
-      return new Tally(count, true);
     }
-    if (query.withTimes(null, null).isByStatus()) {
+    if (Leading.isDecidedByEntries(query)) {
       try (ReadView view = database.readView()) {
-        int count = 0;
-        try (Newest newest = Leading.open(view, query, null)) {
-          while (count <= max && newest.next() != null) {
-            count++;
-          }
-        }
+        int count = Leading.count(view, query, max == Integer.MAX_VALUE ? max : max + 1);
         return new Tally(Math.min(count, max), count <= max);
       }
     }
@@ -247,7 +237,7 @@ final class RequestLists {
   }
 
   /// True if entries contain names as long as that whole.
-  private static boolean isInEntries(String search) {
+  static boolean isInEntries(String search) {
     return DocumentPinStore.utf8(search).length <= OrderedKey.TEXT_BYTES_MAX;
   }
 
