@@ -57,6 +57,12 @@ launch() {
       esac
       ;;
     agent) set -- -Xmx512m -Djdk.virtualThreadScheduler.parallelism=16 "$@" ;;
+    load)
+      case "${PINFOLD_JAVA_OPTS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
+        *-XX:+Use*GC* | *-Xm* | *HeapSize* | *RAM* | *@* | *OptionsFile* | *Flags=*) ;;
+        *) set -- -XX:+UseParallelGC -Xms768m -Xmn384m "$@" ;;
+      esac
+      ;;
     import | export | restore | backup | migrate | events | db | zfs) set -- -XX:+UseSerialGC "$@" ;;
     # What lives for a fraction of a second does not earn back what optimizing costs.
     *) set -- -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData "$@" ;;

@@ -8,6 +8,7 @@ import dev.pinfold.cli.client.ClusterWords;
 import dev.pinfold.cli.client.EventsCommand;
 import dev.pinfold.cli.client.ExportCommand;
 import dev.pinfold.cli.client.ImportCommand;
+import dev.pinfold.cli.client.LoadCommand;
 import dev.pinfold.cli.client.MigrateCommand;
 import dev.pinfold.cli.client.OwnerCommand;
 import dev.pinfold.cli.client.PeerCommand;
@@ -170,6 +171,7 @@ public final class Pinfold implements RootCommand, Runnable {
             .withGroup(ZfsGroup.NAME, ZfsGroup::commandLine)
             .withGroup(PinCommand.NAME, PinCommand::commandLine)
             .with("import", ImportCommand::new)
+            .with("load", LoadCommand::new)
             .with("export", ExportCommand::new)
             .with("search", SearchCommand::new)
             .with("report", ReportCommand::new)

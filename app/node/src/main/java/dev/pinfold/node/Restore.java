@@ -61,7 +61,8 @@ public final class Restore {
     }
   }
 
-  private static Closeable mount(NodeConfig config) {
+  /// Makes the volume of the data ready, if there is one.
+  static Closeable mount(NodeConfig config) {
     Volume volume = Volume.of(config);
     return volume == null ? () -> {} : VolumeWork.prepare(volume, config.data())::release;
   }

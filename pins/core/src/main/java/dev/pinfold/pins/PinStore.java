@@ -166,6 +166,13 @@ public interface PinStore extends AutoCloseable {
   /// @param intent the kind of work
   List<Pin> work(String peer, PinIntent intent, Instant now, int max);
 
+  /// Whether [#work] stays empty for a peer until a command to this very object assigns it
+  /// something:
+  /// nothing waits for its time, and nobody else writes.
+  default boolean isIdle(String peer) {
+    return false;
+  }
+
   /// Requests that expire at `by` or before, the earliest first.
   List<PinRequest> due(Instant by, int max);
 

@@ -1,17 +1,13 @@
 package dev.pinfold.cli.client;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Input;
-import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.OutputFile;
 import dev.pinfold.cli.command.Progress;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -42,48 +38,20 @@ import picocli.CommandLine.Parameters;
           + " or",
       "zip, or not. A pin of an export replaces the one that is there; other lists know less of a",
       "pin, and leave those alone that are there. So an import can be given again. After an",
-      "interruption it goes on with --skip N, which the last message names."
+      "interruption it goes on with --skip N, which the last message names. For millions of pins and a",
+      "server that has not run yet, \"pinfold load\" is faster."
     })
 public final class ImportCommand implements Callable<Integer> {
 
   @Mixin CommonOptions common = new CommonOptions();
   @Mixin ServerOptions server = new ServerOptions();
+  @Mixin ImportOptions lines = new ImportOptions();
 
   @Parameters(
       paramLabel = "FILE",
       arity = "0..*",
       description = "Files with pins, or - for standard input.")
   List<String> files = List.of();
-
-  @Option(
-      names = "--owner",
-      paramLabel = "OWNER",
-      description = "Whose the pins become (default: the cluster API's).")
-  @Nullable String owner;
-
-  @Option(
-      names = "--rmin",
-      paramLabel = "N",
-      description = "Replication at least, in the stead of what the file says.")
-  @Nullable Integer replicationMin;
-
-  @Option(
-      names = "--rmax",
-      paramLabel = "N",
-      description = "Replication at most, in the stead of what the file says.")
-  @Nullable Integer replicationMax;
-
-  @Option(
-      names = "--allocs",
-      paramLabel = "PEER,...",
-      description = "The peers of all pins, in the stead of what the file says.")
-  @Nullable String allocations;
-
-  @Option(
-      names = "--name-from",
-      paramLabel = "COLUMN",
-      description = "Of a table: the column of the names, by its heading or number.")
-  @Nullable String nameFrom;
 
   @Option(names = "--dry-run", description = "Tell what would be imported, and change nothing.")
   boolean dryRun;
@@ -94,12 +62,6 @@ public final class ImportCommand implements Callable<Integer> {
       defaultValue = "0",
       description = "Leave out the first N lines of the first file.")
   long skip;
-
-  @Option(
-      names = "--refused",
-      paramLabel = "FILE",
-      description = "Write what was refused, and why, to this file as lines of JSON.")
-  @Nullable Path refusedFile;
 
   @ArgGroup(exclusive = false)
   @Nullable TakeoverOptions takeover;
@@ -113,8 +75,7 @@ public final class ImportCommand implements Callable<Integer> {
     for (String file : files) {
       Input.requireFile(file);
     }
-    Path target = refusedFile;
-    try (OutputFile written = target == null ? null : OutputFile.open(target)) {
+    try (OutputFile written = lines.openRefused()) {
       ImportReport report = new ImportReport(common.output(), written);
       boolean isWhole = from == null ? importAll(report) : takeOver(from, report);
       if (written != null) {
@@ -126,7 +87,7 @@ public final class ImportCommand implements Callable<Integer> {
 
   private boolean takeOver(TakeoverOptions from, ImportReport report)
       throws IOException, InterruptedException {
-    if (skip > 0 || nameFrom != null) {
+    if (skip > 0 || lines.nameFrom != null) {
       throw common.usage("--skip and --name-from are for files");
     }
     return from.run(common, server, parameters(), report);
@@ -145,12 +106,7 @@ public final class ImportCommand implements Callable<Integer> {
   }
 
   private Map<String, @Nullable Object> parameters() {
-    Map<String, @Nullable Object> parameters = new LinkedHashMap<>();
-    parameters.put("owner", owner);
-    parameters.put("replication-min", replicationMin);
-    parameters.put("replication-max", replicationMax);
-    parameters.put("allocations", allocations);
-    parameters.put("name-from", nameFrom);
+    Map<String, @Nullable Object> parameters = lines.parameters();
     parameters.put("dry-run", dryRun ? true : null);
     return parameters;
   }
@@ -177,83 +133,6 @@ public final class ImportCommand implements Callable<Integer> {
       throw answer.brokenOff(e);
     }
     answer.requireDone();
-    boolean isEmpty = skipped == 0 && entries(answer) == 0;
-    if (isEmpty) {
-      String message = file + " has no pins: an export that failed leaves such a file";
-      output.note(Json.object("file", file, "reason", "no_pins", "message", message), message);
-    }
-    print(file, answer, output);
-    return answer.count("refused") == 0 && !isEmpty;
-  }
-
-  private static long entries(ImportAnswer answer) {
-    long entries = answer.count("imported") + answer.count("unchanged") + answer.count("refused");
-    for (JsonNode count : answer.counts().path("left_out")) {
-      entries += count.asLong();
-    }
-    return entries;
-  }
-
-  private void print(String file, ImportAnswer answer, Output output) {
-    long imported = answer.count("imported");
-    long refused = answer.count("refused");
-    JsonNode forms = answer.counts().path("forms");
-    JsonNode leftOut = answer.counts().path("left_out");
-    if (output.isJson()) {
-      output.json(
-          Json.object(
-              "file",
-              file,
-              "imported",
-              imported,
-              "refused",
-              refused,
-              "unchanged",
-              answer.count("unchanged"),
-              "forms",
-              raw(forms),
-              "left_out",
-              raw(leftOut),
-              "without_metadata",
-              answer.count("without_metadata"),
-              "dry_run",
-              dryRun));
-      return;
-    }
-    output.line(
-        String.format(
-            dryRun
-                ? "%s: %,d pins would be imported, %,d refused"
-                : "%s: %,d pins imported, %,d refused",
-            file,
-            imported,
-            refused));
-    if (dryRun) {
-      forms
-          .properties()
-          .forEach(
-              form ->
-                  output.line(String.format("  %,d %s", form.getValue().asLong(), form.getKey())));
-    }
-    tell(output, answer.count("unchanged"), "were there already, and are left as they are");
-    tell(
-        output,
-        leftOut.path("indirect").asLong(),
-        "indirect pins left out: the pins above hold them");
-    tell(output, leftOut.path("unpinned").asLong(), "left out that the service has unpinned");
-    tell(
-        output,
-        answer.count("without_metadata"),
-        "with metadata that this form does not tell: ipfs-cluster-ctl --enc=json pin ls does");
-  }
-
-  private static Json.Raw raw(JsonNode counts) {
-    return new Json.Raw(counts.isObject() ? Json.text(counts) : "{}");
-  }
-
-  private static void tell(Output output, long count, String what) {
-    if (count > 0) {
-      output.line(String.format("  %,d %s", count, what));
-    }
+    return answer.print(output, dryRun);
   }
 }

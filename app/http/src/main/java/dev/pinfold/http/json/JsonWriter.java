@@ -32,10 +32,16 @@ public final class JsonWriter {
 
   private static final int NUMBER_BYTES_MAX = 20;
 
-  /// What is looked at together: names, CIDs, peers are no longer.
-  private static final int SHORT_TEXT_CHARS = 128;
+  /// Names that were written before, by their hashes: most are constants, and half of a pin. Shared
+  /// by
+  /// all threads without a lock, as its members are immutable.
+  private static final @Nullable Name[] NAMES = new Name[1 << 10];
 
-  private final char[] scratch = new char[SHORT_TEXT_CHARS];
+  private static final int NAME_CHARS_MAX = 32;
+
+  /// A name, and the same with its quotes and colon.
+
+  private record Name(String text, byte[] written) {}
 
   /// How long a part is at least.
   private static final int PART_BYTES = 64 << 10;
@@ -178,9 +184,23 @@ public final class JsonWriter {
   public JsonWriter name(String name) {
     check(depth > 0 && objects[depth - 1] && !named);
     separate();
+    named = true;
+    if (name.length() > NAME_CHARS_MAX) {
+      quoted(name);
+      put(':');
+      return this;
+    }
+    int place = name.hashCode() & (NAMES.length - 1);
+    Name known = NAMES[place];
+    if (known != null && known.text().equals(name)) {
+      return literal(known.written());
+    }
+    // So that no part is given away meanwhile.
+    room(CHARACTER_BYTES_MAX * (name.length() + 1));
+    int start = length;
     quoted(name);
     put(':');
-    named = true;
+    NAMES[place] = new Name(name, Arrays.copyOfRange(bytes, start, length));
     return this;
   }
 
@@ -308,34 +328,22 @@ public final class JsonWriter {
   private void quoted(String text) {
     int chars = text.length();
     room(chars + 2);
-    bytes[length++] = '"';
+    byte[] to = bytes;
+    int at = length + 1;
+    to[length] = '"';
     int plain = 0;
-    int end = 0;
-    while (plain == end && end < chars) {
-      end = Math.min(chars, end + scratch.length);
-      plain = putPlain(text, plain, end);
+    for (; plain < chars; plain++) {
+      char c = text.charAt(plain);
+      if (!GoFormat.isPlain(c)) {
+        break;
+      }
+      to[at + plain] = (byte) c;
     }
+    length = at + plain;
     if (plain < chars) {
       escaped(text, plain);
     }
     put('"');
-  }
-
-  /// Writes a short piece of a text up to the first character that does not stand for itself.
-  ///
-  /// @return where that is
-  private int putPlain(String text, int start, int end) {
-    int chars = end - start;
-    char[] from = scratch;
-    text.getChars(start, end, from, 0);
-    byte[] to = bytes;
-    int at = length;
-    int plain = 0;
-    while (plain < chars && GoFormat.isPlain(from[plain])) {
-      to[at++] = (byte) from[plain++];
-    }
-    length = at;
-    return start + plain;
   }
 
   private void escaped(String text, int from) {

@@ -204,6 +204,11 @@ public final class MeteredPinStore implements PinStore {
   }
 
   @Override
+  public boolean isIdle(String peer) {
+    return timed("work", () -> store.isIdle(peer));
+  }
+
+  @Override
   public List<PinRequest> due(Instant by, int max) {
     return timed("due", () -> store.due(by, max));
   }

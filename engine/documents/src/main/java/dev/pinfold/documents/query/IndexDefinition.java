@@ -131,7 +131,7 @@ public record IndexDefinition(int id, String name, List<Path> paths, boolean spa
         || names.findEntry(NodeNames.ROOT) != NodeNames.NONE) {
       return null;
     }
-    PackedBuffer entry = new PackedBuffer(64);
+    int[] places = new int[2 * paths.size()];
     for (int i = 0; i < paths.size(); i++) {
       List<Path.Segment> segments = paths.get(i).segments();
       if (segments.size() != 1 || !(segments.get(0) instanceof Path.Name(String field))) {
@@ -145,7 +145,13 @@ public record IndexDefinition(int id, String name, List<Path> paths, boolean spa
       if (Packed.type(packed, at) == ValueType.ARRAY) {
         return null;
       }
-      OrderedKey.append(packed, at, node, names, entry);
+      places[2 * i] = at;
+      places[2 * i + 1] = node;
+    }
+    // Only now: most documents lack a path of a sparse index.
+    PackedBuffer entry = new PackedBuffer(64);
+    for (int i = 0; i < places.length; i += 2) {
+      OrderedKey.append(packed, places[i], places[i + 1], names, entry);
     }
     return List.of(entry.toBytes());
   }

@@ -63,7 +63,14 @@ public final class Keys {
   /// The id in a document key without its collection, which begins at `start`.
   public static String id(byte[] key, int start) {
     int text = start + 3;
-    return new String(unescape(key, text, textEnd(key, text) - 1), StandardCharsets.UTF_8);
+    int zero = text;
+    while (key[zero] != 0) {
+      zero++;
+    }
+    int end = textEnd(key, zero) - 1;
+    return end == zero
+        ? new String(key, text, end - text, StandardCharsets.UTF_8)
+        : new String(unescape(key, text, end), StandardCharsets.UTF_8);
   }
 
   /// The end of the escaped text at `start`, its closing `00` included.

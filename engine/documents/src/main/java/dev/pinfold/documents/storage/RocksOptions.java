@@ -157,6 +157,11 @@ final class RocksOptions implements AutoCloseable {
     return figures;
   }
 
+  /// Those of one table, for the caller to close.
+  Options ofTable(Table table) {
+    return new Options(database, families.get(table.ordinal()).getOptions());
+  }
+
   /// The families of the tables, in their order.
   List<ColumnFamilyDescriptor> families() {
     return families;

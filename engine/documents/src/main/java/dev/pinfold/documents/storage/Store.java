@@ -23,6 +23,7 @@ import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -614,6 +615,29 @@ public final class Store implements Tables, AutoCloseable {
       open().flush(flush, List.copyOf(families.values()));
     } catch (RocksDBException e) {
       throw StorageFailure.of(e, "flush " + directory);
+    }
+  }
+
+  /// A writer of files for [#ingest].
+  ///
+  /// @param stem what their names begin with
+  public TableWriter writer(Table table, Path stem) {
+    return new TableWriter(stem, rocks.ofTable(table));
+  }
+
+  /// Moves files into a table, outside of the journal. Nobody writes meanwhile.
+  ///
+  /// @param files of [#writer]s, whose keys do not overlap
+  public void ingest(Table table, List<Path> files) {
+    if (files.isEmpty()) {
+      return;
+    }
+    // They may take a number of RocksDB's, which within a log would look like a lost write.
+    flush();
+    try (IngestExternalFileOptions moving = new IngestExternalFileOptions().setMoveFiles(true)) {
+      open().ingestExternalFile(handle(table), files.stream().map(Path::toString).toList(), moving);
+    } catch (RocksDBException e) {
+      throw StorageFailure.of(e, "take files into " + directory);
     }
   }
 

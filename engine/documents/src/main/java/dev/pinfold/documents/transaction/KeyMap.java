@@ -1,5 +1,6 @@
 package dev.pinfold.documents.transaction;
 
+import dev.pinfold.documents.storage.KeyOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// several threads.
 final class KeyMap<V> {
 
-  /// In the order of insertion, which has runs that a sort makes use of.
+  /// Linked, so that a visit costs what is in it.
   private final Map<Key, V> hashed = new LinkedHashMap<>();
 
   /// The sorted form, since the first range was read.
@@ -83,10 +84,14 @@ final class KeyMap<V> {
       ordered.forEach(action);
       return;
     }
-    List<Map.Entry<Key, V>> entries = new ArrayList<>(hashed.entrySet());
-    entries.sort((a, b) -> Arrays.compareUnsigned(a.getKey().bytes(), b.getKey().bytes()));
-    for (Map.Entry<Key, V> entry : entries) {
-      action.accept(entry.getKey().bytes(), entry.getValue());
+    byte[][] keys = new byte[hashed.size()][];
+    List<V> values = new ArrayList<>(keys.length);
+    for (Map.Entry<Key, V> entry : hashed.entrySet()) {
+      keys[values.size()] = entry.getKey().bytes();
+      values.add(entry.getValue());
+    }
+    for (int place : KeyOrder.of(keys)) {
+      action.accept(keys[place], values.get(place));
     }
   }
 }

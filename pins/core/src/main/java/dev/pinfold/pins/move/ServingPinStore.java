@@ -219,6 +219,11 @@ final class ServingPinStore implements PinStore {
   }
 
   @Override
+  public boolean isIdle(String peer) {
+    return now().isIdle(peer);
+  }
+
+  @Override
   public List<PinRequest> due(Instant by, int max) {
     return now().due(by, max);
   }

@@ -27,6 +27,13 @@ public record Peer(
   public static final String IDS = "1 to 128 letters, digits, '.', ':', '_' or '-'";
 
   private static final int ID_CHARS_MAX = 128;
+  private static final boolean[] IN_IDS = new boolean[0x80];
+
+  static {
+    for (char c = 0; c < IN_IDS.length; c++) {
+      IN_IDS[c] = Character.isLetterOrDigit(c) || "._:-".indexOf(c) >= 0;
+    }
+  }
 
   public Peer {
     ipfsAddresses = List.copyOf(ipfsAddresses);
@@ -37,7 +44,7 @@ public record Peer(
   public static boolean isId(String id) {
     for (int i = 0; i < id.length(); i++) {
       char c = id.charAt(i);
-      if (c >= 0x80 || !(Character.isLetterOrDigit(c) || "._:-".indexOf(c) >= 0)) {
+      if (c >= IN_IDS.length || !IN_IDS[c]) {
         return false;
       }
     }

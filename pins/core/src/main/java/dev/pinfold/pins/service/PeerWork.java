@@ -83,18 +83,19 @@ public final class PeerWork {
   public List<Pin> work(String peer, int max, Duration wait) throws InterruptedException {
     int wanted = Math.clamp(max, 1, WORK_MAX);
     long turn = leases.turn(peer);
-    long seen = service.arrivals().count(peer);
-    List<Pin> work = due(peer, turn, wanted);
     long end = System.nanoTime() + (wait.compareTo(WAIT_MAX) > 0 ? WAIT_MAX : wait).toNanos();
-    long left = end - System.nanoTime();
-    while (work.isEmpty() && left > 0 && !service.arrivals().ended()) {
-      // Retries become due by time alone: look each second.
-      service.arrivals().await(peer, seen, Duration.ofNanos(Math.min(left, LOOK_EVERY.toNanos())));
-      seen = service.arrivals().count(peer);
-      work = due(peer, turn, wanted);
-      left = end - System.nanoTime();
+    while (true) {
+      long seen = service.arrivals().count(peer);
+      boolean idle = service.store().isIdle(peer);
+      List<Pin> work = idle ? List.of() : due(peer, turn, wanted);
+      long left = end - System.nanoTime();
+      if (!work.isEmpty() || left <= 0 || service.arrivals().ended()) {
+        return work;
+      }
+      // Nothing tells of retries that become due, of leases that end, or of other nodes' commands.
+      long pause = idle ? left : Math.min(left, LOOK_EVERY.toNanos());
+      service.arrivals().await(peer, seen, Duration.ofNanos(pause));
     }
-    return work;
   }
 
   /// Answers all agents that wait, as the server ends.

@@ -467,6 +467,11 @@ public final class PinService {
             woken.add(entry.getKey());
           }
         }
+        // The requests that stay may have got other peers by it.
+        Pin left = all && pin.requests().size() > 1 ? store.pin(pin.cid()) : null;
+        if (left != null) {
+          woken.addAll(left.placements().keySet());
+        }
       }
     }
     arrivals.arrive(woken);

@@ -131,10 +131,15 @@ public final class Sweeps {
     if (!current) {
       if (registry.get(RULES, VERSION) == null) {
         begin(Reason.RULES, "");
-        registry.put(RULES, VERSION, "{}".getBytes(StandardCharsets.UTF_8));
+        markRules();
       }
       current = true;
     }
+  }
+
+  /// Notes that no pin needs a sweep for the rules of this version, as in a new store.
+  public void markRules() {
+    registry.put(RULES, VERSION, "{}".getBytes(StandardCharsets.UTF_8));
   }
 
   private boolean step(String id, Progress progress) {

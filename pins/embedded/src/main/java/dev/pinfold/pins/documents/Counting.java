@@ -23,9 +23,9 @@ final class Counting {
   private static final PinStatus[] PIN_STATUSES = PinStatus.values();
   private static final PlacementStatus[] STATUSES = PlacementStatus.values();
 
-  private final Map<Integer, int[]> ofOwners = new HashMap<>();
-  private final Map<String, int[]> ofPeers = new HashMap<>();
-  private final int[] ofAll = new int[STATUSES.length];
+  private final Map<Integer, long[]> ofOwners = new HashMap<>();
+  private final Map<String, long[]> ofPeers = new HashMap<>();
+  private final long[] ofAll = new long[STATUSES.length];
 
   static String requests(int owner, PinStatus status) {
     return "requests/" + owner + '/' + status.number();
@@ -37,7 +37,7 @@ final class Counting {
 
   /// Counts requests.
   void request(int owner, PinStatus status, int delta) {
-    ofOwners.computeIfAbsent(owner, _ -> new int[PIN_STATUSES.length])[status.ordinal()] += delta;
+    ofOwners.computeIfAbsent(owner, _ -> new long[PIN_STATUSES.length])[status.ordinal()] += delta;
   }
 
   /// Counts the placements of a pin, if there is one.
@@ -47,7 +47,7 @@ final class Counting {
           .forEach(
               (peer, placement) -> {
                 ofPeers
-                        .computeIfAbsent(peer, _ -> new int[STATUSES.length])[
+                        .computeIfAbsent(peer, _ -> new long[STATUSES.length])[
                         placement.status().ordinal()] +=
                     delta;
                 ofAll[placement.status().ordinal()] += delta;
@@ -64,7 +64,7 @@ final class Counting {
   }
 
   private static void add(
-      DatabaseTransaction transaction, int[] deltas, IntFunction<String> counter) {
+      DatabaseTransaction transaction, long[] deltas, IntFunction<String> counter) {
     for (int i = 0; i < deltas.length; i++) {
       if (deltas[i] != 0) {
         transaction.add(counter.apply(i), deltas[i]);

@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +70,7 @@ public final class DocumentPinStore implements MovablePinStore {
   private static final int COMMITS = 64;
 
   private final Database database;
+  private final Function<List<Submission>, List<Outcome>> applying;
   private final Writing writing;
   private final Installing installing;
   private final Lists lists;
@@ -76,7 +78,17 @@ public final class DocumentPinStore implements MovablePinStore {
 
   /// Opens the store in a database, and creates its indexes.
   public DocumentPinStore(Database database, PinRules rules, Clock clock) {
+    this(database, rules, clock, null);
+  }
+
+  /// @param loading applies commands in the place of transactions; null for none
+  DocumentPinStore(
+      Database database,
+      PinRules rules,
+      Clock clock,
+      @Nullable Function<List<Submission>, List<Outcome>> loading) {
     this.database = database;
+    this.applying = loading == null ? this::transact : loading;
     Versions versions = new Versions(database);
     this.writing = new Writing(versions, rules, clock);
     this.installing = new Installing(database, versions);
@@ -95,8 +107,7 @@ public final class DocumentPinStore implements MovablePinStore {
   @Override
   public List<Outcome> apply(List<Submission> batch) {
     Rounds.checkSize(batch.size(), "commands");
-    return Rounds.apply(
-        batch, submission -> submission.command().cid(), TRANSACTION_MAX, this::transact);
+    return Rounds.apply(batch, submission -> submission.command().cid(), TRANSACTION_MAX, applying);
   }
 
   private List<Outcome> transact(List<Submission> submissions) {
@@ -282,6 +293,11 @@ public final class DocumentPinStore implements MovablePinStore {
   @Override
   public List<Pin> work(String peer, PinIntent intent, Instant now, int max) {
     return lists.work(peer, intent, now, max);
+  }
+
+  @Override
+  public boolean isIdle(String peer) {
+    return lists.isIdle(peer);
   }
 
   @Override

@@ -226,6 +226,17 @@ final class Lists {
     return work;
   }
 
+  boolean isIdle(String peer) {
+    try (ReadView view = database.readView();
+        IndexCursor cursor =
+            view.entries(DocumentPinStore.PINS, Indexing.BY_PENDING)
+                .atLeast(PinDocument.queue(peer, PinDocument.Lane.FRESH))
+                .lessThan(PinDocument.queue(peer, PinDocument.Lane.GIVEN_UP))
+                .open()) {
+      return !cursor.next();
+    }
+  }
+
   List<PinRequest> due(Instant by, int max) {
     List<PinRequest> due = new ArrayList<>();
     try (ReadView view = database.readView();

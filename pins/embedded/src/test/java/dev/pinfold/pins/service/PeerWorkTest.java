@@ -1,6 +1,7 @@
 package dev.pinfold.pins.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -358,5 +359,36 @@ class PeerWorkTest {
     assertEquals(
         List.of(Stage.cid(0)),
         restored.work("a", 10, Duration.ZERO).stream().map(Pin::cid).toList());
+  }
+
+  @Test
+  void aPeerIsIdleUnlessSomethingWaitsForItOrForItsTime() {
+    stage.alive("a-", "a.b");
+    stage.sweep();
+    assertTrue(stage.store.isIdle("a"));
+    Cid cid = Stage.cid(0);
+    want(0, 1);
+    assertFalse(stage.store.isIdle("a"));
+    stage.tell(cid, "a", Observation.FAILED);
+    assertFalse(stage.store.isIdle("a"), "it is tried again");
+    while (Objects.requireNonNull(stage.pin(cid).placements().get("a")).due() != null) {
+      stage.tell(cid, "a", Observation.FAILED);
+    }
+    assertTrue(stage.store.isIdle("a"), "it is given up, whatever others have to do");
+    stage.service.release(owner, cid);
+    assertFalse(stage.store.isIdle("a"));
+    stage.tell(cid, "a", Observation.UNPINNED);
+    assertTrue(stage.store.isIdle("a"));
+  }
+
+  @Test
+  void aPeerThatGetsAPinByAReleaseIsWoken() {
+    Owner other = stage.owners.create("other", Quota.UNLIMITED);
+    Cid cid = Stage.cid(0);
+    stage.want(owner, cid, Stage.everywhere());
+    stage.want(other, cid, Stage.everywhere());
+    stage.alive("new");
+    assertWakes(List.of("a", "new"), () -> stage.service.release(owner, cid));
+    assertFalse(stage.store.isIdle("new"));
   }
 }

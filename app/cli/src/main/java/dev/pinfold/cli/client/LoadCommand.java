@@ -1,0 +1,249 @@
+package dev.pinfold.cli.client;
+
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.cli.command.Input;
+import dev.pinfold.cli.command.Json;
+import dev.pinfold.cli.command.NextStep;
+import dev.pinfold.cli.command.Output;
+import dev.pinfold.cli.command.OutputFile;
+import dev.pinfold.cli.command.Progress;
+import dev.pinfold.cli.server.NodeOptions;
+import dev.pinfold.http.admin.LocalImport;
+import dev.pinfold.http.exchange.ClusterLine;
+import dev.pinfold.node.Load;
+import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.pins.documents.PinLoad;
+import dev.pinfold.pins.service.Owner;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.StringJoiner;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// `pinfold load`.
+@Command(
+    name = "load",
+    description =
+        "Makes the store of a server that has not run yet from files of pins, faster than an import.",
+    footer = {
+      "",
+      "Examples:",
+      "  pinfold load state.json --config pinfold-server/pinfold.yaml",
+      "  pinfold load --pinned state.json.gz --data /srv/pinfold",
+      "It takes the files that \"pinfold import\" takes. The store is there whole, or not at all. After",
+      "an interruption the same command goes on, unless it reads a pipe. Until it has ended it needs",
+      "about twice the room of the unpacked export."
+    })
+public final class LoadCommand implements Callable<Integer> {
+
+  private static final long MARK_EVERY_NANOS = Duration.ofSeconds(30).toNanos();
+  private static final String AGAIN = "no store was made: give the command again";
+
+  @Mixin CommonOptions common = new CommonOptions();
+  @Mixin NodeOptions node = new NodeOptions();
+  @Mixin ImportOptions lines = new ImportOptions();
+
+  @Parameters(
+      paramLabel = "FILE",
+      arity = "1..*",
+      description = "Files with pins, or - for standard input.")
+  List<String> files = List.of();
+
+  @Option(
+      names = "--pinned",
+      description =
+          "The peers that a pin names hold it already: its agents tell only what is missing, not of every pin.")
+  boolean pinned;
+
+  private boolean isWhole = true;
+
+  /// How far the files are done.
+  ///
+  /// @param file its number, from 0
+  /// @param refused entries up to there
+  private record Place(int file, long line, long refused) {
+
+    static Place parse(@Nullable String text) {
+      if (text == null) {
+        return new Place(0, 0, 0);
+      }
+      String[] words = text.split(" ", -1);
+      return new Place(
+          Integer.parseInt(words[0]), Long.parseLong(words[1]), Long.parseLong(words[2]));
+    }
+
+    String text() {
+      return file + " " + line + " " + refused;
+    }
+
+    Place behind(ImportAnswer answer) {
+      return new Place(file, answer.lines(), refused + answer.count("refused"));
+    }
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    files.forEach(Input::requireFile);
+    NodeConfig config = node.read();
+    ClusterLine.Overrides overrides = lines.overrides();
+    common.interruption().watch();
+    try (OutputFile written = lines.openRefused()) {
+      ImportReport report = new ImportReport(common.output(), written);
+      Load.run(
+          config,
+          source(),
+          pinned,
+          (services, load) -> {
+            Owner owner =
+                services
+                    .owners()
+                    .ensure(Objects.requireNonNullElse(lines.owner, config.cluster().owner()));
+            if (readAll(
+                new LocalImport(services, owner, overrides, lines.nameFrom), load, report)) {
+              finish(load, config.data());
+            } else {
+              isWhole = false;
+              note("no_pins", "there are no pins, so no store was made");
+            }
+          });
+      if (written != null) {
+        written.commit();
+      }
+    } catch (ProblemException e) {
+      throw switch (e.problem().code()) {
+        case "target_not_empty" ->
+            withNext(e, "pinfold import adds pins to the store of a running server");
+        case "interrupted", "disk_full" -> withNext(e, AGAIN);
+        default -> e;
+      };
+    }
+    return (isWhole ? ExitCode.DONE : ExitCode.INVALID).number();
+  }
+
+  private static ProblemException withNext(ProblemException e, String next) {
+    return new ProblemException(e.problem().with(NextStep.DETAIL, next), e);
+  }
+
+  /// Whether a later try reads the same lines.
+  private boolean isRepeatable() {
+    return files.stream()
+        .allMatch(file -> !file.equals(Input.STANDARD) && Files.isRegularFile(Path.of(file)));
+  }
+
+  /// All that a later try must have in common with this one.
+  private String source() throws IOException {
+    StringJoiner source = new StringJoiner(", ");
+    if (isRepeatable()) {
+      for (String name : files) {
+        Path file = Path.of(name).toRealPath();
+        source.add(
+            file + " of " + Files.size(file) + " bytes and " + Files.getLastModifiedTime(file));
+      }
+    }
+    return source + " with " + PinPaths.query(lines.parameters()) + (pinned ? " pinned" : "");
+  }
+
+  /// @return whether there are any pins
+  private boolean readAll(LocalImport into, PinLoad load, ImportReport report) throws IOException {
+    Place place = Place.parse(load.position());
+    boolean any = load.position() != null;
+    if (any) {
+      isWhole = place.refused() == 0;
+      note(
+          "going_on",
+          "going on where an earlier try was broken off"
+              + (isWhole
+                  ? ""
+                  : String.format(
+                      "; the %,d entries that it refused are not told again", place.refused())));
+    }
+    while (place.file() < files.size()) {
+      ImportAnswer answer = read(into, load, report, place);
+      report.end();
+      isWhole &= answer.print(common.output(), false);
+      common.output().flush();
+      any |= answer.count("imported") > 0;
+      place = new Place(place.file() + 1, 0, place.behind(answer).refused());
+    }
+    if (any) {
+      mark(load, place);
+    }
+    return any;
+  }
+
+  private ImportAnswer read(LocalImport into, PinLoad load, ImportReport report, Place from)
+      throws IOException {
+    String file = files.get(from.file());
+    ImportAnswer answer = new ImportAnswer(file, from.line(), report, _ -> {});
+    long[] marked = {System.nanoTime()};
+    try (Input in = common.open(file);
+        Progress progress = common.output().progress("pins", 0)) {
+      into.run(
+          in,
+          from.line(),
+          common.interruption()::check,
+          line -> {
+            take(line, answer);
+            progress.at(answer.count("imported"), in.consumed(), in.size());
+            if (System.nanoTime() - marked[0] > MARK_EVERY_NANOS) {
+              mark(load, from.behind(answer));
+              marked[0] = System.nanoTime();
+            }
+          });
+    }
+    if (common.interruption().isRequested() && (from.file() > 0 || answer.lines() > 0)) {
+      mark(load, from.behind(answer));
+    }
+    common.interruption().check();
+    answer.requireDone(AGAIN);
+    return answer;
+  }
+
+  private static void take(byte[] line, ImportAnswer answer) {
+    try {
+      answer.take(Objects.requireNonNull(Json.read(new String(line, StandardCharsets.UTF_8))));
+    } catch (IOException e) {
+      throw new UncheckedIOException("An import answers with JSON", e);
+    }
+  }
+
+  private void mark(PinLoad load, Place place) {
+    if (isRepeatable()) {
+      load.mark(place.text());
+    }
+  }
+
+  private void finish(PinLoad load, Path data) {
+    Output output = common.output();
+    long pins;
+    try (Progress progress = output.progress("records sorted", 0)) {
+      pins =
+          load.finish(
+              records -> {
+                common.interruption().check();
+                progress.at(records);
+              });
+    }
+    if (output.isJson()) {
+      output.json(Json.object("pins", pins, "data", data.toString()));
+    } else {
+      output.line(String.format("the store in %s has %,d pins: its server can start", data, pins));
+    }
+  }
+
+  private void note(String reason, String message) {
+    common.output().note(Json.object("reason", reason, "message", message), message);
+  }
+}

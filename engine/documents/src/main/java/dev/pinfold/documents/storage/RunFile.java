@@ -1,0 +1,219 @@
+package dev.pinfold.documents.storage;
+
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.documents.value.Packed;
+import dev.pinfold.documents.value.PackedBuffer;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.zip.CRC32C;
+
+/// Sorted runs of records, one behind the other in a file.
+///
+/// ```
+/// run      length:4 block…
+/// block    length:4 checksum:4 record…
+/// record   shared rest length (varints), the rest of the key, the value
+/// ```
+///
+/// A key shares its first bytes with the one before it. Safe for use by many threads.
+final class RunFile implements AutoCloseable {
+
+  /// What a reader holds of its run.
+  static final int BLOCK_BYTES = 32 << 10;
+
+  private static final int HEADER = 2 * Integer.BYTES;
+
+  private final Path path;
+
+  // Not a channel: an interrupted thread would close it.
+  private final RandomAccessFile file;
+
+  /// Where each run begins, and where the last one ends.
+  private final List<Long> bounds = new ArrayList<>(List.of(0L));
+
+  /// @param kept how much of the file counts, as [#sync] gave it
+  RunFile(Path path, long kept) throws IOException {
+    this.path = path;
+    this.file = new RandomAccessFile(path.toFile(), "rw");
+    boolean opened = false;
+    try {
+      while (bounds.getLast() < kept) {
+        long length = ByteBuffer.wrap(read(bounds.getLast(), Integer.BYTES)).getInt();
+        bounds.add(bounds.getLast() + Integer.BYTES + Math.max(0, length));
+      }
+      if (bounds.getLast() != kept || file.length() < kept) {
+        throw damaged();
+      }
+      file.setLength(kept);
+      opened = true;
+    } finally {
+      if (!opened) {
+        file.close();
+      }
+    }
+  }
+
+  synchronized int runs() {
+    return bounds.size() - 1;
+  }
+
+  /// Adds a run.
+  ///
+  /// @param records in the order of their keys
+  void append(List<DocumentLayout.Put> records) throws IOException {
+    List<byte[]> blocks = new ArrayList<>();
+    PackedBuffer block = newBlock();
+    byte[] last = {};
+    int length = 0;
+    for (int i = 0; i < records.size(); i++) {
+      byte[] key = records.get(i).key();
+      byte[] value = records.get(i).value();
+      int differs = Arrays.mismatch(last, key);
+      int shared = differs < 0 ? key.length : differs;
+      block.putVarint(shared).putVarint(key.length - shared).putVarint(value.length);
+      block.putBytes(key, shared, key.length).putBytes(value);
+      last = key;
+      if (block.length() >= BLOCK_BYTES || i == records.size() - 1) {
+        blocks.add(sealed(block.toBytes()));
+        length += block.length();
+        block = newBlock();
+      }
+    }
+    write(blocks, length);
+  }
+
+  private static PackedBuffer newBlock() {
+    return new PackedBuffer(BLOCK_BYTES + (BLOCK_BYTES >> 4)).putBytes(new byte[HEADER]);
+  }
+
+  private static byte[] sealed(byte[] block) {
+    int length = block.length - HEADER;
+    ByteBuffer.wrap(block).putInt(length).putInt(checksum(block, HEADER, length));
+    return block;
+  }
+
+  private static int checksum(byte[] bytes, int from, int length) {
+    CRC32C checksum = new CRC32C();
+    checksum.update(bytes, from, length);
+    return (int) checksum.getValue();
+  }
+
+  private synchronized void write(List<byte[]> blocks, int length) throws IOException {
+    file.seek(bounds.getLast());
+    file.write(ByteBuffer.allocate(Integer.BYTES).putInt(length).array());
+    for (byte[] block : blocks) {
+      file.write(block);
+    }
+    bounds.add(bounds.getLast() + Integer.BYTES + length);
+  }
+
+  /// Makes all runs durable.
+  ///
+  /// @return their bytes
+  synchronized long sync() throws IOException {
+    file.getFD().sync();
+    return bounds.getLast();
+  }
+
+  private synchronized byte[] read(long from, int length) throws IOException {
+    byte[] bytes = new byte[length];
+    file.seek(from);
+    try {
+      file.readFully(bytes);
+    } catch (EOFException _) {
+      throw damaged();
+    }
+    return bytes;
+  }
+
+  private ProblemException damaged() {
+    return new ProblemException(
+        Problem.of(
+            Problem.Kind.CORRUPT,
+            "storage_corrupt",
+            path + " is damaged: delete " + path.getParent() + ", and begin again"));
+  }
+
+  /// A reader for each run, before its first record.
+  synchronized List<Reader> readers() {
+    List<Reader> readers = new ArrayList<>();
+    for (int i = 1; i < bounds.size(); i++) {
+      readers.add(new Reader(bounds.get(i - 1) + Integer.BYTES, bounds.get(i)));
+    }
+    return readers;
+  }
+
+  /// The records of one run. Used by one thread.
+  final class Reader {
+
+    private final long end;
+    private long place;
+    private byte[] block = {};
+    private int at;
+    private byte[] key = {};
+    private byte[] value = {};
+
+    private Reader(long place, long end) {
+      this.place = place;
+      this.end = end;
+    }
+
+    /// Moves to the next record, if there is one.
+    boolean next() throws IOException {
+      if (at == block.length) {
+        if (place == end) {
+          return false;
+        }
+        nextBlock();
+      }
+      int shared = number();
+      int rest = number();
+      int length = number();
+      key = Arrays.copyOf(key, shared + rest);
+      System.arraycopy(block, at, key, shared, rest);
+      value = Arrays.copyOfRange(block, at + rest, at + rest + length);
+      at += rest + length;
+      return true;
+    }
+
+    private int number() {
+      int number = Packed.varint(block, at);
+      at = Packed.skipVarint(block, at);
+      return number;
+    }
+
+    private void nextBlock() throws IOException {
+      ByteBuffer header = ByteBuffer.wrap(read(place, HEADER));
+      int length = header.getInt();
+      if (length <= 0 || length > end - place - HEADER) {
+        throw damaged();
+      }
+      block = read(place + HEADER, length);
+      if (header.getInt() != checksum(block, 0, length)) {
+        throw damaged();
+      }
+      place += HEADER + length;
+      at = 0;
+    }
+
+    byte[] key() {
+      return key;
+    }
+
+    byte[] value() {
+      return value;
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    file.close();
+  }
+}

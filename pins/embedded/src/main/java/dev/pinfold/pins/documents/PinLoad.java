@@ -1,0 +1,178 @@
+package dev.pinfold.pins.documents;
+
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.documents.Loader;
+import dev.pinfold.documents.value.ValueReader;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinRequest;
+import dev.pinfold.model.RequestRef;
+import dev.pinfold.pins.Command;
+import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.rules.Change;
+import dev.pinfold.pins.rules.PinRules;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// Makes a new store of many pins with one request each, by a [Loader].
+///
+/// Each command is applied as if there were no such pin. Of several on one CID the last counts, and
+/// of
+/// those that ask for there to be none, the first: as in a store that serves. Requests and counts
+/// are
+/// derived in the end, from the pins that stay.
+///
+/// Events of a command that gives way to one without events stay.
+///
+/// Many threads may apply commands; all else is for one.
+public final class PinLoad {
+
+  private final Loader loader;
+  private final PinRules rules;
+  private final Clock clock;
+  private final boolean pinned;
+  private final PinStore store;
+  private final AtomicLong commands = new AtomicLong();
+  private final @Nullable String position;
+
+  /// @param pinned whether the peers of a pin are taken to hold it already
+  public PinLoad(Loader loader, PinRules rules, Clock clock, boolean pinned) {
+    this.loader = loader;
+    this.rules = rules;
+    this.clock = clock;
+    this.pinned = pinned;
+    this.store = new DocumentPinStore(loader.database(), rules, clock, this::apply);
+    String marked = loader.position();
+    if (marked == null) {
+      this.position = null;
+    } else {
+      int space = marked.indexOf(' ');
+      commands.set(Long.parseLong(marked.substring(0, space)));
+      this.position = marked.substring(space + 1);
+    }
+  }
+
+  /// Takes [Command.Want]s without operations, shows none of them, and makes them durable only with
+  /// the
+  /// next [#mark]. The loader closes it.
+  public PinStore store() {
+    return store;
+  }
+
+  /// The last mark of an earlier try; null if there was none.
+  public @Nullable String position() {
+    return position;
+  }
+
+  /// Makes durable what was applied.
+  ///
+  /// @param reached where a later try is to go on
+  public void mark(String reached) {
+    // Commands that are under way have smaller numbers than those of a later try, too.
+    loader.mark(commands.get() + Integer.MAX_VALUE + " " + reached);
+  }
+
+  private List<Outcome> apply(List<Submission> submissions) {
+    Instant now = Instant.ofEpochMilli(clock.millis());
+    long version = loader.database().nextSequence();
+    long number = commands.getAndAdd(submissions.size());
+    List<Outcome> outcomes = new ArrayList<>(submissions.size());
+    for (Submission submission : submissions) {
+      outcomes.add(apply(submission, ++number, now, version));
+    }
+    return outcomes;
+  }
+
+  private Outcome apply(Submission submission, long number, Instant now, long version) {
+    if (!(submission.command() instanceof Command.Want want) || submission.operation() != null) {
+      throw new IllegalArgumentException("a load takes new requests only: " + submission);
+    }
+    Change change = rules.apply(null, want, _ -> null, now, version);
+    Pin made = change.after();
+    if (made != null) {
+      Pin pin = pinned ? held(made, now, version) : made;
+      String id = pin.cid().toString();
+      long rank = want.expectedVersion() == null ? number : -number;
+      loader.put(DocumentPinStore.PINS, id, rank, out -> PinDocument.write(pin, out));
+      if (submission.audited()) {
+        loader.put(
+            DocumentPinStore.EVENTS,
+            id,
+            rank,
+            out -> EventsDocument.write(change.events(), false, out));
+      }
+    }
+    return change.outcome();
+  }
+
+  /// The pin once all its peers have said that they hold it. One with more peers than it wants
+  /// stays as it
+  /// is: it would let some of them go, on nobody's word.
+  private Pin held(Pin made, Instant now, long version) {
+    Pin pin = made;
+    if (made.allocations().size() <= made.replicationMax()) {
+      for (String peer : made.allocations()) {
+        Command found = new Command.Verify(pin.cid(), peer, true);
+        pin = Objects.requireNonNull(rules.apply(pin, found, _ -> null, now, version).after());
+      }
+    }
+    return pin;
+  }
+
+  /// Writes requests, indexes and counts, and puts the store in its place.
+  ///
+  /// @param progress is told the number of records that are written, and may throw
+  /// @return the number of pins
+  public long finish(LongConsumer progress) {
+    List<Counting> counts = new ArrayList<>();
+    long pins =
+        loader.end(
+            DocumentPinStore.PINS,
+            () -> {
+              Counting counting = new Counting();
+              counts.add(counting);
+              return (id, document) -> derive(id, document, counting);
+            },
+            progress);
+    if (loader.end(DocumentPinStore.REQUESTS, () -> (_, _) -> {}, progress) != pins) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.CONFLICT,
+              "request_exists",
+              "two requests have got the same id: delete what was loaded, and begin again"));
+    }
+    return loader
+        .finish(transaction -> counts.forEach(counting -> counting.addTo(transaction)), progress)
+        .getOrDefault(DocumentPinStore.PINS, 0L);
+  }
+
+  private void derive(String id, ValueReader document, Counting counting) {
+    Pin pin = PinDocument.decode(Cid.parse(id), document);
+    RequestRef ref = pin.requests().getFirst();
+    PinRequest request =
+        new PinRequest(
+            ref.id(),
+            pin.cid(),
+            ref.keyed(),
+            pin.spec(),
+            pin.created(),
+            pin.status(),
+            pin.version());
+    loader.put(
+        DocumentPinStore.REQUESTS,
+        RequestKey.of(ref.id()),
+        0,
+        out -> RequestDocument.write(request, out));
+    counting.placed(pin, 1);
+    counting.request(ref.owner(), pin.status(), 1);
+  }
+}
