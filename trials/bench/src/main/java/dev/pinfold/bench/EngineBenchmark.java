@@ -187,9 +187,18 @@ public final class EngineBenchmark {
               repeat(i -> raw.fieldTree(id(i % documents), "field_" + i * 7 % count)))
           .run(readGoal);
       byte[] value = "\"a new value of 24 chars!\"".getBytes(UTF_8);
-      // Of a large document a set writes one run of 32 members.
+      // Of a large document a set reads the first record, and reads and writes one run of 32
+      // members.
+      int runs = Math.ceilDiv(count, 32);
       int size = Objects.requireNonNull(collection.read(id(0))).size();
       byte[] record = Arrays.copyOf(json, size * Math.min(count, 32) / count);
+      for (int i = 0; i < documents; i++) {
+        raw.commit(id(i) + "-calls", new byte[4]);
+        for (int run = 0; run < runs; run++) {
+          raw.commit(id(i) + "-calls" + run, record);
+        }
+      }
+      raw.compact();
       measured("set one field of " + count + ", WAL on, no sync")
           .way(
               "pinfold set path",
@@ -200,7 +209,15 @@ public final class EngineBenchmark {
                   i ->
                       raw.setField(
                           id(i % documents), "field_" + i * 7 % count, "a new value of 24 chars!")))
-          .way(CALLS, repeat(i -> raw.commit(id(i % documents) + "-calls", record)))
+          .way(
+              CALLS,
+              repeat(
+                  i -> {
+                    if (runs > 1) {
+                      raw.lookUp(id(i % documents) + "-calls");
+                    }
+                    raw.commit(id(i % documents) + "-calls" + i * 7 % count / 32, record);
+                  }))
           .run(setGoal);
     }
   }

@@ -92,6 +92,10 @@ final class RawStore implements AutoCloseable {
     }
   }
 
+  void lookUp(String id) throws Exception {
+    db.get(key(id));
+  }
+
   byte[] getStreamed(String id) throws Exception {
     byte[] json = db.get(key(id));
     ByteArrayOutputStream out = new ByteArrayOutputStream(json.length);

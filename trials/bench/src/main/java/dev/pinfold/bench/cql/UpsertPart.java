@@ -16,12 +16,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /// New pins in batches: by the store; by the driver with the statements that the store would send
-/// for such pins; and with these without their conditions.
+/// for such pins; and with these without their conditions. And an import, against what no way of
+/// importing can do without.
 final class UpsertPart {
 
   private static final double TO_RAW = 0.7;
+  private static final double TIMES_IMPORTED = 10;
   private static final int CALLERS = 2;
   private static final int BATCH = 64;
   private static final int FIRST_OWNER = 1;
@@ -51,12 +55,15 @@ final class UpsertPart {
             List.of(
                 () -> byStore(store),
                 () -> byDriver(raw, statements(recorded, recorder)),
+                () -> byDriver(raw, only(statements(recorded, recorder), _ -> true, plain::of)),
+                () -> imported(store),
                 () ->
                     byDriver(
                         raw,
-                        statements(recorded, recorder).stream()
-                            .map(batch -> batch.stream().<Statement<?>>map(plain::of).toList())
-                            .toList()));
+                        only(statements(recorded, recorder), UpsertPart::isOfPin, same -> same)),
+                () ->
+                    byDriver(
+                        raw, only(statements(recorded, recorder), UpsertPart::isOfPin, plain::of)));
         report.note("upsert: warming up");
         InTurn.warmUp(plan.quick() ? 1 : 2, ways);
         report.note("upsert: measuring");
@@ -77,6 +84,36 @@ final class UpsertPart {
       all.add(pins(i));
     }
     return perSecond(batch -> store.apply(all.get(batch)).forEach(Outcome::orThrow));
+  }
+
+  /// As an import gives them: in larger batches, without events.
+  private double imported(CqlPinStore store) throws Exception {
+    List<List<Submission>> all = new ArrayList<>();
+    for (int caller = 0; caller < CALLERS; caller++) {
+      all.add(new ArrayList<>());
+    }
+    for (int i = 0; i < batches; i++) {
+      for (Submission pin : pins(i)) {
+        all.get(i % CALLERS).add(new Submission(pin.command(), null, false));
+      }
+    }
+    return perSecond(
+        batch -> {
+          if (batch < CALLERS) {
+            store.apply(all.get(batch)).forEach(Outcome::orThrow);
+          }
+        });
+  }
+
+  private static boolean isOfPin(Statement<?> statement) {
+    return Recorder.table(statement).equals("pins");
+  }
+
+  private static List<List<Statement<?>>> only(
+      List<List<Statement<?>>> all,
+      Predicate<Statement<?>> kept,
+      UnaryOperator<Statement<?>> changed) {
+    return all.stream().map(batch -> batch.stream().filter(kept).map(changed).toList()).toList();
   }
 
   /// For each batch, what the store would write for it.
@@ -130,6 +167,31 @@ final class UpsertPart {
         "");
     report.figure(
         Part.UPSERT, "store / driver, without conditions", next, store / plain, "times", null, "");
+    report.figure(
+        Part.UPSERT,
+        "store as in an import / store",
+        next,
+        medians.get(3) / store,
+        "times",
+        Goal.atLeast(TIMES_IMPORTED),
+        "");
+    String alone = "no lists, queues, counts or feed";
+    report.figure(
+        Part.UPSERT,
+        "driver, rows of the pin alone / store",
+        next,
+        medians.get(4) / store,
+        "times",
+        null,
+        alone);
+    report.figure(
+        Part.UPSERT,
+        "the same without conditions / store",
+        next,
+        medians.get(5) / store,
+        "times",
+        null,
+        alone);
   }
 
   /// How many statements a pin takes, by table.

@@ -7,13 +7,14 @@ import dev.pinfold.bench.Report;
 import dev.pinfold.bench.Report.Goal;
 import dev.pinfold.bench.served.Plan.Part;
 import dev.pinfold.pins.service.PinService.Imported;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
-/// Bulk import of lines of a cluster's export, and of the same pins into PostgreSQL.
+/// An import or a load of lines of a cluster's export, and the same pins into PostgreSQL.
 final class ImportPart {
 
   private static final double TIMES_POSTGRES = 4;
@@ -22,11 +23,13 @@ final class ImportPart {
   private static final int CLIENTS = 4;
 
   private final Plan plan;
+  private final Part part;
   private final PinSets sets;
   private final Report report;
 
-  ImportPart(Plan plan, PinSets sets, Report report) {
+  ImportPart(Plan plan, Part part, PinSets sets, Report report) {
     this.plan = plan;
+    this.part = part;
     this.sets = sets;
     this.report = report;
   }
@@ -34,24 +37,7 @@ final class ImportPart {
   void run() throws Exception {
     double smallest = 0;
     for (int pins : plan.sizes()) {
-      Importing importing = sets.make(pins, false);
-      double rate = importing.rate();
-      report.begin();
-      report.figure(
-          Part.IMPORT,
-          "lines of a cluster's export",
-          pins,
-          rate,
-          "/s",
-          null,
-          String.format(
-              Locale.ROOT,
-              "the last tenth %,.0f; server %.0f us of CPU a pin%s",
-              importing.lastRate(),
-              importing.processorMicros(),
-              importing.doubts().stream()
-                  .map(doubt -> "; " + doubt)
-                  .collect(Collectors.joining())));
+      double rate = part == Part.LOAD ? loaded(pins) : imported(pins);
       if (smallest == 0) {
         smallest = rate;
         if (plan.peerPins() > 0) {
@@ -59,7 +45,7 @@ final class ImportPart {
         }
       } else {
         report.figure(
-            Part.IMPORT,
+            part,
             "rate of the small set / rate of this one",
             pins,
             smallest / rate,
@@ -73,6 +59,43 @@ final class ImportPart {
     }
   }
 
+  private double imported(int pins) throws Exception {
+    Importing importing = sets.make(pins, false);
+    report.begin();
+    report.figure(
+        part,
+        "lines of a cluster's export",
+        pins,
+        importing.rate(),
+        "/s",
+        null,
+        String.format(
+            Locale.ROOT,
+            "the last tenth %,.0f; server %.0f us of CPU a pin%s",
+            importing.lastRate(),
+            importing.processorMicros(),
+            importing.doubts().stream().map(doubt -> "; " + doubt).collect(Collectors.joining())));
+    return importing.rate();
+  }
+
+  private double loaded(int pins) throws Exception {
+    Path data = sets.empty("load");
+    report.begin();
+    long start = System.nanoTime();
+    sets.load(data, new PinLines(false), pins);
+    double rate = pins / ((System.nanoTime() - start) / 1e9);
+    report.figure(
+        part,
+        "lines of a cluster's export",
+        pins,
+        rate,
+        "/s",
+        null,
+        "from the start of the process to its end");
+    PinSets.delete(data);
+    return rate;
+  }
+
   private void peer(int limit, double own) throws Exception {
     int pins = Math.min(limit, plan.peerPins());
     report.note(String.format(Locale.ROOT, "PostgreSQL imports %,d pins", pins));
@@ -80,9 +103,9 @@ final class ImportPart {
       load(peer, 1L << 40, PinSets.WARM_UP);
       report.begin();
       double rate = load(peer, 0, pins);
-      report.figure(Part.IMPORT, "PostgreSQL, the same pins", pins, rate, "/s", null, "");
+      report.figure(part, "PostgreSQL, the same pins", pins, rate, "/s", null, "");
       report.figure(
-          Part.IMPORT,
+          part,
           "rate / rate of PostgreSQL",
           pins,
           own / rate,

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /// Directories with pins, each made once: what is there is used by all parts, and by later runs.
@@ -80,6 +81,9 @@ final class PinSets {
 
   /// A set whose pins are pinned; no server runs on it.
   Path settled(int pins, boolean plain) throws IOException, InterruptedException {
+    if (plan.loaded()) {
+      return loaded(pins, plain);
+    }
     Path set = imported(pins, plain);
     if (!has(set, "settled")) {
       report.note("telling the server that its peers hold them");
@@ -90,6 +94,33 @@ final class PinSets {
       mark(set, "settled");
     }
     return set;
+  }
+
+  private Path loaded(int pins, boolean plain) throws IOException, InterruptedException {
+    Path set = Path.of(path(pins, plain) + "-loaded");
+    if (!has(set, "settled")) {
+      delete(set);
+      PinLines lines = new PinLines(plain);
+      load(set, lines, pins, "--pinned");
+      try (ServerProcess server = ServerProcess.start(plan, set)) {
+        warmUp(server, lines);
+        // These stay queued.
+        Importing.run(server, OWNER, lines, pins, Settling.RARE, report);
+      }
+      mark(set, "settled");
+    }
+    return set;
+  }
+
+  /// Has `pinfold load` make a store.
+  void load(Path data, PinLines lines, int pins, String... options)
+      throws IOException, InterruptedException {
+    report.note(String.format("loading %,d pins", pins));
+    ServerProcess.run(
+        plan,
+        LongStream.range(0, pins).mapToObj(lines::line),
+        Stream.concat(Stream.of("load", "-", "--data", data.toString()), Stream.of(options))
+            .toArray(String[]::new));
   }
 
   /// A copy of a set that may be changed; it costs nothing until then.

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param peerPins how many pins PostgreSQL imports at most; 0 for no comparison
 /// @param directory where the sets of pins are kept
 /// @param keep whether the directory stays
+/// @param loaded whether settled sets are made by `pinfold load --pinned`
 /// @param jvm more options of the server's virtual machine
 /// @param jfr where recordings of the servers go; null for none
 record Plan(
@@ -33,6 +34,7 @@ record Plan(
     boolean keep,
     boolean quick,
     boolean json,
+    boolean loaded,
     List<String> jvm,
     @Nullable Path jfr,
     @Nullable Double rate,
@@ -42,12 +44,13 @@ record Plan(
       """
       Usage: ./dev bench-pins [OPTIONS] [PART...]
 
-      Parts: import post post-loaded waking lists export start disk memory backup cluster (needs etcd)
+      Parts: import load post post-loaded waking lists export start disk memory backup cluster (needs etcd)
       shards console (needs chromedriver) search feeds sinks caches drivers (the last three need micromamba);
       all of them without any.
         --pins N       pins in the large set (10,000,000; with --quick 50,000)
         --small N      pins in the small set that it is compared with (100,000; 10,000)
         --data DIR     keep the sets of pins here, and use those that are there
+        --loaded       make settled sets by "pinfold load --pinned": far sooner, and compacted
         --peer-pins N  pins that PostgreSQL imports at most (1,000,000; 20,000); 0: no PostgreSQL
         --rate N       the rate of POST at which latencies are measured (half of the highest)
         --quick        small and short: to see that it works
@@ -60,6 +63,7 @@ record Plan(
   /// What can be measured.
   enum Part implements Report.Part {
     IMPORT,
+    LOAD,
     LISTS,
     MEMORY,
     EXPORT,
@@ -90,6 +94,7 @@ record Plan(
     Set<Part> parts = new LinkedHashSet<>();
     List<String> jvm = new ArrayList<>();
     boolean quick = words.contains("--quick");
+    boolean loaded = words.contains("--loaded");
     boolean json = false;
     int pins = quick ? 50_000 : 10_000_000;
     int small = quick ? 10_000 : 100_000;
@@ -101,7 +106,7 @@ record Plan(
     while (!words.isEmpty()) {
       String word = words.remove();
       switch (word) {
-        case "--quick" -> {}
+        case "--quick", "--loaded" -> {}
         case "--json" -> json = true;
         case "--pins" -> pins = number(words);
         case "--small" -> small = number(words);
@@ -124,6 +129,7 @@ record Plan(
         data != null,
         quick,
         json,
+        loaded,
         List.copyOf(jvm),
         jfr,
         rate,

@@ -57,7 +57,7 @@ public final class ServedBenchmark {
 
   private static void run(Part part, Plan plan, PinSets sets, Report report) throws Exception {
     switch (part) {
-      case IMPORT -> new ImportPart(plan, sets, report).run();
+      case IMPORT, LOAD -> new ImportPart(plan, part, sets, report).run();
       case LISTS -> new ListsPart(plan, sets, report).run();
       case MEMORY -> {
         if (!plan.parts().contains(Part.LISTS)) {

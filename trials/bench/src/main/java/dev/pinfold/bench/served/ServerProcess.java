@@ -1,6 +1,8 @@
 package dev.pinfold.bench.served;
 
+import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -9,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -120,8 +123,21 @@ final class ServerProcess implements AutoCloseable {
 
   /// Runs a command of `pinfold` to its end, and returns what it said.
   static String run(Plan plan, String... words) throws IOException, InterruptedException {
+    return run(plan, Stream.empty(), words);
+  }
+
+  /// Likewise, with lines on its standard input.
+  static String run(Plan plan, Stream<byte[]> lines, String... words)
+      throws IOException, InterruptedException {
     Process process = pinfold(plan, plan.jvm(), List.of(words)).start();
     RUNNING.add(process);
+    try (OutputStream in = new BufferedOutputStream(process.getOutputStream(), 64 << 10)) {
+      for (Iterator<byte[]> each = lines.iterator(); each.hasNext(); ) {
+        in.write(each.next());
+      }
+    } catch (IOException _) {
+      // It has ended, and says why.
+    }
     String said = new String(process.getInputStream().readAllBytes());
     int code = process.waitFor();
     RUNNING.remove(process);

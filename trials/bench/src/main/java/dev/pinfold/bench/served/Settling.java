@@ -1,5 +1,6 @@
 package dev.pinfold.bench.served;
 
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.pinfold.bench.Crew;
 import dev.pinfold.bench.PinLines;
 import dev.pinfold.bench.Report;
@@ -7,19 +8,21 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Says of what was imported that its peers hold it, as agents do when they first compare.
+/// Says of what was imported that its peers hold it, as agents do when they first compare: each
+/// goes
+/// through its placements, a page at a time.
 ///
 /// About a hundred of all pins are left queued, however many there are: a status that is rare.
 final class Settling {
 
-  private static final int BLOCK = 1_000;
-  private static final int THREADS = 4;
-  private static final int RARE = 100;
+  private static final JsonMapper JSON = new JsonMapper();
+  private static final int PAGE = 1_000;
+  static final int RARE = 100;
 
   private final int adminPort;
   private final long pins;
   private final Report report;
-  private final AtomicLong next = new AtomicLong();
+  private final AtomicLong told = new AtomicLong();
 
   private Settling(int adminPort, long pins, Report report) {
     this.adminPort = adminPort;
@@ -30,39 +33,40 @@ final class Settling {
   static void run(ServerProcess server, long pins, Report report)
       throws IOException, InterruptedException {
     Settling settling = new Settling(server.adminPort(), pins, report);
-    Crew.run(THREADS, (_, crew) -> settling.work(crew));
+    Crew.run(PinLines.PEERS.size(), (peer, crew) -> settling.work(PinLines.PEERS.get(peer), crew));
   }
 
-  private void work(Crew crew) throws IOException {
+  private void work(String peer, Crew crew) throws IOException {
+    String path = "/v1/peers/" + peer;
     try (RawHttp http = new RawHttp(adminPort)) {
-      long from;
-      while (!crew.hasFailed() && (from = next.getAndAdd(BLOCK)) < pins) {
-        report.progress("told to be pinned", from, pins);
-        settle(http, from, Math.min(pins, from + BLOCK));
+      String after = "";
+      while (after != null && !crew.hasFailed()) {
+        List<String> lines =
+            http.ask("GET", path + "/placements?max=" + PAGE + after, "", "")
+                .orThrow()
+                .lines()
+                .toList();
+        String held = held(lines.subList(0, lines.size() - 1));
+        if (!held.isEmpty()) {
+          http.ask("POST", path + "/drift", "", held).orThrow();
+        }
+        // A pin has two peers.
+        report.progress(
+            "told to be pinned", Math.min(pins, told.addAndGet(lines.size() - 1) / 2), pins);
+        String next = JSON.readTree(lines.getLast()).path("next").textValue();
+        after = next == null ? null : "&after=" + next;
       }
     }
   }
 
-  private void settle(RawHttp http, long from, long to) throws IOException {
-    List<StringBuilder> bodies =
-        PinLines.PEERS.stream().map(_ -> new StringBuilder(BLOCK * 90)).toList();
-    long queuedEvery = Math.max(2, pins / RARE);
-    for (long number = from; number < to; number++) {
-      if (number % queuedEvery != 0) {
-        for (int peer : PinLines.peers(number)) {
-          bodies
-              .get(peer)
-              .append("{\"cid\":\"")
-              .append(PinLines.cid(number))
-              .append("\",\"held\":true}\n");
-        }
+  private String held(List<String> placements) throws IOException {
+    StringBuilder body = new StringBuilder();
+    for (String placement : placements) {
+      String cid = JSON.readTree(placement).path("cid").asText();
+      if (cid.hashCode() % Math.max(2, pins / RARE) != 0) {
+        body.append("{\"cid\":\"").append(cid).append("\",\"held\":true}\n");
       }
     }
-    for (int peer = 0; peer < bodies.size(); peer++) {
-      if (!bodies.get(peer).isEmpty()) {
-        String path = "/v1/peers/" + PinLines.PEERS.get(peer) + "/drift";
-        http.ask("POST", path, "", bodies.get(peer).toString()).orThrow();
-      }
-    }
+    return body.toString();
   }
 }
