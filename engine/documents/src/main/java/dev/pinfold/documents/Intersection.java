@@ -22,6 +22,9 @@ final class Intersection implements AutoCloseable {
     Tails lead = open(scan);
     List<Tails> required = with.stream().map(this::open).toList();
     List<Tails> excluded = without.stream().map(this::open).toList();
+    if (required.isEmpty() && excluded.stream().allMatch(tails -> tails.ended)) {
+      return lead.remaining(max);
+    }
     int count = 0;
     while (count < max && agree(lead, required)) {
       count += isInAny(lead, excluded) ? 0 : 1;
@@ -85,6 +88,15 @@ final class Intersection implements AutoCloseable {
     void step() {
       ended = !entries.next();
       key = ended ? key : entries.key();
+    }
+
+    /// Counts from here on, without fetching keys.
+    int remaining(int max) {
+      int count = ended ? 0 : Math.min(1, max);
+      while (!ended && count < max && entries.next()) {
+        count++;
+      }
+      return count;
     }
 
     /// Moves to the first tail that is not less than the other's.

@@ -9,8 +9,11 @@ import dev.pinfold.bench.served.Plan.Part;
 import dev.pinfold.pins.service.PinService.Imported;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
@@ -35,14 +38,12 @@ final class ImportPart {
   }
 
   void run() throws Exception {
+    Map<Integer, Double> peerRates = new HashMap<>();
     double smallest = 0;
     for (int pins : plan.sizes()) {
       double rate = part == Part.LOAD ? loaded(pins) : imported(pins);
       if (smallest == 0) {
         smallest = rate;
-        if (plan.peerPins() > 0) {
-          peer(pins, rate);
-        }
       } else {
         report.figure(
             part,
@@ -52,9 +53,20 @@ final class ImportPart {
             "times",
             Goal.atMost(SMALL_TO_LARGE),
             "");
-        if (plan.peerPins() > plan.sizes().getFirst()) {
-          peer(Math.min(plan.peerPins(), pins), rate);
+      }
+      int peerPins = Math.min(pins, plan.peerPins());
+      if (peerPins > 0) {
+        if (!peerRates.containsKey(peerPins)) {
+          peerRates.put(peerPins, peer(peerPins));
         }
+        report.figure(
+            part,
+            "rate / rate of PostgreSQL",
+            pins,
+            rate / Objects.requireNonNull(peerRates.get(peerPins)),
+            "times",
+            Goal.atLeast(TIMES_POSTGRES),
+            CLIENTS + " clients, transactions of " + BATCH);
       }
     }
   }
@@ -96,22 +108,14 @@ final class ImportPart {
     return rate;
   }
 
-  private void peer(int limit, double own) throws Exception {
-    int pins = Math.min(limit, plan.peerPins());
+  private double peer(int pins) throws Exception {
     report.note(String.format(Locale.ROOT, "PostgreSQL imports %,d pins", pins));
     try (PinsPostgresPeer peer = new PinsPostgresPeer()) {
       load(peer, 1L << 40, PinSets.WARM_UP);
       report.begin();
       double rate = load(peer, 0, pins);
       report.figure(part, "PostgreSQL, the same pins", pins, rate, "/s", null, "");
-      report.figure(
-          part,
-          "rate / rate of PostgreSQL",
-          pins,
-          own / rate,
-          "times",
-          Goal.atLeast(TIMES_POSTGRES),
-          CLIENTS + " clients, transactions of " + BATCH);
+      return rate;
     }
   }
 
