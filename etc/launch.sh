@@ -36,7 +36,7 @@ archive_classes() {
 }
 
 launch() {
-  java_home=$1 folder=$2 command=${3:-}
+  java_home=$1 folder=$2 command=${3:-} tuned=
   shift 2
   archive=$(classes_of "$java_home" "$folder")
   # From the last option to the first: of two that disagree Java takes the last, so the operator's come behind ours. They are
@@ -48,25 +48,24 @@ launch() {
     serve | demo)
       set -- -Xmx512m -Djdk.virtualThreadScheduler.parallelism=16 -XX:CICompilerCount=12 -XX:-UseDynamicNumberOfCompilerThreads \
         -XX:FreqInlineSize=80 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=6 "$@"
-      # Java knows this option on Linux only.
-      if [ -d /sys/kernel/mm/transparent_hugepage ]; then set -- -XX:+UseTransparentHugePages "$@"; fi
-      # Java refuses two collectors, and a larger heap wants the one that Java chooses. A file of options may name either.
-      case "${PINFOLD_JAVA_OPTS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
-        *-XX:+Use*GC* | *GCTimeRatio* | *-Xm* | *HeapSize* | *RAM* | *@* | *OptionsFile* | *Flags=*) ;;
-        *) set -- -XX:+UseParallelGC -Xms96m -XX:GCTimeRatio=24 "$@" ;;
-      esac
+      tuned='-XX:+UseParallelGC -Xms96m -XX:GCTimeRatio=24'
       ;;
     agent) set -- -Xmx512m -Djdk.virtualThreadScheduler.parallelism=16 "$@" ;;
-    load)
-      case "${PINFOLD_JAVA_OPTS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
-        *-XX:+Use*GC* | *-Xm* | *HeapSize* | *RAM* | *@* | *OptionsFile* | *Flags=*) ;;
-        *) set -- -XX:+UseParallelGC -Xms768m -Xmn384m "$@" ;;
-      esac
-      ;;
+    load) tuned='-XX:+UseParallelGC -XX:ErgoHeapSizeLimit=3g' ;;
     import | export | restore | backup | migrate | events | db | zfs) set -- -XX:+UseSerialGC "$@" ;;
     # What lives for a fraction of a second does not earn back what optimizing costs.
     *) set -- -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData "$@" ;;
   esac
+  if [ -n "$tuned" ]; then
+    # Java knows this option on Linux only.
+    if [ -d /sys/kernel/mm/transparent_hugepage ]; then set -- -XX:+UseTransparentHugePages "$@"; fi
+    # Java refuses two collectors, and a larger heap wants the one that Java chooses. A file of options may name either.
+    # shellcheck disable=SC2086
+    case "${PINFOLD_JAVA_OPTS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
+      *-XX:+Use*GC* | *GCTimeRatio* | *-Xm* | *HeapSize* | *RAM* | *@* | *OptionsFile* | *Flags=*) ;;
+      *) set -- $tuned "$@" ;;
+    esac
+  fi
   if [ ! "$archive" -nt "$folder/pinfold.jar" ] && [ -w "$folder" ]; then
     case "$command" in
       # Who starts a server waits for longer things.
