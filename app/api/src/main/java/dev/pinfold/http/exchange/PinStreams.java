@@ -38,7 +38,7 @@ public final class PinStreams {
   /// More would not help: all lines leave through one thread.
   private static final int PARTS = 2;
 
-  private static final int CHUNK_BYTES = 128 << 10;
+  private static final int CHUNK_BYTES = 32 << 10;
 
   /// The most pins that are looked at in a turn.
   private static final int TURN_PINS = 500;
