@@ -2,7 +2,9 @@ package dev.pinfold.node;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.documents.Database;
 import dev.pinfold.documents.Loader;
+import dev.pinfold.documents.storage.LoadDirectory;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.StoreKind;
 import dev.pinfold.pins.ReadCache;
@@ -12,6 +14,8 @@ import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.service.Services;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 
@@ -27,6 +31,21 @@ public final class Load {
 
     /// Applies them by the services, and finishes the load.
     void run(Services services, PinLoad load) throws IOException;
+  }
+
+  /// Keeps a server from making an empty store in the place of one that is being loaded.
+  ///
+  /// @throws ProblemException `load_unfinished`
+  static void requireFinished(NodeConfig config) {
+    Path work = LoadDirectory.of(config.databaseDirectory());
+    if (Files.exists(work) && !Database.isIn(config.databaseDirectory())) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.CONFLICT,
+              "load_unfinished",
+              "\"pinfold load\" has not come to its end here: let it, give it again, or delete "
+                  + work));
+    }
   }
 
   /// Begins a load, or goes on with one.

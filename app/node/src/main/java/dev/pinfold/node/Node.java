@@ -116,6 +116,7 @@ public final class Node implements AutoCloseable {
       volumeWork = VolumeWork.prepare(volume, config.data());
       closing.add("volume's key", volumeWork::release);
     }
+    Load.requireFinished(config);
     Archive archive = writes ? openArchive(config, closing) : null;
     Backends backends =
         new Backends(config, metrics, clock, tenure == null ? null : tenure.database());

@@ -106,12 +106,10 @@ public final class LoadCommand implements Callable<Integer> {
           source(),
           pinned,
           (services, load) -> {
-            Owner owner =
-                services
-                    .owners()
-                    .ensure(Objects.requireNonNullElse(lines.owner, config.cluster().owner()));
-            if (readAll(
-                new LocalImport(services, owner, overrides, lines.nameFrom), load, report)) {
+            String name = Objects.requireNonNullElse(lines.owner, config.cluster().owner());
+            Owner owner = services.owners().ensure(name);
+            LocalImport into = new LocalImport(services, owner, overrides, lines.nameFrom);
+            if (readAll(into, load, report)) {
               finish(load, config.data());
             } else {
               isWhole = false;

@@ -2,8 +2,10 @@ package dev.pinfold.cli.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.CommandRun;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
@@ -123,6 +125,9 @@ class LoadCommandTest {
             InputStream.nullInputStream(), out, interrupt::set, words(export, later, table));
     assertSays(130, "give the command again", broken);
     assertFalse(Files.exists(data().resolve("pins")));
+    ProblemException early =
+        assertThrows(ProblemException.class, () -> RunningServer.start(data(), Map.of(), 0));
+    assertEquals("load_unfinished", early.problem().code());
     assertSays(4, "a load of something else", CommandRun.of(words(export)));
 
     CommandRun run = CommandRun.of(words(export, later, table));

@@ -42,11 +42,11 @@ public final class LoadDirectory implements AutoCloseable {
   /// @throws ProblemException `target_not_empty`, `other_load`, `directory_in_use`
   public LoadDirectory(Path target, String source) {
     this.target = target.toAbsolutePath().normalize();
-    this.work = Path.of(this.target + ".loading");
+    this.work = of(target);
     this.source = source;
     try {
       verifyFree();
-      Files.createDirectories(work.resolve("..").normalize());
+      Files.createDirectories(work.resolve("..").normalize(), Store.OWN);
       Disk.makeDirectory(work);
       this.lock = DirectoryLock.of(work);
     } catch (IOException e) {
@@ -63,6 +63,11 @@ public final class LoadDirectory implements AutoCloseable {
         close();
       }
     }
+  }
+
+  /// Where a database is made that is to be at `target`.
+  public static Path of(Path target) {
+    return Path.of(target.toAbsolutePath().normalize() + ".loading");
   }
 
   private void verifyFree() throws IOException {

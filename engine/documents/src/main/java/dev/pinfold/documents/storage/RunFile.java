@@ -38,7 +38,7 @@ final class RunFile implements AutoCloseable {
   /// Where each run begins, and where the last one ends.
   private final List<Long> bounds = new ArrayList<>(List.of(0L));
 
-  /// @param kept how much of the file counts, as [#sync] gave it
+  /// @param kept how much of the file counts, as [#bytes] gave it behind a [#sync]
   RunFile(Path path, long kept) throws IOException {
     this.path = path;
     this.file = new RandomAccessFile(path.toFile(), "rw");
@@ -115,10 +115,11 @@ final class RunFile implements AutoCloseable {
   }
 
   /// Makes all runs durable.
-  ///
-  /// @return their bytes
-  synchronized long sync() throws IOException {
+  void sync() throws IOException {
     file.getFD().sync();
+  }
+
+  synchronized long bytes() {
     return bounds.getLast();
   }
 

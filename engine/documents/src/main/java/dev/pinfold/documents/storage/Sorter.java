@@ -1,5 +1,7 @@
 package dev.pinfold.documents.storage;
 
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.storage.DocumentLayout.Put;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,7 +16,8 @@ import java.util.function.BiConsumer;
 /// Sorts more records than memory holds: an external merge sort with one pass. Runs grow with their
 /// number, so memory grows with the square root of the records, in writing and in merging.
 ///
-/// Safe for use by many threads; the one that fills a run sorts it.
+/// After a failed write everything is refused, as others' records were lost with it. Safe for use
+/// by many threads; the one that fills a run sorts it.
 public final class Sorter implements AutoCloseable {
 
   /// What a record takes in memory beside its bytes.
@@ -29,6 +32,9 @@ public final class Sorter implements AutoCloseable {
 
   private List<Put> waiting = new ArrayList<>();
   private long room;
+
+  /// Set when records were taken that may be nowhere now.
+  private volatile boolean lossy;
 
   /// Begins, or goes on with what was synced.
   ///
@@ -71,20 +77,49 @@ public final class Sorter implements AutoCloseable {
   }
 
   private void write(List<Put> run) {
-    if (run.isEmpty()) {
-      return;
+    verifyWhole();
+    if (!run.isEmpty()) {
+      attempt("write to", () -> runs.append(sorted(run)));
     }
+  }
+
+  private void verifyWhole() {
+    if (lossy) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.UNAVAILABLE,
+              "storage_failed",
+              "an earlier write to " + path + " has failed"));
+    }
+  }
+
+  /// Something that loses records if it fails.
+  private interface Step {
+    void run() throws IOException;
+  }
+
+  private void attempt(String doing, Step step) {
+    boolean done = false;
+    try {
+      step.run();
+      done = true;
+    } catch (IOException e) {
+      throw StorageFailure.of(e, doing + " " + path);
+    } finally {
+      if (!done) {
+        lossy = true;
+      }
+    }
+  }
+
+  private static List<Put> sorted(List<Put> run) {
     byte[][] keys = new byte[run.size()][];
     Arrays.setAll(keys, i -> run.get(i).key());
     List<Put> sorted = new ArrayList<>(keys.length);
     for (int place : KeyOrder.of(keys)) {
       sorted.add(run.get(place));
     }
-    try {
-      runs.append(sorted);
-    } catch (IOException e) {
-      throw StorageFailure.of(e, "write to " + path);
-    }
+    return sorted;
   }
 
   /// Makes durable what was added.
@@ -94,9 +129,8 @@ public final class Sorter implements AutoCloseable {
     writing.writeLock().lock();
     try {
       write(gather(List.of(), true));
-      return runs.sync();
-    } catch (IOException e) {
-      throw StorageFailure.of(e, "sync " + path);
+      attempt("sync", runs::sync);
+      return runs.bytes();
     } finally {
       writing.writeLock().unlock();
     }
@@ -127,8 +161,7 @@ public final class Sorter implements AutoCloseable {
   }
 
   /// Unlike a `PriorityQueue`, this costs two comparisons while one run stays in front, as it does
-  /// in
-  /// indexes by time.
+  /// in indexes by time.
   private static void siftDown(RunFile.Reader[] heap, int size) {
     RunFile.Reader top = heap[0];
     int at = 0;

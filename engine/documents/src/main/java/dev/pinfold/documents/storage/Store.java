@@ -50,7 +50,7 @@ public final class Store implements Tables, AutoCloseable {
   }
 
   /// A new database is for its user alone, where files have such rights.
-  private static final FileAttribute<?>[] OWN =
+  static final FileAttribute<?>[] OWN =
       FileSystems.getDefault().supportedFileAttributeViews().contains("posix")
           ? new FileAttribute<?>[] {
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"))

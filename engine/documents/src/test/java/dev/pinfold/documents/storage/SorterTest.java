@@ -3,6 +3,7 @@ package dev.pinfold.documents.storage;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.storage.DocumentLayout.Put;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -123,6 +125,19 @@ class SorterTest {
                 "byte " + at);
         assertEquals("storage_corrupt", refusal.problem().code());
       }
+    }
+  }
+
+  @Test
+  void afterALossNothingCountsAsSynced() {
+    Sorter sorter = new Sorter(directory.resolve("runs"), 0, 1_000);
+    sorter.add(List.of(new Put(new byte[] {1}, new byte[0])));
+    sorter.close();
+    assertThrows(
+        ProblemException.class, () -> sorter.add(List.of(new Put(new byte[1_000], new byte[0]))));
+    for (Executable step : List.<Executable>of(sorter::sync, () -> merged(sorter))) {
+      String message = assertThrows(ProblemException.class, step).problem().message();
+      assertTrue(message.startsWith("an earlier write"), message);
     }
   }
 }
