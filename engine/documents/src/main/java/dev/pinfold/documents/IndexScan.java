@@ -160,8 +160,7 @@ public final class IndexScan {
   /// `without`. No document is read, and what one of `with` lacks is leapt over.
   ///
   /// The scans are of one collection, in any of its indexes. Each leaves the same paths free, in
-  /// the
-  /// same order, such as the time behind an owner and a tag, and behind an owner and a status.
+  /// the same order, such as the time behind an owner and a tag, and behind an owner and a status.
   public int count(int max, List<IndexScan> with, List<IndexScan> without) {
     if (Stream.concat(with.stream(), without.stream()).anyMatch(o -> !o.free().equals(free()))) {
       throw wrong("scans that are counted together leave the same paths free");

@@ -6,8 +6,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /// Counts the entries of a scan that some scans have, too, and others do not: a leapfrog join.
-/// Entries
-/// of different scans are compared by their *tails*, which is what follows their fixed values.
+/// Entries of different scans are compared by their *tails*, which is what follows their fixed
+/// values.
 ///
 /// Used by one thread, once.
 final class Intersection implements AutoCloseable {

@@ -29,8 +29,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Makes a new database of many documents, by sorting them: no transaction, log or compaction, so
-/// the
-/// last document costs what the first did.
+/// the last document costs what the first did.
 ///
 /// ```java
 /// try (Loader loader = Loader.open(directory, DatabaseOptions.DEFAULT, "events of May")) {
@@ -41,10 +40,8 @@ import org.jspecify.annotations.Nullable;
 /// ```
 ///
 /// The database is in its place whole, or not at all. A load that was broken off goes on behind its
-/// last
-/// [#mark]. Loaded documents are in no entry of the journal and not in the feed, which is why only
-/// a new
-/// database can be loaded: nobody has a copy of it, or a position in it.
+/// last [#mark]. Loaded documents are in no entry of the journal and not in the feed, which is why
+/// only a new database can be loaded: nobody has a copy of it, or a position in it.
 ///
 /// Many threads may [#put]; all else is for one.
 public final class Loader implements AutoCloseable {
@@ -164,13 +161,12 @@ public final class Loader implements AutoCloseable {
   }
 
   /// Ends a collection before the others, to derive further ones from it: the same documents at
-  /// each try.
-  /// From now on only visitors put.
+  /// each try. From now on only visitors put.
   ///
   /// @param visitors gives one for each part of the documents; they run side by side, and may
-  /// [#put]
+  ///     [#put]
   /// @param progress is told the number of documents and index entries that are written, and may
-  /// throw
+  ///     throw
   /// @return the number of its documents; 0 if it was ended before
   public long end(
       String collection,
@@ -197,8 +193,7 @@ public final class Loader implements AutoCloseable {
   /// Writes all that is left, and puts the database in its place. Durable when it returns.
   ///
   /// @param last adds to counters in the commit that ends the load; it is not run if an earlier try
-  /// has
-  ///     got that far
+  ///     has got that far
   /// @param progress as for [#end]
   /// @return the number of documents of each loaded collection
   /// @throws ProblemException what an index refuses of a document, `target_not_empty`

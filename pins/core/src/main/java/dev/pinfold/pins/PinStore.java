@@ -167,8 +167,7 @@ public interface PinStore extends AutoCloseable {
   List<Pin> work(String peer, PinIntent intent, Instant now, int max);
 
   /// Whether [#work] stays empty for a peer until a command to this very object assigns it
-  /// something:
-  /// nothing waits for its time, and nobody else writes.
+  /// something: nothing waits for its time, and nobody else writes.
   default boolean isIdle(String peer) {
     return false;
   }

@@ -1,9 +1,11 @@
 package dev.pinfold.acceptance;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("contracts")
 class PinningComplianceTest {
 
   @TempDir Path directory;

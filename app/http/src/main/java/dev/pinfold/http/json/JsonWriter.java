@@ -33,14 +33,12 @@ public final class JsonWriter {
   private static final int NUMBER_BYTES_MAX = 20;
 
   /// Names that were written before, by their hashes: most are constants, and half of a pin. Shared
-  /// by
-  /// all threads without a lock, as its members are immutable.
+  /// by all threads without a lock, as its members are immutable.
   private static final @Nullable Name[] NAMES = new Name[1 << 10];
 
   private static final int NAME_CHARS_MAX = 32;
 
   /// A name, and the same with its quotes and colon.
-
   private record Name(String text, byte[] written) {}
 
   /// How long a part is at least.

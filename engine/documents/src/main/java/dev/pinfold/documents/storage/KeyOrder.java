@@ -3,8 +3,7 @@ package dev.pinfold.documents.storage;
 import java.util.Arrays;
 
 /// Sorts keys as unsigned bytes: a radix sort from the front, five bytes at a time. Keys of an
-/// index share
-/// long prefixes, which a sort by comparisons would read again at each one.
+/// index share long prefixes, which a sort by comparisons would read again at each one.
 public final class KeyOrder {
 
   /// A sorted number has a digit of the key, and the key's place in so many bits.

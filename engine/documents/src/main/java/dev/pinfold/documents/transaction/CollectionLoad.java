@@ -30,9 +30,7 @@ import java.util.function.Function;
 ///
 /// ```
 /// put ─▶ a sorter for each part of the slots ─writePart─▶ files of documents
-///                                                │
 ///                                                └─▶ a sorter for each index ─writeIndex─▶ files
-/// of entries
 /// ```
 ///
 /// Entries and counts are made of the documents that stay, so one that is replaced leaves nothing.

@@ -26,10 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// Makes a new store of many pins with one request each, by a [Loader].
 ///
 /// Each command is applied as if there were no such pin. Of several on one CID the last counts, and
-/// of
-/// those that ask for there to be none, the first: as in a store that serves. Requests and counts
-/// are
-/// derived in the end, from the pins that stay.
+/// of those that ask for there to be none, the first: as in a store that serves. Requests and
+/// counts are derived in the end, from the pins that stay.
 ///
 /// Events of a command that gives way to one without events stay.
 ///
@@ -62,8 +60,7 @@ public final class PinLoad {
   }
 
   /// Takes [Command.Want]s without operations, shows none of them, and makes them durable only with
-  /// the
-  /// next [#mark]. The loader closes it.
+  /// the next [#mark]. The loader closes it.
   public PinStore store() {
     return store;
   }
@@ -115,8 +112,7 @@ public final class PinLoad {
   }
 
   /// The pin once all its peers have said that they hold it. One with more peers than it wants
-  /// stays as it
-  /// is: it would let some of them go, on nobody's word.
+  /// stays as it is: it would let some of them go, on nobody's word.
   private Pin held(Pin made, Instant now, long version) {
     Pin pin = made;
     if (made.allocations().size() <= made.replicationMax()) {

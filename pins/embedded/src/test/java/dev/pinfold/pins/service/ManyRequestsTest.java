@@ -21,8 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Lists and counts where statuses have more requests than those of the contract, so that other
-/// indexes
-/// lead.
+/// indexes lead.
 class ManyRequestsTest {
 
   private static final int PINS = 2_600;

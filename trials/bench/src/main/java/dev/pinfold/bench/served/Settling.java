@@ -9,8 +9,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Says of what was imported that its peers hold it, as agents do when they first compare: each
-/// goes
-/// through its placements, a page at a time.
+/// goes through its placements, a page at a time.
 ///
 /// About a hundred of all pins are left queued, however many there are: a status that is rare.
 final class Settling {
