@@ -21,9 +21,9 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.service.AuditEvent;
-import dev.pinfold.pins.service.PinService.Imported;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.EnumMap;
@@ -37,14 +37,15 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 
 /// One import, from its first line to its last.
 ///
 /// ```
-///  one thread: read an entry -> batch                  acknowledge -> answer
-///                                    \                /  in order
-///  some threads:                      ImportStep.apply
+///  one thread: find an entry -> batch                        acknowledge -> answer
+///                                    \                      /  in order
+///  some threads:                      read, ImportStep.apply
 /// ```
 ///
 /// 1. `lines` in an answer means that everything up to that line is durable, or was reported as
@@ -71,8 +72,8 @@ final class Importing {
   private boolean begun;
 
   private final Deque<Running> inFlight = new ArrayDeque<>();
-  private final Set<Cid> cidsInFlight = new HashSet<>();
-  private Batch batch = new Batch();
+
+  private Gathering gathering = new Gathering();
 
   private long lines;
   private long refused;
@@ -110,28 +111,48 @@ final class Importing {
     }
   }
 
-  /// Entries that go to the store together.
-  private static final class Batch {
-    private final List<Listed> entries = new ArrayList<>();
-    private final List<Told> refusals = new ArrayList<>();
+  /// Entries that will go to the store together.
+  private static final class Gathering {
+    private final List<PinLists.Entry> entries = new ArrayList<>();
     private final long begunNanos = System.nanoTime();
-    private long textLength;
+    private long length;
 
-    boolean isEmpty() {
-      return entries.isEmpty() && refusals.isEmpty();
+    void add(PinLists.Entry entry) {
+      entries.add(entry);
+      length += entry.length();
     }
 
     boolean isDue() {
-      return entries.size() + refusals.size() >= BATCH_MAX
-          || textLength >= PinStore.PAGE_BYTES
-          || (!isEmpty() && System.nanoTime() - begunNanos > BATCH_AGE_NANOS_MAX);
+      return entries.size() >= BATCH_MAX
+          || length >= PinStore.PAGE_BYTES
+          || (!entries.isEmpty() && System.nanoTime() - begunNanos > BATCH_AGE_NANOS_MAX);
+    }
+
+    Batch read() {
+      Batch batch = new Batch(new ArrayList<>(), new ArrayList<>(), HashSet.newHashSet(BATCH_MAX));
+      for (PinLists.Entry entry : entries) {
+        Listed read = entry.reading().get();
+        if (read instanceof Wish || read instanceof Change) {
+          batch.pins().add(read);
+          batch.cids().add(ImportStep.cid(read));
+        } else {
+          batch.others().add(read);
+        }
+      }
+      return batch;
     }
   }
+
+  /// Entries that have been read.
+  ///
+  /// @param pins the wishes and changes
+  /// @param cids that those are about
+  private record Batch(List<Listed> pins, List<Listed> others, Set<Cid> cids) {}
 
   /// A batch under way.
   ///
   /// @param through the line that is reached when this batch and all before it are done
-  private record Running(Batch batch, long through, Future<List<Result>> results) {}
+  private record Running(Future<Batch> batch, long through, Future<List<Result>> results) {}
 
   void run(PinLists lists) {
     try (ExecutorService executor =
@@ -156,7 +177,7 @@ final class Importing {
     lines = skip;
     linesTold = skip;
     while (true) {
-      Listed entry;
+      PinLists.Entry entry;
       try {
         entry = lists.next();
       } catch (ProblemException | FailureException e) {
@@ -168,67 +189,47 @@ final class Importing {
         submit(executor, Math.max(skip, lists.lines()));
         return;
       }
-      if (batch.isDue()) {
+      if (gathering.isDue()) {
         // This batch may have another entry of the same line.
         submit(executor, entry.line() - 1);
       }
       if (entry.line() > skip) {
-        take(entry);
+        gathering.add(entry);
       }
     }
-  }
-
-  private void take(Listed entry) {
-    switch (entry) {
-      case Unusable(long line, String cid, Problem problem) ->
-          batch.refusals.add(Told.refused(line, cid, Failure.of(problem, 400)));
-      case LeftOut out -> leftOut.merge(out.reason().word(), 1L, Long::sum);
-      case Wish wish -> {
-        forms.merge(wish.form(), 1L, Long::sum);
-        withoutMetadata += wish.lacksMetadata() ? 1 : 0;
-        add(entry);
-      }
-      case Change _ -> {
-        hasChanges = true;
-        add(entry);
-      }
-    }
-  }
-
-  private void add(Listed entry) {
-    if (cidsInFlight.contains(ImportStep.cid(entry))) {
-      finishAll();
-    }
-    batch.entries.add(entry);
-    batch.textLength += textLength(entry);
-  }
-
-  private static int textLength(Listed entry) {
-    return switch (entry) {
-      case Wish wish -> wish.pin().spec().textLength();
-      case Change change -> textLength(change.before()) + textLength(change.after());
-      case LeftOut _, Unusable _ -> 0;
-    };
-  }
-
-  private static int textLength(@Nullable Imported pin) {
-    return pin == null ? 0 : pin.spec().textLength();
   }
 
   private void submit(ExecutorService executor, long through) {
     permission.run();
-    Batch full = batch;
-    batch = new Batch();
-    if (!begun && !full.entries.isEmpty()) {
-      begun = true;
-      witness.told(AuditEvent.Kind.IMPORT_BEGUN, "");
+    FutureTask<Batch> batch = new FutureTask<>(gathering::read);
+    gathering = new Gathering();
+    if (!begun) {
+      batch.run();
+      begun = !await(batch).pins().isEmpty();
+      if (begun) {
+        witness.told(AuditEvent.Kind.IMPORT_BEGUN, "");
+      }
     }
-    full.entries.forEach(entry -> cidsInFlight.add(ImportStep.cid(entry)));
-    inFlight.add(new Running(full, through, executor.submit(() -> step.apply(full.entries))));
+    List<Running> earlier = List.copyOf(inFlight);
+    inFlight.add(new Running(batch, through, executor.submit(() -> apply(batch, earlier))));
     while (!inFlight.isEmpty()
         && (inFlight.size() > IN_FLIGHT_MAX || inFlight.getFirst().results().isDone())) {
       finishFirst();
     }
+  }
+
+  /// @param earlier have their threads already, so waiting for them ends
+  private List<Result> apply(FutureTask<Batch> reading, List<Running> earlier)
+      throws InterruptedException {
+    reading.run();
+    Batch batch = await(reading);
+    for (Running other : earlier) {
+      if (other.results().state() != Future.State.SUCCESS
+          && !Collections.disjoint(batch.cids(), await(other.batch()).cids())) {
+        await(other.results());
+      }
+    }
+    return step.apply(batch.pins());
   }
 
   // ---- acknowledging
@@ -251,12 +252,13 @@ final class Importing {
   }
 
   private void finish(Running first) {
-    Batch done = first.batch();
     List<Result> results = await(first.results());
-    done.entries.forEach(entry -> cidsInFlight.remove(ImportStep.cid(entry)));
-    List<Told> told = new ArrayList<>(done.refusals);
+    Batch done = await(first.batch());
+    List<Told> told = new ArrayList<>();
+    done.others().forEach(entry -> count(entry, told));
     for (int i = 0; i < results.size(); i++) {
-      Listed entry = done.entries.get(i);
+      Listed entry = done.pins().get(i);
+      count(entry, told);
       Result result = results.get(i);
       Failure failure = failure(result.refusal());
       Cid cid = ImportStep.cid(entry);
@@ -276,6 +278,19 @@ final class Importing {
     tellProgress();
   }
 
+  private void count(Listed entry, List<Told> told) {
+    switch (entry) {
+      case Unusable(long line, String cid, Problem problem) ->
+          told.add(Told.refused(line, cid, Failure.of(problem, 400)));
+      case LeftOut out -> leftOut.merge(out.reason().word(), 1L, Long::sum);
+      case Wish wish -> {
+        forms.merge(wish.form(), 1L, Long::sum);
+        withoutMetadata += wish.lacksMetadata() ? 1 : 0;
+      }
+      case Change _ -> hasChanges = true;
+    }
+  }
+
   /// Why an entry was refused; null if it was done.
   ///
   /// @throws ProblemException why the import cannot continue
@@ -291,9 +306,9 @@ final class Importing {
     return null;
   }
 
-  private static List<Result> await(Future<List<Result>> results) {
+  private static <T> T await(Future<T> work) {
     try {
-      return results.get();
+      return work.get();
     } catch (ExecutionException e) {
       if (e.getCause() instanceof ProblemException problem) {
         throw problem;

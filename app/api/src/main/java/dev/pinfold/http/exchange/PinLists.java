@@ -15,11 +15,12 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Reads lists of pins in every [Form], JSON and text, entry by entry.
 ///
-/// Used by one thread.
+/// Used by one thread, which only splits JSON: any thread can read an [Entry].
 public final class PinLists {
 
   private static final int FOUND_CHARS_MAX = 200;
@@ -47,6 +48,10 @@ public final class PinLists {
   private final TextLines text;
   private final boolean needsTable;
   private final Deque<Listed> ready = new ArrayDeque<>();
+
+  /// JSON that stands behind all that is ready.
+  private @Nullable Document unread;
+
   private boolean hasJson;
   private boolean ended;
 
@@ -76,37 +81,26 @@ public final class PinLists {
     return text.openLine() == 0 ? documents.documentLine() : text.openLine();
   }
 
+  /// An entry that has been found, and may not have been read.
+  ///
+  /// @param line where it begins
+  /// @param length about the bytes that it takes
+  public record Entry(long line, int length, Supplier<Listed> reading) {
+    private static Entry of(Listed read) {
+      int length = read instanceof Listed.Wish wish ? wish.pin().spec().textLength() : 0;
+      return new Entry(read.line(), length, () -> read);
+    }
+  }
+
   /// The next entry, or null at the end.
   ///
   /// @throws ProblemException if the rest cannot be read
-  public @Nullable Listed next() {
-    while (ready.isEmpty()) {
-      if (ended) {
-        return null;
-      }
-      Document document;
-      try {
-        document = text.next();
-      } catch (ProblemException e) {
-        if (!e.problem().code().equals(JsonDocuments.TOO_LONG)) {
-          throw e;
-        }
-        ready.add(new Unusable(documents.documentLine(), "", e.problem()));
-        continue;
-      }
-      if (document == null) {
-        ended = true;
-        text.settle(ready);
-      } else if (document.isText()) {
-        text.take(document, hasJson, ready);
-      } else {
-        hasJson = true;
-        text.settle(ready);
-        ready.add(read(document));
-      }
-    }
-    Listed next = ready.remove();
-    if (needsTable && next instanceof Listed.Wish wish && wish.form() != Form.TABLE) {
+  public @Nullable Entry next() {
+    Entry next = find();
+    if (needsTable
+        && next != null
+        && next.reading().get() instanceof Listed.Wish wish
+        && wish.form() != Form.TABLE) {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
@@ -115,6 +109,43 @@ public final class PinLists {
               .with("found", wish.form().words()));
     }
     return next;
+  }
+
+  private @Nullable Entry find() {
+    while (ready.isEmpty() && unread == null && !ended) {
+      advance();
+    }
+    if (!ready.isEmpty()) {
+      return Entry.of(ready.remove());
+    }
+    Document document = unread;
+    unread = null;
+    return document == null
+        ? null
+        : new Entry(document.line(), document.bytes().length, () -> read(document));
+  }
+
+  private void advance() {
+    Document document;
+    try {
+      document = text.next();
+    } catch (ProblemException e) {
+      if (!e.problem().code().equals(JsonDocuments.TOO_LONG)) {
+        throw e;
+      }
+      ready.add(new Unusable(documents.documentLine(), "", e.problem()));
+      return;
+    }
+    if (document == null) {
+      ended = true;
+      text.settle(ready);
+    } else if (document.isText()) {
+      text.take(document, hasJson, ready);
+    } else {
+      hasJson = true;
+      text.settle(ready);
+      unread = document;
+    }
   }
 
   private Listed read(Document document) {

@@ -322,13 +322,13 @@ class ImportExportTest {
     StringBuilder body = new StringBuilder();
     for (int i = 0; i < 3_000; i++) {
       body.append(
-          "{\"cid\":\"%s\",\"name\":\"n%d\"}\n".formatted(TestServer.cid("c" + i % 1_000), i));
+          "{\"cid\":\"%s\",\"name\":\"n%d\"}\n".formatted(TestServer.cid("c" + i % 300), i));
     }
     checkEnd(server.post(IMPORT, body.toString()), 3_000, 3_000, 0);
     Map<String, JsonNode> pins = exported();
-    assertEquals(1_000, pins.size());
-    for (int i = 0; i < 1_000; i++) {
-      assertEquals("n" + (2_000 + i), pins.get(TestServer.cid("c" + i)).path("name").asText());
+    assertEquals(300, pins.size());
+    for (int i = 0; i < 300; i++) {
+      assertEquals("n" + (2_700 + i), pins.get(TestServer.cid("c" + i)).path("name").asText());
     }
   }
 

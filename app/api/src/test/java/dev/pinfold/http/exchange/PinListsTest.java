@@ -47,8 +47,9 @@ class PinListsTest {
             new ClusterLine(Overrides.NONE, () -> UNDATED),
             nameFrom);
     List<Listed> entries = new ArrayList<>();
-    for (Listed entry = lists.next(); entry != null; entry = lists.next()) {
-      entries.add(entry);
+    for (PinLists.Entry entry = lists.next(); entry != null; entry = lists.next()) {
+      entries.add(entry.reading().get());
+      assertEquals(entry.line(), entries.getLast().line());
     }
     assertEquals(entries.stream().map(Listed::line).sorted().toList(), lines(entries));
     return entries;
