@@ -62,6 +62,10 @@ public final class PinService {
     return store;
   }
 
+  Clock clock() {
+    return clock;
+  }
+
   Arrivals arrivals() {
     return arrivals;
   }

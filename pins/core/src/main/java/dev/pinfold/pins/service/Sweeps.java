@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// Sweeps through all pins when peers come or go. A new peer gets the pins that all peers should
 /// hold, and those with too few peers; others take over where a lost or removed peer leaves too
 /// few. When a peer returns that a pin had to do without, there is a sweep, too; without such a pin
-/// there is none.
+/// there is none. Nobody takes over from [Latecomers] while they are waited for.
 ///
 /// Progress is persisted, so a restart resumes. One sweep runs at a time.
 ///
@@ -47,6 +47,7 @@ public final class Sweeps {
   private final PinService service;
   private final Peers peers;
   private final Registry registry;
+  private final Latecomers latecomers;
 
   /// Whether peers are recorded as lost, as far as that was looked up.
   private final Map<String, Boolean> lost = new ConcurrentHashMap<>();
@@ -54,10 +55,14 @@ public final class Sweeps {
   /// Whether the pins are known to follow the rules of this version.
   private boolean current;
 
+  /// Whether latecomers were waited for when this step began.
+  private boolean patient;
+
   public Sweeps(PinService service, Peers peers, Registry registry) {
     this.service = service;
     this.peers = peers;
     this.registry = registry;
+    this.latecomers = new Latecomers(registry, service.clock());
   }
 
   /// Reasons for a sweep.
@@ -74,6 +79,9 @@ public final class Sweeps {
   }
 
   void joined(String peer) {
+    if (service.store().placementCounts(peer).values().stream().anyMatch(count -> count > 0)) {
+      latecomers.expect();
+    }
     begin(Reason.JOINED, peer);
   }
 
@@ -116,6 +124,7 @@ public final class Sweeps {
   synchronized boolean step() {
     beginShort();
     beginRules();
+    awaitLatecomers();
     Map.Entry<String, byte[]> first = registry.list(SWEEPS, "", SWEEPS_MAX).firstEntry();
     return first != null && step(first.getKey(), Progress.decode(first.getValue()));
   }
@@ -124,6 +133,15 @@ public final class Sweeps {
   private void beginShort() {
     if (registry.get(SWEEPS, Reason.SHORT + " ") == null && peers.takeReturned()) {
       begin(Reason.SHORT, "");
+    }
+  }
+
+  private void awaitLatecomers() {
+    Latecomers.Wait wait = latecomers.state();
+    patient = wait == Latecomers.Wait.GOING_ON;
+    if (wait == Latecomers.Wait.OVER) {
+      begin(Reason.SHORT, "");
+      latecomers.forget();
     }
   }
 
@@ -192,7 +210,11 @@ public final class Sweeps {
     return !pin.isReleased()
         && pin.replicationMin() > 0
         && (pin.allocations().size() != pin.replicationMax()
-            || pin.allocations().stream().filter(peers::isKept).count() < pin.replicationMin());
+            || pin.allocations().stream().filter(this::isKept).count() < pin.replicationMin());
+  }
+
+  private boolean isKept(String peer) {
+    return peers.isKept(peer) || (patient && peers.find(peer) == null);
   }
 
   /// True if a change has yet to be made: it met contention, or its outcome is unknown.

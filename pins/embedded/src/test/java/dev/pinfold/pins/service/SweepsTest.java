@@ -11,6 +11,7 @@ import dev.pinfold.pins.Command.Observation;
 import dev.pinfold.pins.Outcome;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -73,6 +74,57 @@ class SweepsTest {
     assertFalse(stage.sweeps.step(), "there is nothing left to do");
     stage.alive("c");
     assertFalse(stage.sweeps.step(), "nor if it tells again");
+  }
+
+  private void imported(String... peers) {
+    List<PinService.Imported> pins = new ArrayList<>();
+    for (int i = 0; i < 10; i++) {
+      pins.add(
+          new PinService.Imported(
+              Stage.cid(i), some(1, 1), Instant.EPOCH, List.of(peers[i % peers.length])));
+    }
+    stage.peers.remove("a");
+    stage.peers.remove("b");
+    stage.service.restore(owner, pins).forEach(Outcome::orThrow);
+  }
+
+  @Test
+  void theFirstPeerOfAnImportIsNotGivenThePinsOfThoseThatFollow() {
+    imported("x", "y");
+    stage.alive("x");
+    stage.sweep();
+    assertEquals(5, placements("x"));
+
+    stage = stage.reopen();
+    stage.clock.advance(Duration.ofMinutes(59));
+    stage.alive("x", "new");
+    stage.sweep();
+    stage.alive("y");
+    stage.clock.advance(Duration.ofHours(2));
+    stage.alive("x", "y", "new");
+    stage.sweep();
+    assertEquals(List.of(5L, 5L, 0L), List.of(placements("x"), placements("y"), placements("new")));
+  }
+
+  @Test
+  void othersTakeOverFromAPeerOfAnImportThatDoesNotFollow() {
+    imported("x", "y");
+    stage.alive("x");
+    stage.sweep();
+
+    stage.clock.advance(Duration.ofMinutes(61));
+    stage.alive("x");
+    stage.sweep();
+    assertEquals(10, placements("x"));
+    assertFalse(stage.sweeps.step());
+  }
+
+  @Test
+  void newPeersTakeAnImportAtOnceIfNoneOfItsOwnHasJoined() {
+    imported("x", "y");
+    stage.alive("new");
+    stage.sweep();
+    assertEquals(10, placements("new"));
   }
 
   @Test
