@@ -175,7 +175,7 @@ public final class IndexScan {
     List<Path> paths = new ArrayList<>();
     for (Path path : index.paths()) {
       paths.add(path);
-      if (path.segments().getLast() instanceof Path.AnyMember) {
+      if (IndexDefinition.isWildcard(path)) {
         paths.add(path);
       }
     }

@@ -111,7 +111,7 @@ public record IndexDefinition(int id, String name, List<Path> paths, boolean spa
   }
 
   /// Tells whether a path indexes the members of a map.
-  static boolean isWildcard(Path path) {
+  public static boolean isWildcard(Path path) {
     return path.segments().getLast() instanceof Path.AnyMember;
   }
 

@@ -403,6 +403,11 @@ public final class Schema implements NodeAllocator {
     node(node).count(type, change);
   }
 
+  /// The same for a [TypeCounts#code].
+  public void apply(int code, long change) {
+    apply(TypeCounts.nodeOf(code), TypeCounts.typeOf(code), change);
+  }
+
   /// All nodes with their counts, for [#join].
   public byte[] describe() {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();

@@ -4,6 +4,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.index.IndexEntry;
 import dev.pinfold.documents.query.IndexDefinition;
+import dev.pinfold.documents.query.IndexRule;
 import dev.pinfold.documents.storage.DocumentLayout;
 import dev.pinfold.documents.storage.DocumentLayout.Put;
 import dev.pinfold.documents.storage.Keys;
@@ -14,7 +15,6 @@ import dev.pinfold.documents.value.DocumentBody;
 import dev.pinfold.documents.value.NodeNames;
 import dev.pinfold.documents.value.TypeCounts;
 import dev.pinfold.documents.value.ValueReader;
-import dev.pinfold.documents.value.ValueType;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -208,10 +208,10 @@ public final class CollectionLoad implements AutoCloseable {
     void passOn() {
       for (int i = 0; i < indexes.size(); i++) {
         IndexDefinition index = indexes.get(i);
-        List<Put> made = new ArrayList<>();
+        IndexRule rule = collection.rule(index);
+        List<Put> made = new ArrayList<>(batch.size());
         for (Put document : batch) {
-          for (byte[] entry :
-              collection.rule(index).entriesOf(index, document.value(), collection.schema())) {
+          for (byte[] entry : rule.entriesOf(index, document.value(), collection.schema())) {
             made.add(new Put(IndexEntry.key(index.id(), entry, document.key()), NOTHING));
           }
         }
@@ -258,7 +258,7 @@ public final class CollectionLoad implements AutoCloseable {
     for (long[] values : counts) {
       for (int code = 0; code < values.length; code++) {
         if (values[code] > 0) {
-          collection.schema().apply(code >>> 3, ValueType.of(code & 7), values[code]);
+          collection.schema().apply(code, values[code]);
         }
       }
     }

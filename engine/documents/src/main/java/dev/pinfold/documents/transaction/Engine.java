@@ -23,7 +23,6 @@ import dev.pinfold.documents.value.NodeAllocator;
 import dev.pinfold.documents.value.NodeNames;
 import dev.pinfold.documents.value.TypeCounts;
 import dev.pinfold.documents.value.ValueLimits;
-import dev.pinfold.documents.value.ValueType;
 import dev.pinfold.documents.value.ValueWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -255,7 +254,7 @@ public final class Engine implements AutoCloseable {
                         "catalog_corrupt",
                         "there is no collection number " + number));
               }
-              collection.schema().apply(code >>> 3, ValueType.of(code & 7), sign);
+              collection.schema().apply(code, sign);
             });
       }
     }

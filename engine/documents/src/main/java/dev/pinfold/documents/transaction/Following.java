@@ -7,7 +7,6 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.storage.Envelope;
 import dev.pinfold.documents.storage.JournalEntry;
 import dev.pinfold.documents.storage.Table;
-import dev.pinfold.documents.value.ValueType;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Objects;
@@ -79,7 +78,7 @@ public final class Following implements Consensus {
         (id, code, sign) -> {
           CollectionState collection = engine.numbered(id);
           if (collection != null) {
-            collection.schema().apply(code >>> 3, ValueType.of(code & 7), sign);
+            collection.schema().apply(code, sign);
           }
         });
   }

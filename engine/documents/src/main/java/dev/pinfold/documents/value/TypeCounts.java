@@ -120,15 +120,25 @@ public final class TypeCounts {
   }
 
   public int node(int i) {
-    return codes[i] >>> 3;
+    return nodeOf(codes[i]);
   }
 
   public ValueType type(int i) {
-    return ValueType.of(codes[i] & 7);
+    return typeOf(codes[i]);
   }
 
   /// Node and type of a value as one number.
   public int code(int i) {
     return codes[i];
+  }
+
+  /// The node in a [#code].
+  public static int nodeOf(int code) {
+    return code >>> 3;
+  }
+
+  /// The type in a [#code].
+  public static ValueType typeOf(int code) {
+    return ValueType.of(code & 7);
   }
 }

@@ -10,10 +10,10 @@ import dev.pinfold.model.Priority;
 import java.time.Instant;
 import java.time.temporal.ChronoField;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Members of a document with the spec of a request. Defaults are left out.
@@ -163,7 +163,7 @@ final class SpecFields {
   }
 
   private static Map<String, String> readMap(ValueReader object) {
-    Map<String, String> map = new HashMap<>();
+    Map<String, String> map = new TreeMap<>();
     for (ValueReader member = object.children(); member.next(); ) {
       map.put(member.name(), member.string());
     }
