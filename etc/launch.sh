@@ -47,8 +47,8 @@ launch() {
     # The reasons for all of these are in docs/adr/0003-virtual-machine.md.
     serve | demo)
       set -- -Xmx512m -Djdk.virtualThreadScheduler.parallelism=16 -XX:CICompilerCount=12 -XX:-UseDynamicNumberOfCompilerThreads \
-        -XX:FreqInlineSize=80 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=6 "$@"
-      tuned='-XX:+UseParallelGC -Xms96m -XX:GCTimeRatio=24'
+        -XX:FreqInlineSize=80 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=6 -XX:TrimNativeHeapInterval=60000 "$@"
+      tuned='-XX:+UseG1GC -Xms96m -XX:G1PeriodicGCInterval=60000'
       ;;
     agent) set -- -Xmx512m -Djdk.virtualThreadScheduler.parallelism=16 "$@" ;;
     load) tuned='-XX:+UseParallelGC -XX:ErgoHeapSizeLimit=3g' ;;

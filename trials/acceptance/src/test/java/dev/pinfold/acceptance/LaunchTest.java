@@ -13,9 +13,9 @@ class LaunchTest {
 
   @ParameterizedTest
   @CsvSource({
-    "PINFOLD_JAVA_OPTS, '', +UseParallelGC",
+    "PINFOLD_JAVA_OPTS, '', G1PeriodicGCInterval=60000",
     "PINFOLD_JAVA_OPTS, -XX:+UseSerialGC, +UseSerialGC",
-    "JAVA_TOOL_OPTIONS, -XX:+UseG1GC, +UseG1GC",
+    "JAVA_TOOL_OPTIONS, -XX:+UseParallelGC, +UseParallelGC",
     "PINFOLD_JAVA_OPTS, -Xmx64m, MaxHeapSize=67108864"
   })
   void theOperatorsOptionsHold(String variable, String options, String flag, @TempDir Path folder)
