@@ -1,10 +1,17 @@
 package dev.pinfold.bench.served;
 
+import dev.pinfold.bench.Crew;
 import dev.pinfold.bench.Report;
 import dev.pinfold.bench.Report.Goal;
 import dev.pinfold.bench.served.Plan.Part;
+import dev.pinfold.documents.Database;
+import dev.pinfold.documents.DatabaseOptions;
+import dev.pinfold.documents.DocumentCursor;
+import dev.pinfold.documents.ReadView;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Locale;
+import java.util.concurrent.atomic.LongAdder;
 
 /// The whole pinset as a stream.
 final class ExportPart {
@@ -24,12 +31,37 @@ final class ExportPart {
     this.report = report;
   }
 
-  void run() throws IOException, InterruptedException {
+  void run() throws Exception {
     for (int pins : plan.sizes()) {
-      try (ServerProcess server = ServerProcess.start(plan, sets.settled(pins, false))) {
+      Path set = sets.settled(pins, false);
+      try (ServerProcess server = ServerProcess.start(plan, set)) {
         export(server, server.adminPort(), "/v1/export");
         export(server, server.clusterPort(), "/allocations");
       }
+      limit(set);
+    }
+  }
+
+  /// Two threads go through the documents, and make nothing of them.
+  private void limit(Path set) throws Exception {
+    try (Database database = Database.open(set.resolve("pins"), DatabaseOptions.DEFAULT);
+        ReadView view = database.readView()) {
+      LongAdder pins = new LongAdder();
+      int half = ReadView.SLOTS / 2;
+      report.begin();
+      long start = System.nanoTime();
+      Crew.run(
+          2,
+          (member, _) -> {
+            try (DocumentCursor cursor =
+                view.scan("pins", member * half, (member + 1) * half, null)) {
+              while (cursor.next()) {
+                pins.increment();
+              }
+            }
+          });
+      double rate = pins.sum() / ((System.nanoTime() - start) / 1e9);
+      report.figure(Part.EXPORT, "the limit: a scan alone", pins.sum(), rate, "/s", null, "");
     }
   }
 

@@ -72,7 +72,7 @@ final class ImportPart {
   }
 
   private double imported(int pins) throws Exception {
-    Importing importing = sets.make(pins, false);
+    Importing importing = sets.make(pins, plan.plain());
     report.begin();
     report.figure(
         part,
@@ -94,7 +94,8 @@ final class ImportPart {
     Path data = sets.empty("load");
     report.begin();
     long start = System.nanoTime();
-    sets.load(data, new PinLines(false), pins);
+    String[] options = plan.loaded() ? new String[] {"--pinned"} : new String[0];
+    sets.load(data, new PinLines(plan.plain()), pins, options);
     double rate = pins / ((System.nanoTime() - start) / 1e9);
     report.figure(
         part,
@@ -104,6 +105,8 @@ final class ImportPart {
         "/s",
         null,
         "from the start of the process to its end");
+    report.figure(
+        part, "disk for a pin", pins, (double) PinSets.bytes(data) / pins, "bytes", null, "");
     PinSets.delete(data);
     return rate;
   }
@@ -120,7 +123,7 @@ final class ImportPart {
   }
 
   private double load(PinsPostgresPeer peer, long from, int pins) throws Exception {
-    PinLines lines = new PinLines(false);
+    PinLines lines = new PinLines(plan.plain());
     AtomicLong next = new AtomicLong();
     long start = System.nanoTime();
     Crew.run(

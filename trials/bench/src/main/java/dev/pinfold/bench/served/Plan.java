@@ -23,7 +23,9 @@ import org.jspecify.annotations.Nullable;
 /// @param peerPins how many pins PostgreSQL imports at most; 0 for no comparison
 /// @param directory where the sets of pins are kept
 /// @param keep whether the directory stays
-/// @param loaded whether settled sets are made by `pinfold load --pinned`
+/// @param loaded whether settled sets, and those of the part `load`, are made by `pinfold load
+///     --pinned`
+/// @param plain whether the pins of the parts `import` and `load` lack names and metadata
 /// @param jvm more options of the server's virtual machine
 /// @param jfr where recordings of the servers go; null for none
 record Plan(
@@ -35,6 +37,7 @@ record Plan(
     boolean quick,
     boolean json,
     boolean loaded,
+    boolean plain,
     List<String> jvm,
     @Nullable Path jfr,
     @Nullable Double rate,
@@ -50,7 +53,9 @@ record Plan(
         --pins N       pins in the large set (10,000,000; with --quick 50,000)
         --small N      pins in the small set that it is compared with (100,000; 10,000)
         --data DIR     keep the sets of pins here, and use those that are there
-        --loaded       make settled sets by "pinfold load --pinned": far sooner, and compacted
+        --loaded       make settled sets by "pinfold load --pinned": far sooner, and compacted;
+                       the part load has that option, too
+        --plain        the parts import and load take pins without names and metadata
         --peer-pins N  pins that PostgreSQL imports at most (1,000,000; 20,000); 0: no PostgreSQL
         --rate N       the rate of POST at which latencies are measured (half of the highest)
         --quick        small and short: to see that it works
@@ -95,6 +100,7 @@ record Plan(
     List<String> jvm = new ArrayList<>();
     boolean quick = words.contains("--quick");
     boolean loaded = words.contains("--loaded");
+    boolean plain = words.contains("--plain");
     boolean json = false;
     int pins = quick ? 50_000 : 10_000_000;
     int small = quick ? 10_000 : 100_000;
@@ -106,7 +112,7 @@ record Plan(
     while (!words.isEmpty()) {
       String word = words.remove();
       switch (word) {
-        case "--quick", "--loaded" -> {}
+        case "--quick", "--loaded", "--plain" -> {}
         case "--json" -> json = true;
         case "--pins" -> pins = number(words);
         case "--small" -> small = number(words);
@@ -130,6 +136,7 @@ record Plan(
         quick,
         json,
         loaded,
+        plain,
         List.copyOf(jvm),
         jfr,
         rate,

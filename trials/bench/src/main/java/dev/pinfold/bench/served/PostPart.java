@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import org.HdrHistogram.Histogram;
@@ -26,6 +27,8 @@ final class PostPart {
   private static final double MILLIS = 15;
   private static final double COLD_TO_WARM = 0.7;
   private static final Duration ROUND = Duration.ofSeconds(5);
+
+  private static final byte[] NOTHING = RawHttp.request("GET", "/health/live", "", "");
 
   private final Plan plan;
   private final Part part;
@@ -99,9 +102,9 @@ final class PostPart {
           COLD_TO_WARM,
           "");
       for (int i = 0; i < ways.size(); i++) {
-        Double rate = plan.rate();
-        latency(server, ways.get(i), rate == null ? warm.get(i) / 2 : rate);
+        latency(server, ways.get(i), Objects.requireNonNullElse(plan.rate(), warm.get(i) / 2));
       }
+      limits(server, data, Objects.requireNonNullElse(plan.rate(), warm.getFirst() / 2));
     }
   }
 
@@ -119,9 +122,9 @@ final class PostPart {
 
   private List<Double> warm(ServerProcess server, List<Way> own) throws Exception {
     List<InTurn.Way> ways = new ArrayList<>(own);
-    byte[] nothing = RawHttp.request("GET", "/health/live", "", "");
+
     ways.add(
-        () -> new OpenLoop(server.adminPort(), CLIENTS, 0, ROUND).run(_ -> nothing).perSecond());
+        () -> new OpenLoop(server.adminPort(), CLIENTS, 0, ROUND).run(_ -> NOTHING).perSecond());
     boolean compared = plan.peerPins() > 0 && part == Part.POST;
     List<Double> rates;
     try (PinsPostgresPeer peer = compared ? new PinsPostgresPeer() : null) {
@@ -177,6 +180,18 @@ final class PostPart {
             result.millis(99.9),
             nanos.getMaxValue() / 1e6,
             result.failed() == 0 ? "" : ", " + result.failed() + " FAILED"));
+  }
+
+  /// The latencies of what no post can do without: an answer, and a sync.
+  private void limits(ServerProcess server, Path data, double perSecond)
+      throws IOException, InterruptedException {
+    OpenLoop empty = new OpenLoop(server.adminPort(), CLIENTS, perSecond, plan.phase());
+    report.begin();
+    double answer = empty.run(_ -> NOTHING).millis(99);
+    report.figure(part, "the limit: GET /health/live, p99", 0, answer, "ms", null, "");
+    Histogram synced = SyncedLog.latencies(data.resolve("synced"), perSecond, plan.phase());
+    double sync = synced.getValueAtPercentile(99) / 1e6;
+    report.figure(part, "the limit: a synced file, p99", 0, sync, "ms", null, "");
   }
 
   /// The rate of PostgreSQL in one round, from the moment when all clients are connected.
