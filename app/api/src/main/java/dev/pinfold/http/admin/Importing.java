@@ -72,7 +72,6 @@ final class Importing {
   private boolean begun;
 
   private final Deque<Running> inFlight = new ArrayDeque<>();
-
   private Gathering gathering = new Gathering();
 
   private long lines;

@@ -55,7 +55,7 @@ public final class Sweeps {
   /// Whether the pins are known to follow the rules of this version.
   private boolean current;
 
-  /// Whether latecomers were waited for when this step began.
+  /// Whether latecomers were waited for when the current page was read.
   private boolean patient;
 
   public Sweeps(PinService service, Peers peers, Registry registry) {
@@ -70,7 +70,7 @@ public final class Sweeps {
     JOINED,
     LOST,
     REMOVED,
-    /// Peers are back that pins had to do without.
+    /// Peers are back that pins had to do without, or latecomers have not come.
     SHORT,
     /// The pins were stored under other rules.
     RULES,
@@ -124,7 +124,7 @@ public final class Sweeps {
   synchronized boolean step() {
     beginShort();
     beginRules();
-    awaitLatecomers();
+    beginLate();
     Map.Entry<String, byte[]> first = registry.list(SWEEPS, "", SWEEPS_MAX).firstEntry();
     return first != null && step(first.getKey(), Progress.decode(first.getValue()));
   }
@@ -136,10 +136,8 @@ public final class Sweeps {
     }
   }
 
-  private void awaitLatecomers() {
-    Latecomers.Wait wait = latecomers.state();
-    patient = wait == Latecomers.Wait.GOING_ON;
-    if (wait == Latecomers.Wait.OVER) {
+  private void beginLate() {
+    if (latecomers.state() == Latecomers.Wait.OVER) {
       begin(Reason.SHORT, "");
       latecomers.forget();
     }
@@ -166,6 +164,7 @@ public final class Sweeps {
     String about = id.substring(space + 1);
     @Nullable Cid last = progress.after().isEmpty() ? null : Cid.parse(progress.after());
     List<Pin> page = service.store().page(last, PAGE);
+    patient = latecomers.state() == Latecomers.Wait.GOING_ON;
     List<Submission> changes = new ArrayList<>();
     for (Pin pin : page) {
       if (concerns(reason, about, pin)) {
