@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The peers as they were at one moment, with a tree of those that can take pins: a level for each
@@ -26,8 +27,7 @@ final class Candidates {
 
   private final List<String> everyone;
 
-  /// Peers that are there, or not away for long.
-  private final Set<String> kept;
+  private final Predicate<String> kept;
 
   private final Set<String> alive = new HashSet<>();
   private final Set<String> able = new HashSet<>();
@@ -37,18 +37,18 @@ final class Candidates {
 
   /// @param tags tags to balance over, the most important first
   /// @param alive peers that live and are well
-  /// @param kept peers that have not been away for long
+  /// @param kept whether a peer keeps its pins: it is there, or is waited for
   /// @param queue the number of pins that a peer has yet to do
   /// @param missing is told the peers that cannot take a pin for which they are missing
   Candidates(
       List<String> tags,
       Collection<String> everyone,
       Collection<Peer> alive,
-      Set<String> kept,
+      Predicate<String> kept,
       Function<String, AtomicLong> queue,
       Consumer<List<Absence>> missing) {
     this.everyone = everyone.stream().sorted().toList();
-    this.kept = Set.copyOf(kept);
+    this.kept = kept;
     List<Peer> able = new ArrayList<>();
     for (Peer peer : alive) {
       this.alive.add(peer.id());
@@ -142,7 +142,7 @@ final class Candidates {
   }
 
   boolean isKept(String peer) {
-    return kept.contains(peer);
+    return kept.test(peer);
   }
 
   boolean isAlive(String peer) {

@@ -3,41 +3,55 @@ package dev.pinfold.pins.service;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pinfold.pins.Registry;
-import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
 
 /// The wait for peers that imported pins name, and that have never joined. Agents are started one
 /// by one: the first must not be given the pins of all others.
 ///
 /// It is on record, for restarts and other servers. Safe for use by many threads.
-record Latecomers(Registry registry, Clock clock) {
+final class Latecomers {
+
   private static final String KIND = "server";
   private static final String ID = "latecomers";
+
   private static final Duration PATIENCE = Duration.ofHours(1);
 
-  /// How the wait stands.
-  enum Wait {
-    NONE,
-    GOING_ON,
-    OVER
+  private final Registry registry;
+
+  /// When the last of those peers joined; null if there is no wait.
+  private volatile @Nullable Instant since;
+
+  Latecomers(Registry registry) {
+    this.registry = registry;
+    refresh();
   }
 
-  /// Begins it anew, as one of those peers has joined.
-  void expect() {
-    registry.put(KIND, ID, Long.toString(clock.millis()).getBytes(UTF_8));
+  /// Reads what other servers have recorded.
+  synchronized void refresh() {
+    byte[] record = registry.get(KIND, ID);
+    since = record == null ? null : Instant.ofEpochMilli(Long.parseLong(new String(record, UTF_8)));
   }
 
-  Wait state() {
-    byte[] since = registry.get(KIND, ID);
-    if (since == null) {
-      return Wait.NONE;
-    }
+  /// Begins the wait anew, as one of those peers has joined.
+  synchronized void expect(Instant now) {
+    registry.put(KIND, ID, Long.toString(now.toEpochMilli()).getBytes(UTF_8));
+    since = now;
+  }
+
+  boolean areAwaited(Instant now) {
+    Instant begun = since;
     // It may have been noted by a clock that was ahead.
-    long waited = Math.abs(clock.millis() - Long.parseLong(new String(since, UTF_8)));
-    return waited < PATIENCE.toMillis() ? Wait.GOING_ON : Wait.OVER;
+    return begun != null && Duration.between(begun, now).abs().compareTo(PATIENCE) < 0;
   }
 
-  void forget() {
-    registry.remove(KIND, ID);
+  /// If the wait is over, runs `sequel` and then forgets the wait.
+  synchronized void whenOver(Instant now, Runnable sequel) {
+    if (since != null && !areAwaited(now)) {
+      sequel.run();
+      registry.remove(KIND, ID);
+      since = null;
+    }
   }
 }

@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -50,6 +49,7 @@ public final class Peers {
   private final Registry registry;
   private final ServiceSettings settings;
   private final Clock clock;
+  private final Latecomers latecomers;
   private final ConcurrentSkipListMap<String, Peer> peers = new ConcurrentSkipListMap<>();
   private final Map<String, Instant> kept = new HashMap<>();
 
@@ -82,6 +82,7 @@ public final class Peers {
     this.registry = registry;
     this.settings = settings;
     this.clock = clock;
+    this.latecomers = new Latecomers(registry);
     this.started = clock.instant();
     registry
         .list(PEERS, "", PEERS_MAX)
@@ -145,6 +146,7 @@ public final class Peers {
   /// Reads the heartbeats that other servers received.
   public void refresh() {
     SortedMap<String, byte[]> records = registry.list(PEERS, "", PEERS_MAX);
+    latecomers.refresh();
     synchronized (this) {
       records.forEach(this::learn);
       for (String id : List.copyOf(peers.keySet())) {
@@ -335,10 +337,20 @@ public final class Peers {
     return queues.computeIfAbsent(id, _ -> new AtomicLong());
   }
 
-  /// True if the peer exists and keeps its pins.
+  /// Waits for [Latecomers] anew, as a peer has joined that an import names.
+  void expectLatecomers() {
+    latecomers.expect(clock.instant());
+  }
+
+  /// Runs `sequel` once if the wait for [Latecomers] is over.
+  void afterLatecomers(Runnable sequel) {
+    latecomers.whenOver(clock.instant(), sequel);
+  }
+
+  /// True if the peer keeps its pins: it is not lost, or has yet to join and is waited for.
   boolean isKept(String id) {
     Peer peer = find(id);
-    return peer != null && !isLost(peer);
+    return peer == null ? latecomers.areAwaited(clock.instant()) : !isLost(peer);
   }
 
   /// True if the peer has been away for so long that its pins go to others.
@@ -362,24 +374,26 @@ public final class Peers {
     long version = changes;
     Instant now = clock.instant();
     Choice last = choice;
-    if (last == null || !last.holds(version, now)) {
-      last = choose(version, now);
+    boolean patient = latecomers.areAwaited(now);
+    if (last == null || !last.holds(version, patient, now)) {
+      last = choose(version, patient, now);
       choice = last;
     }
     return new BalancedAllocator(last.candidates());
   }
 
-  private Choice choose(long version, Instant now) {
+  private Choice choose(long version, boolean patient, Instant now) {
     List<Peer> alive = new ArrayList<>();
-    Set<String> keeping = new HashSet<>();
+    Map<String, Boolean> keeping = new HashMap<>();
     Instant until = Instant.MAX;
     for (Peer peer : peers.values()) {
       boolean lives = isAlive(peer, now);
       if (lives && peer.error().isEmpty()) {
         alive.add(peer);
       }
-      if (!isLost(peer, now)) {
-        keeping.add(peer.id());
+      boolean lost = isLost(peer, now);
+      keeping.put(peer.id(), !lost);
+      if (!lost) {
         // Until then nothing changes for the peer by itself.
         Instant next = lives ? heard(peer).plus(silence()) : lostAt(peer);
         until = next.isBefore(until) ? next : until;
@@ -395,19 +409,29 @@ public final class Peers {
                             && (!absence.full() || peer.freeBytes() != 0)));
     Candidates candidates =
         new Candidates(
-            settings.allocateBy(), peers.keySet(), alive, keeping, this::queue, missing::addAll);
-    return new Choice(version, now, until, candidates);
+            settings.allocateBy(),
+            keeping.keySet(),
+            alive,
+            id -> keeping.getOrDefault(id, patient),
+            this::queue,
+            missing::addAll);
+    return new Choice(version, patient, now, until, candidates);
   }
 
   /// Candidates, and the time for which they are as good as new ones.
   ///
   /// @param version of the peers that they were made from
+  /// @param patient whether latecomers were waited for
   /// @param from time when they were made
   /// @param until last moment at which the state of all peers is unchanged
-  private record Choice(long version, Instant from, Instant until, Candidates candidates) {
+  private record Choice(
+      long version, boolean patient, Instant from, Instant until, Candidates candidates) {
 
-    boolean holds(long version, Instant now) {
-      return this.version == version && !now.isBefore(from) && !now.isAfter(until);
+    boolean holds(long version, boolean patient, Instant now) {
+      return this.version == version
+          && this.patient == patient
+          && !now.isBefore(from)
+          && !now.isAfter(until);
     }
   }
 }

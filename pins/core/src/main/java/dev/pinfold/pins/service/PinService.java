@@ -62,10 +62,6 @@ public final class PinService {
     return store;
   }
 
-  Clock clock() {
-    return clock;
-  }
-
   Arrivals arrivals() {
     return arrivals;
   }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /// Sweeps through all pins when peers come or go. A new peer gets the pins that all peers should
 /// hold, and those with too few peers; others take over where a lost or removed peer leaves too
 /// few. When a peer returns that a pin had to do without, there is a sweep, too; without such a pin
-/// there is none. Nobody takes over from [Latecomers] while they are waited for.
+/// there is none. And there is one when the wait for [Latecomers] is over.
 ///
 /// Progress is persisted, so a restart resumes. One sweep runs at a time.
 ///
@@ -47,7 +47,6 @@ public final class Sweeps {
   private final PinService service;
   private final Peers peers;
   private final Registry registry;
-  private final Latecomers latecomers;
 
   /// Whether peers are recorded as lost, as far as that was looked up.
   private final Map<String, Boolean> lost = new ConcurrentHashMap<>();
@@ -55,14 +54,10 @@ public final class Sweeps {
   /// Whether the pins are known to follow the rules of this version.
   private boolean current;
 
-  /// Whether latecomers were waited for when the current page was read.
-  private boolean patient;
-
   public Sweeps(PinService service, Peers peers, Registry registry) {
     this.service = service;
     this.peers = peers;
     this.registry = registry;
-    this.latecomers = new Latecomers(registry, service.clock());
   }
 
   /// Reasons for a sweep.
@@ -80,7 +75,7 @@ public final class Sweeps {
 
   void joined(String peer) {
     if (service.store().placementCounts(peer).values().stream().anyMatch(count -> count > 0)) {
-      latecomers.expect();
+      peers.expectLatecomers();
     }
     begin(Reason.JOINED, peer);
   }
@@ -124,7 +119,7 @@ public final class Sweeps {
   synchronized boolean step() {
     beginShort();
     beginRules();
-    beginLate();
+    peers.afterLatecomers(() -> begin(Reason.SHORT, ""));
     Map.Entry<String, byte[]> first = registry.list(SWEEPS, "", SWEEPS_MAX).firstEntry();
     return first != null && step(first.getKey(), Progress.decode(first.getValue()));
   }
@@ -133,13 +128,6 @@ public final class Sweeps {
   private void beginShort() {
     if (registry.get(SWEEPS, Reason.SHORT + " ") == null && peers.takeReturned()) {
       begin(Reason.SHORT, "");
-    }
-  }
-
-  private void beginLate() {
-    if (latecomers.state() == Latecomers.Wait.OVER) {
-      begin(Reason.SHORT, "");
-      latecomers.forget();
     }
   }
 
@@ -164,7 +152,6 @@ public final class Sweeps {
     String about = id.substring(space + 1);
     @Nullable Cid last = progress.after().isEmpty() ? null : Cid.parse(progress.after());
     List<Pin> page = service.store().page(last, PAGE);
-    patient = latecomers.state() == Latecomers.Wait.GOING_ON;
     List<Submission> changes = new ArrayList<>();
     for (Pin pin : page) {
       if (concerns(reason, about, pin)) {
@@ -209,11 +196,7 @@ public final class Sweeps {
     return !pin.isReleased()
         && pin.replicationMin() > 0
         && (pin.allocations().size() != pin.replicationMax()
-            || pin.allocations().stream().filter(this::isKept).count() < pin.replicationMin());
-  }
-
-  private boolean isKept(String peer) {
-    return peers.isKept(peer) || (patient && peers.find(peer) == null);
+            || pin.allocations().stream().filter(peers::isKept).count() < pin.replicationMin());
   }
 
   /// True if a change has yet to be made: it met contention, or its outcome is unknown.

@@ -37,7 +37,7 @@ class BalancedAllocatorTest {
         tags,
         known,
         alive,
-        kept,
+        kept::contains,
         id -> queues.computeIfAbsent(id, _ -> new AtomicLong()),
         missing::addAll);
   }

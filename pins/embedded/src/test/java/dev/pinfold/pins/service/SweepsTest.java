@@ -107,6 +107,26 @@ class SweepsTest {
   }
 
   @Test
+  void neitherARequestNorAnotherImportTakesOverFromAPeerThatIsWaitedFor() {
+    imported("x", "y");
+    stage.alive("x");
+    want(0, 10, some(1, 1));
+    stage
+        .service
+        .restore(
+            owner,
+            List.of(
+                new PinService.Imported(Stage.cid(10), some(1, 1), Instant.EPOCH, List.of("y"))))
+        .forEach(Outcome::orThrow);
+    assertEquals(List.of(5L, 6L), List.of(placements("x"), placements("y")));
+
+    stage.clock.advance(Duration.ofMinutes(61));
+    stage.alive("x");
+    want(0, 10, some(1, 1));
+    assertEquals(10, placements("x"));
+  }
+
+  @Test
   void othersTakeOverFromAPeerOfAnImportThatDoesNotFollow() {
     imported("x", "y");
     stage.alive("x");
