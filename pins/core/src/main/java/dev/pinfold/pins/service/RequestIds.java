@@ -6,7 +6,6 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /// Generates the ids of requests.
@@ -19,6 +18,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 final class RequestIds {
 
   private static final int STRIPES = 4_096;
+  private static final int IMPORT_STRIPES = 1 << 16;
   private static final long LEAD_MAX_MILLIS = 60_000;
   private static final long MILLIS_MAX = (1L << 48) - 1;
 
@@ -26,17 +26,18 @@ final class RequestIds {
   private final SecureRandom random;
   private final AtomicLongArray last = new AtomicLongArray(STRIPES);
 
-  /// Goes by an odd step, so its low bits do not repeat. Random ones do among millions of pins with
-  /// one time, as a list without times has them.
-  private final AtomicLong imported;
+  /// Ties of imported requests count up from here. Random ones would repeat among millions of pins
+  /// with one time, as a list without times has them.
+  private final long firstTie;
 
-  private final long step;
+  /// How many were imported, by the low bits of their milliseconds. So ties differ little, and
+  /// compress: a store has an id three times and more.
+  private final AtomicLongArray imported = new AtomicLongArray(IMPORT_STRIPES);
 
   RequestIds(Clock clock, SecureRandom random) {
     this.clock = clock;
     this.random = random;
-    this.imported = new AtomicLong(random.nextLong());
-    this.step = random.nextLong() | 1;
+    this.firstTie = random.nextLong();
   }
 
   /// An id for a new request.
@@ -56,6 +57,8 @@ final class RequestIds {
     if (created.equals(created.truncatedTo(ChronoUnit.SECONDS))) {
       millis += Math.floorMod(cid.hashCode(), 1_000);
     }
-    return RequestId.of(Math.clamp(millis, 0, MILLIS_MAX), owner, imported.addAndGet(step));
+    millis = Math.clamp(millis, 0, MILLIS_MAX);
+    long before = imported.getAndIncrement((int) millis & (IMPORT_STRIPES - 1));
+    return RequestId.of(millis, owner, firstTie + before);
   }
 }

@@ -182,6 +182,15 @@ class PinServiceTest {
   }
 
   @Test
+  void idsOfImportedPinsOfDifferentTimesDifferInNothingElse() {
+    RequestIds ids = new RequestIds(stage.clock, new SecureRandom());
+    Instant one = Instant.parse("2026-01-01T00:00:00.123Z");
+    RequestId first = ids.at(1, one, CID);
+    RequestId later = ids.at(1, one.plusMillis(5), CID);
+    assertEquals(first.toString().substring(14), later.toString().substring(14));
+  }
+
+  @Test
   void idsOfImportedPinsOfOneTimeDifferWhateverChanceGives() {
     SecureRandom unlucky =
         new SecureRandom() {
