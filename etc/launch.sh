@@ -43,15 +43,20 @@ launch() {
   # words, so they are not quoted.
   # shellcheck disable=SC2086
   set -- ${PINFOLD_JAVA_OPTS:-} -jar "$folder/pinfold.jar" "$@"
+  less_inlining='-XX:FreqInlineSize=80 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=6'
+  # shellcheck disable=SC2086
   case "$command" in
     # The reasons for all of these are in docs/adr/0003-virtual-machine.md.
     serve | demo)
       set -- -Xmx512m -Djdk.virtualThreadScheduler.parallelism=16 -XX:CICompilerCount=12 -XX:-UseDynamicNumberOfCompilerThreads \
-        -XX:FreqInlineSize=80 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=6 -XX:TrimNativeHeapInterval=60000 "$@"
+        $less_inlining -XX:TrimNativeHeapInterval=60000 "$@"
       tuned='-XX:+UseG1GC -Xms96m -XX:G1PeriodicGCInterval=60000'
       ;;
     agent) set -- -Xmx512m -Djdk.virtualThreadScheduler.parallelism=16 "$@" ;;
-    load) tuned='-XX:+UseParallelGC -XX:ErgoHeapSizeLimit=3g' ;;
+    load)
+      set -- $less_inlining "$@"
+      tuned='-XX:+UseParallelGC -XX:ErgoHeapSizeLimit=3g'
+      ;;
     import | export | restore | backup | migrate | events | db | zfs) set -- -XX:+UseSerialGC "$@" ;;
     # What lives for a fraction of a second does not earn back what optimizing costs.
     *) set -- -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData "$@" ;;
