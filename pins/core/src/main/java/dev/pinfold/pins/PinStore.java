@@ -117,6 +117,12 @@ public interface PinStore extends AutoCloseable {
     /// The next pin, or null if there is none.
     @Nullable Pin next();
 
+    /// The same, as far as the pinset shows it.
+    default @Nullable PinsetEntry nextEntry() {
+      Pin pin = next();
+      return pin == null ? null : PinsetEntry.of(pin);
+    }
+
     @Override
     void close();
   }

@@ -5,8 +5,8 @@ import dev.pinfold.http.WhenEmpty;
 import dev.pinfold.http.cluster.ClusterJson;
 import dev.pinfold.http.exchange.PinStreams;
 import dev.pinfold.http.json.JsonWriter;
-import dev.pinfold.model.Pin;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.PinsetEntry;
 
 /// The whole pinset as a stream, as IPFS Cluster exports it, without unpinned content.
 final class ExportResource {
@@ -29,10 +29,10 @@ final class ExportResource {
     exchange.stream(
         Ndjson.CONTENT_TYPE,
         WhenEmpty.EMPTY_BODY,
-        sink -> streams.write(exchange.principal().owner(), ExportResource::line, sink));
+        sink -> streams.writeEntries(exchange.principal().owner(), ExportResource::line, sink));
   }
 
-  private static void line(Pin pin, JsonWriter to) {
+  private static void line(PinsetEntry pin, JsonWriter to) {
     if (!pin.isReleased()) {
       ClusterJson.pin(pin, to);
     }

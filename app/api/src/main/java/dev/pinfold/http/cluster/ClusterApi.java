@@ -7,6 +7,7 @@ import dev.pinfold.http.Exchange;
 import dev.pinfold.http.Failure;
 import dev.pinfold.http.Greeting;
 import dev.pinfold.http.Handler;
+import dev.pinfold.http.ItemSink;
 import dev.pinfold.http.Router;
 import dev.pinfold.http.WhenEmpty;
 import dev.pinfold.http.exchange.PinStreams;
@@ -21,6 +22,7 @@ import dev.pinfold.model.PinType;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.PinsetEntry;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.service.GarbageCollections;
 import dev.pinfold.pins.service.Owner;
@@ -35,6 +37,8 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Pins through IPFS Cluster's REST API.
@@ -198,32 +202,31 @@ public final class ClusterApi {
   private void allocations(Exchange exchange) {
     Set<PinType> types = types(exchange.query().first("filter", ""));
     LabelFilter labels = LabelFilter.read(exchange.query());
+    BiConsumer<PinsetEntry, JsonWriter> line =
+        (pin, to) -> {
+          PinSpec spec = pin.options();
+          if (!pin.isReleased() && types.contains(spec.type()) && labels.matches(spec)) {
+            ClusterJson.pin(pin, to);
+          }
+        };
     list(
         exchange,
         labels,
-        (pin, to) -> {
-          if (!pin.isReleased() && types.contains(pin.spec().type())) {
-            ClusterJson.pin(pin, to);
-          }
-        });
+        (pin, to) -> line.accept(PinsetEntry.of(pin), to),
+        sink -> streams.writeEntries(exchange.principal().owner(), line, sink));
   }
 
   /// Streams a line for each pin with such labels.
-  private void list(Exchange exchange, LabelFilter labels, Line line) {
+  ///
+  /// @param all goes through all pins, if many match
+  private void list(Exchange exchange, LabelFilter labels, Line line, Consumer<ItemSink> all) {
     exchange.hold(PinStreams.HELD_BYTES);
     exchange.stream(
         JSON,
         WhenEmpty.NO_CONTENT,
         sink -> {
           if (!labels.isNarrow()) {
-            streams.write(
-                exchange.principal().owner(),
-                (pin, to) -> {
-                  if (labels.matches(pin)) {
-                    line.write(pin, to);
-                  }
-                },
-                sink);
+            all.accept(sink);
             return;
           }
           JsonWriter json = new JsonWriter();
@@ -299,14 +302,13 @@ public final class ClusterApi {
       unsettled(exchange, info, labels, queued);
       return;
     }
-    list(
-        exchange,
-        labels,
+    Line line =
         (pin, to) -> {
-          if (info.matches(pin)) {
+          if (labels.matches(pin.spec()) && info.matches(pin)) {
             info.write(pin.cid(), pin, to);
           }
-        });
+        };
+    list(exchange, labels, line, sink -> streams.write(exchange.principal().owner(), line, sink));
   }
 
   private void some(Exchange exchange, String text) {
@@ -345,7 +347,7 @@ public final class ClusterApi {
                     ? new PinStore.PinPage(List.of(), null)
                     : service.store().unsettled(statuses, PAGE, token);
             for (Pin pin : page.pins()) {
-              if (info.matches(pin) && labels.matches(pin)) {
+              if (info.matches(pin) && labels.matches(pin.spec())) {
                 sink.item(info.document(pin.cid(), pin));
               }
             }

@@ -7,16 +7,24 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.Priority;
 import dev.pinfold.model.Rfc3339;
+import dev.pinfold.pins.PinsetEntry;
 import java.time.Instant;
 
 /// Pins as IPFS Cluster prints them: the same members in the same order.
 public final class ClusterJson {
 
+  private static final String NEVER = Rfc3339.format(Rfc3339.ZERO);
+
   private ClusterJson() {}
 
   /// Writes a pin of the pinset, as in a line of an export and in most answers.
-  public static void pin(Pin pin, JsonWriter json) {
+  public static void pin(PinsetEntry pin, JsonWriter json) {
     pin(pin, false, json);
+  }
+
+  /// The same of a whole pin.
+  public static void pin(Pin pin, JsonWriter json) {
+    pin(PinsetEntry.of(pin), json);
   }
 
   static byte[] pin(Pin pin) {
@@ -25,34 +33,60 @@ public final class ClusterJson {
 
   /// A pin that was just made: its empty members print differently.
   static byte[] madePin(Pin pin) {
-    return Json.document(json -> pin(pin, true, json));
+    return Json.document(json -> pin(PinsetEntry.of(pin), true, json));
   }
 
-  private static void pin(Pin pin, boolean made, JsonWriter json) {
-    PinSpec spec = pin.spec();
-    boolean released = pin.isReleased();
+  private static void pin(PinsetEntry pin, boolean made, JsonWriter json) {
+    PinSpec spec = pin.options();
     Cid pinUpdate = spec.pinUpdate();
     Cid reference = spec.reference();
     Instant expireAt = spec.expireAt();
+    Values values = new Values(json);
     json.beginObject()
-        .number("replication_factor_min", released ? spec.replicationMin() : pin.replicationMin())
-        .number("replication_factor_max", released ? spec.replicationMax() : pin.replicationMax())
+        .number("replication_factor_min", pin.replicationMin())
+        .number("replication_factor_max", pin.replicationMax())
         .text("name", spec.name())
         .text("mode", spec.mode().word())
         .number("shard_size", spec.shardSize())
         .texts("user_allocations", spec.userAllocations().isEmpty() ? null : spec.userAllocations())
-        .text("expire_at", Rfc3339.format(expireAt == null ? Rfc3339.ZERO : expireAt))
-        .texts("metadata", spec.metadata().isEmpty() && !made ? null : spec.metadata())
-        .text("pin_update", pinUpdate == null ? null : pinUpdate.toString())
+        .text("expire_at", expireAt == null ? NEVER : Rfc3339.format(expireAt));
+    if (made || pin.hasMetadata()) {
+      json.beginObject("metadata");
+      pin.metadata(values);
+      json.endObject();
+    } else {
+      json.nul("metadata");
+    }
+    json.text("pin_update", pinUpdate == null ? null : pinUpdate.toString())
         .texts("origins", spec.origins().isEmpty() && made ? null : spec.origins())
-        .text("cid", pin.cid().toString())
+        .text("cid", pin.cid())
         .text("type", spec.type().word())
-        .texts("allocations", pin.allocations())
+        .beginArray("allocations");
+    pin.allocations(values);
+    json.endArray()
         .number("max_depth", spec.maxDepth())
         .text("reference", reference == null ? null : reference.toString())
         .text("timestamp", Rfc3339.format(pin.created()));
     labels(spec, json);
     json.endObject();
+  }
+
+  private record Values(JsonWriter json) implements PinsetEntry.Texts {
+
+    @Override
+    public void key(String key) {
+      json.name(key);
+    }
+
+    @Override
+    public void text(String text) {
+      json.text(text);
+    }
+
+    @Override
+    public void text(byte[] utf8, int start, int length) {
+      json.text(utf8, start, length);
+    }
   }
 
   /// Writes tags and priority, which IPFS Cluster does not know, if there are any.

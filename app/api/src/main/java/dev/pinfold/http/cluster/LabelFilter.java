@@ -2,7 +2,7 @@ package dev.pinfold.http.cluster;
 
 import dev.pinfold.http.Failure;
 import dev.pinfold.http.Query;
-import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.Priority;
 import dev.pinfold.pins.RequestQuery;
 import java.util.EnumSet;
@@ -36,9 +36,9 @@ record LabelFilter(Set<String> tags, Set<Priority> priorities) {
     return new LabelFilter(tags, priorities);
   }
 
-  boolean matches(Pin pin) {
-    return pin.spec().tags().containsAll(tags)
-        && (priorities.isEmpty() || priorities.contains(pin.spec().priority()));
+  boolean matches(PinSpec spec) {
+    return spec.tags().containsAll(tags)
+        && (priorities.isEmpty() || priorities.contains(spec.priority()));
   }
 
   /// Whether few pins match, so that lists of requests find them sooner than a walk over all pins.

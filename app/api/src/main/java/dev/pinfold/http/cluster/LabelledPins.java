@@ -40,7 +40,7 @@ record LabelledPins(PinStore store, Owners owners) {
     for (int i = 0; i < requests.size(); i++) {
       Pin pin = pins.get(i);
       // A pin is listed for the request that it shows.
-      if (pin != null && requests.get(i).id().equals(pin.lead()) && filter.matches(pin)) {
+      if (pin != null && requests.get(i).id().equals(pin.lead()) && filter.matches(pin.spec())) {
         each.accept(pin);
       }
     }

@@ -8,11 +8,15 @@ import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.Pin;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.PinStore.PinScan;
+import dev.pinfold.pins.PinsetEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Semaphore;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Streams the pinset: a line for each pin, all of one moment, in no particular order.
 ///
@@ -38,7 +42,8 @@ public final class PinStreams {
   /// More would not help: all lines leave through one thread.
   private static final int PARTS = 2;
 
-  private static final int CHUNK_BYTES = 32 << 10;
+  /// Each chunk wakes three threads on its way.
+  private static final int CHUNK_BYTES = 128 << 10;
 
   /// The most pins that are looked at in a turn.
   private static final int TURN_PINS = 500;
@@ -84,6 +89,15 @@ public final class PinStreams {
   ///
   /// @throws ProblemException `too_many_streams` before the first item, if the limit is reached
   public void write(String caller, Line line, ItemSink sink) {
+    write(caller, new Lines<>(PinScan::next, line::write), sink);
+  }
+
+  /// The same, and faster, for lines that need no more of a pin than the pinset shows.
+  public void writeEntries(String caller, BiConsumer<PinsetEntry, JsonWriter> line, ItemSink sink) {
+    write(caller, new Lines<>(PinScan::nextEntry, line), sink);
+  }
+
+  private void write(String caller, Lines<?> lines, ItemSink sink) {
     if (!streams.take(caller, 1)) {
       throw new ProblemException(
           Problem.of(
@@ -93,18 +107,21 @@ public final class PinStreams {
               .with("allowed", max));
     }
     try {
-      run(line, sink);
+      run(lines, sink);
     } finally {
       streams.give(caller, 1);
     }
   }
 
-  private void run(Line line, ItemSink sink) {
+  private void run(Lines<?> lines, ItemSink sink) {
     BlockingQueue<Read> queue = new ArrayBlockingQueue<>(WAITING_MAX);
     List<Thread> readers = new ArrayList<>(PARTS);
     for (PinScan scan : store.scan(PARTS)) {
       readers.add(
-          Thread.ofPlatform().name("pin-stream").daemon().unstarted(() -> read(scan, line, queue)));
+          Thread.ofPlatform()
+              .name("pin-stream")
+              .daemon()
+              .unstarted(() -> read(scan, lines, queue)));
     }
     readers.forEach(Thread::start);
     try {
@@ -132,13 +149,13 @@ public final class PinStreams {
   }
 
   /// Work of one reader. It owns the scan, and closes it.
-  private void read(PinScan scan, Line line, BlockingQueue<Read> queue) {
+  private void read(PinScan scan, Lines<?> lines, BlockingQueue<Read> queue) {
     // Somebody always waits for the last chunk, unless it was them who interrupted.
     Read last = new Read.Failed(new IllegalStateException("A reader of the pinset has died."));
     boolean isAwaited = true;
     try {
       try (scan) {
-        write(scan, line, queue);
+        write(scan, lines, queue);
         last = new Read.End();
       } catch (RuntimeException e) {
         last = new Read.Failed(e);
@@ -156,42 +173,41 @@ public final class PinStreams {
     }
   }
 
-  private void write(PinScan scan, Line line, BlockingQueue<Read> queue)
+  private void write(PinScan scan, Lines<?> lines, BlockingQueue<Read> queue)
       throws InterruptedException {
-    JsonWriter lines = new JsonWriter();
+    JsonWriter chunk = new JsonWriter();
     boolean more = true;
     while (more) {
       turns.acquire();
       try {
-        more = fill(scan, line, lines);
+        more = lines.fill(scan, chunk);
       } finally {
         turns.release();
       }
-      if (lines.size() >= CHUNK_BYTES || (!more && lines.size() > 0)) {
-        queue.put(new Read.Chunk(lines.take()));
+      if (chunk.size() >= CHUNK_BYTES || (!more && chunk.size() > 0)) {
+        queue.put(new Read.Chunk(chunk.take()));
       }
     }
   }
 
-  /// Adds lines to a chunk.
-  ///
-  /// @return false at the end of the pins
-  private static boolean fill(PinScan scan, Line line, JsonWriter lines) {
-    for (int i = 0; i < TURN_PINS && lines.size() < CHUNK_BYTES; i++) {
-      Pin pin = scan.next();
-      if (pin == null) {
-        return false;
-      }
-      write(pin, line, lines);
-    }
-    return true;
-  }
+  private record Lines<P>(Function<PinScan, @Nullable P> next, BiConsumer<P, JsonWriter> line) {
 
-  private static void write(Pin pin, Line line, JsonWriter lines) {
-    int before = lines.size();
-    line.write(pin, lines);
-    if (lines.size() > before) {
-      lines.endDocument();
+    /// Adds lines to a chunk.
+    ///
+    /// @return false at the end of the pins
+    boolean fill(PinScan scan, JsonWriter chunk) {
+      for (int i = 0; i < TURN_PINS && chunk.size() < CHUNK_BYTES; i++) {
+        P pin = next.apply(scan);
+        if (pin == null) {
+          return false;
+        }
+        int before = chunk.size();
+        line.accept(pin, chunk);
+        if (chunk.size() > before) {
+          chunk.endDocument();
+        }
+      }
+      return true;
     }
   }
 

@@ -46,7 +46,7 @@ class PinStreamsTest {
   private static final int PINS = 500;
 
   /// So that a few pins fill a chunk.
-  private static final String FILLING = "x".repeat(4_000);
+  private static final String FILLING = "x".repeat(16_200);
 
   @TempDir Path directory;
   private Database database;

@@ -27,6 +27,16 @@ final class GoFormat {
     return point < PLAIN.length && PLAIN[point];
   }
 
+  /// Whether all of these bytes do.
+  static boolean isPlain(byte[] utf8, int start, int count) {
+    for (int i = start; i < start + count; i++) {
+      if (!isPlain(utf8[i] & 0xFF)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /// Writes a character of a string as UTF-8 or as an escape: `<`, `>`, `&` and the two separators
   /// that JavaScript does not allow in strings are escaped, too. Half of a surrogate pair becomes
   /// U+FFFD.

@@ -1,6 +1,7 @@
 package dev.pinfold.http.json;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.math.BigDecimal;
 import java.time.Instant;
@@ -208,6 +209,20 @@ public final class JsonWriter {
   public JsonWriter text(String value) {
     value();
     quoted(value);
+    return this;
+  }
+
+  /// A string, given in UTF-8.
+  public JsonWriter text(byte[] utf8, int start, int count) {
+    if (!GoFormat.isPlain(utf8, start, count)) {
+      return text(new String(utf8, start, count, UTF_8));
+    }
+    value();
+    room(count + 2);
+    bytes[length] = '"';
+    System.arraycopy(utf8, start, bytes, length + 1, count);
+    length += count + 2;
+    bytes[length - 1] = '"';
     return this;
   }
 

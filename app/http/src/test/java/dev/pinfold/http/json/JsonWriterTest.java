@@ -94,6 +94,16 @@ class JsonWriterTest {
   }
 
   @Test
+  void textsInUtf8AreWrittenAsStringsAre() {
+    for (String value : List.of("", "plain", "x".repeat(5_000), "a<b", "\"", "é€😀", "a\u2028")) {
+      byte[] within = ("\"" + value + "\n").getBytes(UTF_8);
+      assertEquals(
+          text(value),
+          new String(Json.document(out -> out.text(within, 1, within.length - 2)), UTF_8));
+    }
+  }
+
+  @Test
   void halvesOfSurrogatePairsAreReplaced() {
     assertEquals("\"a\ufffdb\"\n", text("a\ud800b"));
     assertEquals("\"\ufffd\"\n", text("\udc00"));

@@ -94,6 +94,17 @@ public final class ValueReader {
     return new String(b, start, Packed.textLength(b, at), StandardCharsets.UTF_8);
   }
 
+  /// Gives the string as it lies.
+  public void string(Utf8 to) {
+    to.text(b, Packed.textStart(b, at(ValueType.STRING)), Packed.textLength(b, at));
+  }
+
+  /// Takes a text in well-formed UTF-8, and does not change the array.
+  @FunctionalInterface
+  public interface Utf8 {
+    void text(byte[] bytes, int start, int length);
+  }
+
   /// The value as JSON, of whatever type it is.
   public byte[] json() {
     return JsonWriter.toJson(b, at(), node(), names);

@@ -18,6 +18,7 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.PinStore.PinPage;
 import dev.pinfold.pins.PinStore.PinScan;
+import dev.pinfold.pins.PinsetEntry;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -74,6 +75,11 @@ final class Lists {
     @Override
     public @Nullable Pin next() {
       return cursor.next() ? PinDocument.decode(Cid.parse(cursor.id()), cursor.read()) : null;
+    }
+
+    @Override
+    public @Nullable PinsetEntry nextEntry() {
+      return cursor.next() ? StoredEntry.read(cursor.id(), cursor.read()) : null;
     }
 
     @Override

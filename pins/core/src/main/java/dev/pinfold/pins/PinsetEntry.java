@@ -1,0 +1,59 @@
+package dev.pinfold.pins;
+
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinSpec;
+import java.time.Instant;
+import java.util.Map;
+
+/// What the pinset shows of a [Pin]: no requests and no placements. A store may hand its texts over
+/// as they lie, which saves a third of an export.
+///
+/// [#metadata] and [#allocations] may be called once each. Used by one thread.
+public interface PinsetEntry {
+
+  /// Takes texts.
+  interface Texts {
+
+    /// The key of the text that follows.
+    void key(String key);
+
+    void text(String text);
+
+    /// A text in well-formed UTF-8.
+    void text(byte[] utf8, int start, int length);
+
+    default void entries(Map<String, String> entries) {
+      entries.forEach(
+          (key, value) -> {
+            key(key);
+            text(value);
+          });
+    }
+  }
+
+  static PinsetEntry of(Pin pin) {
+    return new WholePin(pin);
+  }
+
+  boolean isReleased();
+
+  /// The CID in its canonical form.
+  String cid();
+
+  /// The spec of the leading request. Its metadata may be left out.
+  PinSpec options();
+
+  /// How many peers must hold it; of a released pin, had to.
+  int replicationMin();
+
+  int replicationMax();
+
+  Instant created();
+
+  boolean hasMetadata();
+
+  /// Gives keys and values, in the order of the keys.
+  void metadata(Texts to);
+
+  void allocations(Texts to);
+}

@@ -1,0 +1,54 @@
+package dev.pinfold.pins;
+
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinSpec;
+import java.time.Instant;
+
+/// The entry of a pin that is read whole.
+record WholePin(Pin pin) implements PinsetEntry {
+
+  @Override
+  public boolean isReleased() {
+    return pin.isReleased();
+  }
+
+  @Override
+  public String cid() {
+    return pin.cid().toString();
+  }
+
+  @Override
+  public PinSpec options() {
+    return pin.spec();
+  }
+
+  @Override
+  public int replicationMin() {
+    return pin.isReleased() ? pin.spec().replicationMin() : pin.replicationMin();
+  }
+
+  @Override
+  public int replicationMax() {
+    return pin.isReleased() ? pin.spec().replicationMax() : pin.replicationMax();
+  }
+
+  @Override
+  public Instant created() {
+    return pin.created();
+  }
+
+  @Override
+  public boolean hasMetadata() {
+    return !pin.spec().metadata().isEmpty();
+  }
+
+  @Override
+  public void metadata(Texts to) {
+    to.entries(pin.spec().metadata());
+  }
+
+  @Override
+  public void allocations(Texts to) {
+    pin.allocations().forEach(to::text);
+  }
+}
