@@ -14,11 +14,15 @@ final class KeptLogs {
     return database.resolve("archive");
   }
 
-  /// Deletes those with smaller numbers.
+  /// Deletes those with smaller numbers, which nobody reads any more.
   static void dropBefore(Path database, long number) {
     for (Path log : list(database)) {
       if (LogSurvey.number(log) < number) {
-        drop(log);
+        try {
+          Trash.delete(log);
+        } catch (IOException e) {
+          throw StorageFailure.of(e, "delete " + log);
+        }
       }
     }
   }

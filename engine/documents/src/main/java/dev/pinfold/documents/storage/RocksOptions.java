@@ -76,6 +76,7 @@ final class RocksOptions implements AutoCloseable {
         keep(
             new DBOptions()
                 .setStatistics(statistics)
+                .setSstFileManager(keep(Trash.ofRocks()))
                 .setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
                 .setParanoidChecks(true)

@@ -104,6 +104,8 @@ public final class Store implements Tables, AutoCloseable {
     try {
       parts.push(lock(directory)::close);
       new DatabaseFiles(directory).prepare();
+      Trash.empty(KeptLogs.folder(directory));
+      parts.push(() -> Trash.empty(directory));
       this.rocks = new RocksOptions(options, journalBytes);
       parts.push(rocks::close);
       List<ColumnFamilyHandle> handles = new ArrayList<>();

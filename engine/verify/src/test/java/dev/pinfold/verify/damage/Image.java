@@ -88,7 +88,10 @@ record Image(String name, Map<String, byte[]> files, List<String> answers) {
     Map<String, byte[]> files = new TreeMap<>();
     try (Stream<java.nio.file.Path> all = Files.list(directory)) {
       for (java.nio.file.Path file : all.toList()) {
-        files.put(file.getFileName().toString(), Files.readAllBytes(file));
+        // Trash goes at any moment.
+        if (!file.toString().endsWith(".trash")) {
+          files.put(file.getFileName().toString(), Files.readAllBytes(file));
+        }
       }
     }
     return files;

@@ -28,6 +28,9 @@ final class PostPart {
   private static final double COLD_TO_WARM = 0.7;
   private static final Duration ROUND = Duration.ofSeconds(5);
 
+  /// Long enough for flushes and a compaction.
+  private static final Duration LATENCIES = Duration.ofSeconds(90);
+
   private static final byte[] NOTHING = RawHttp.request("GET", "/health/live", "", "");
 
   private final Plan plan;
@@ -164,7 +167,7 @@ final class PostPart {
   private void latency(ServerProcess server, Way way, double perSecond)
       throws IOException, InterruptedException {
     report.begin();
-    OpenLoop.Result result = way.loop(perSecond, plan.phase());
+    OpenLoop.Result result = way.loop(perSecond, plan.quick() ? plan.phase() : LATENCIES);
     Histogram nanos = result.nanos();
     report.figure(
         part,
