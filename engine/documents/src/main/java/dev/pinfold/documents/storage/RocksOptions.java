@@ -19,6 +19,7 @@ import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.RocksObject;
+import org.rocksdb.SstFileManager;
 import org.rocksdb.Statistics;
 import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.TickerType;
@@ -60,6 +61,7 @@ final class RocksOptions implements AutoCloseable {
   /// Counts only: times and sizes would cost each read more than they tell.
   private final Statistics statistics;
 
+  private final SstFileManager files;
   private final DBOptions database;
   private final List<ColumnFamilyDescriptor> families = new ArrayList<>();
 
@@ -72,11 +74,12 @@ final class RocksOptions implements AutoCloseable {
     this.blockCache =
         keep(new LRUCache(options.blockCacheBytes(), SHARDS_BY_SIZE, false, INDEX_SHARE));
     this.statistics = keep(new Statistics(EnumSet.allOf(HistogramType.class)));
+    this.files = keep(Trash.ofRocks());
     this.database =
         keep(
             new DBOptions()
                 .setStatistics(statistics)
-                .setSstFileManager(keep(Trash.ofRocks()))
+                .setSstFileManager(files)
                 .setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
                 .setParanoidChecks(true)
@@ -147,6 +150,11 @@ final class RocksOptions implements AutoCloseable {
 
   DBOptions database() {
     return database;
+  }
+
+  /// See [Trash#bound].
+  void boundTrash() {
+    Trash.bound(files);
   }
 
   /// What the cache of blocks has, and how often what was looked for was there.

@@ -60,6 +60,9 @@ public final class Store implements Tables, AutoCloseable {
   /// Behind the keys of all commits.
   private static final byte[] NO_CHANGE = {(byte) 0xFF};
 
+  /// In writes.
+  private static final int TRASH_BOUND_EVERY = 256;
+
   /// A part that is to be closed.
   private interface Part {
     void close() throws IOException, RocksDBException;
@@ -84,6 +87,9 @@ public final class Store implements Tables, AutoCloseable {
   private volatile long lastCommit;
   private volatile long backgroundErrors;
   private volatile boolean closed;
+
+  /// Belongs to the thread that writes.
+  private long writes;
 
   /// Opens the database in `directory`, and creates it if it does not exist.
   ///
@@ -282,6 +288,9 @@ public final class Store implements Tables, AutoCloseable {
     try (WriteBatch nativeBatch = new WriteBatch(batch.toBatch())) {
       open().write(sync ? synced : buffered, nativeBatch);
       lastCommit = Math.max(lastCommit, batch.lastCommit());
+      if (writes++ % TRASH_BOUND_EVERY == 0) {
+        rocks.boundTrash();
+      }
       if (sync) {
         // One thread writes at a time, so nothing was written since.
         mark.advance(db.getLatestSequenceNumber(), lastCommit);

@@ -23,8 +23,10 @@ final class Trash {
   private static final long PIECE_BYTES = 1 << 20;
   private static final long BYTES_A_SECOND = 256L << 20;
 
-  /// With more trash than this part of the tables, RocksDB deletes at once.
-  private static final double SHARE_MAX = 0.25;
+  /// With more trash than this, and than this part of the tables, RocksDB deletes at once.
+  private static final double BYTES_MAX = 1 << 30;
+
+  private static final double SHARE_MAX = 0.1;
 
   private Trash() {}
 
@@ -36,6 +38,11 @@ final class Trash {
     } catch (RocksDBException e) {
       throw StorageFailure.of(e, "prepare the deletion of files");
     }
+  }
+
+  /// Fits the bound of trash to the size of the tables: RocksDB knows it as their share only.
+  static void bound(SstFileManager files) {
+    files.setMaxTrashDBRatio(Math.max(SHARE_MAX, BYTES_MAX / Math.max(1, files.getTotalSize())));
   }
 
   /// Deletes a file that nobody reads, if it is there.
