@@ -48,10 +48,18 @@ final class Latecomers {
 
   /// If the wait is over, runs `sequel` and then forgets the wait.
   synchronized void whenOver(Instant now, Runnable sequel) {
-    if (since != null && !areAwaited(now)) {
+    if (isOver(now)) {
+      // Another server may have begun it anew.
+      refresh();
+    }
+    if (isOver(now)) {
       sequel.run();
       registry.remove(KIND, ID);
       since = null;
     }
+  }
+
+  private boolean isOver(Instant now) {
+    return since != null && !areAwaited(now);
   }
 }

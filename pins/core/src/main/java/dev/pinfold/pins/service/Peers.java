@@ -342,6 +342,11 @@ public final class Peers {
     latecomers.expect(clock.instant());
   }
 
+  /// Reads whether another server waits for [Latecomers].
+  void refreshLatecomers() {
+    latecomers.refresh();
+  }
+
   /// Runs `sequel` once if the wait for [Latecomers] is over.
   void afterLatecomers(Runnable sequel) {
     latecomers.whenOver(clock.instant(), sequel);

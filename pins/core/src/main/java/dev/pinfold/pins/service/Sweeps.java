@@ -152,6 +152,8 @@ public final class Sweeps {
     String about = id.substring(space + 1);
     @Nullable Cid last = progress.after().isEmpty() ? null : Cid.parse(progress.after());
     List<Pin> page = service.store().page(last, PAGE);
+    // The sweep may be of another server, for a peer that has joined there.
+    peers.refreshLatecomers();
     List<Submission> changes = new ArrayList<>();
     for (Pin pin : page) {
       if (concerns(reason, about, pin)) {

@@ -127,6 +127,24 @@ class SweepsTest {
   }
 
   @Test
+  void anotherServerWaitsAsLongAsTheOneWhereAPeerJoined() {
+    imported("x", "y", "z");
+    stage.peers.heartbeat(Stage.peer("x", 100), "session");
+    Peers peers = new Peers(stage.registry, Stage.SETTINGS, stage.clock);
+    Sweeps other = new Sweeps(stage.service, peers, stage.registry);
+    stage.sweeps.joined("x");
+    assertTrue(other.step());
+    assertEquals(4, placements("x"));
+
+    stage.clock.advance(Duration.ofMinutes(61));
+    stage.alive("x", "y");
+    assertTrue(other.step());
+    stage.peers.refresh();
+    stage.sweep();
+    assertEquals(List.of(4L, 3L), List.of(placements("x"), placements("y")));
+  }
+
+  @Test
   void othersTakeOverFromAPeerOfAnImportThatDoesNotFollow() {
     imported("x", "y");
     stage.alive("x");
