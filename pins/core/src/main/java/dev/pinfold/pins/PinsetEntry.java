@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.util.Map;
 
 /// What the pinset shows of a [Pin]: no requests and no placements. A store may hand its texts over
-/// as they lie, which saves a third of an export.
+/// as they lie, which makes exports faster.
 ///
 /// [#metadata] and [#allocations] may be called once each. Used by one thread.
 public interface PinsetEntry {

@@ -60,7 +60,7 @@ public final class Store implements Tables, AutoCloseable {
   /// Behind the keys of all commits.
   private static final byte[] NO_CHANGE = {(byte) 0xFF};
 
-  /// In writes.
+  /// Writes between two calls of [Trash#bound].
   private static final int TRASH_BOUND_EVERY = 256;
 
   /// A part that is to be closed.
