@@ -26,6 +26,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -448,14 +449,7 @@ class IndexCursorTest {
         }
       }
       assertEquals(order, parts);
-      // Continuing behind one that is gone, or in another part.
-      try (DocumentCursor cursor = view.scan("docs", "gone")) {
-        int rest = 0;
-        while (cursor.next()) {
-          rest++;
-        }
-        assertTrue(rest > 0 && rest < 500);
-      }
+      // Continuing behind one of a later part.
       try (DocumentCursor cursor = view.scan("docs", 0, 1 << 20, order.getLast())) {
         assertFalse(cursor.next());
       }
@@ -463,5 +457,31 @@ class IndexCursorTest {
       assertThrows(
           IllegalArgumentException.class, () -> view.scan("docs", 0, ReadView.SLOTS + 1, null));
     }
+  }
+
+  @Test
+  void aScanGoesOnBehindADocumentThatIsGone() throws Exception {
+    for (int i = 0; i < 20; i++) {
+      put("d" + i, (long) i, "x");
+    }
+    // Each database draws its order.
+    List<String> order = idsBehind(null);
+    assertEquals(20, order.size());
+    for (int place : new int[] {19, 10, 0}) {
+      String gone = order.remove(place);
+      docs.delete(gone);
+      assertEquals(order.subList(place, order.size()), idsBehind(gone));
+    }
+  }
+
+  private List<String> idsBehind(@Nullable String id) {
+    List<String> ids = new ArrayList<>();
+    try (ReadView view = database.readView();
+        DocumentCursor cursor = view.scan("docs", id)) {
+      while (cursor.next()) {
+        ids.add(cursor.id());
+      }
+    }
+    return ids;
   }
 }
