@@ -3,6 +3,7 @@ package dev.pinfold.pins.service;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pinfold.pins.Registry;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -19,12 +20,14 @@ final class Latecomers {
   private static final Duration PATIENCE = Duration.ofHours(1);
 
   private final Registry registry;
+  private final Clock clock;
 
   /// When the last of those peers joined; null if there is no wait.
   private volatile @Nullable Instant since;
 
-  Latecomers(Registry registry) {
+  Latecomers(Registry registry, Clock clock) {
     this.registry = registry;
+    this.clock = clock;
     refresh();
   }
 
@@ -35,31 +38,32 @@ final class Latecomers {
   }
 
   /// Begins the wait anew, as one of those peers has joined.
-  synchronized void expect(Instant now) {
+  synchronized void expect() {
+    Instant now = clock.instant();
     registry.put(KIND, ID, Long.toString(now.toEpochMilli()).getBytes(UTF_8));
     since = now;
   }
 
-  boolean areAwaited(Instant now) {
+  boolean areAwaited() {
     Instant begun = since;
     // It may have been noted by a clock that was ahead.
-    return begun != null && Duration.between(begun, now).abs().compareTo(PATIENCE) < 0;
+    return begun != null && Duration.between(begun, clock.instant()).abs().compareTo(PATIENCE) < 0;
   }
 
   /// If the wait is over, runs `sequel` and then forgets the wait.
-  synchronized void whenOver(Instant now, Runnable sequel) {
-    if (isOver(now)) {
+  synchronized void whenOver(Runnable sequel) {
+    if (isOver()) {
       // Another server may have begun it anew.
       refresh();
     }
-    if (isOver(now)) {
+    if (isOver()) {
       sequel.run();
       registry.remove(KIND, ID);
       since = null;
     }
   }
 
-  private boolean isOver(Instant now) {
-    return since != null && !areAwaited(now);
+  private boolean isOver() {
+    return since != null && !areAwaited();
   }
 }

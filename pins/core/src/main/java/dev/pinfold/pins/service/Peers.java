@@ -82,7 +82,7 @@ public final class Peers {
     this.registry = registry;
     this.settings = settings;
     this.clock = clock;
-    this.latecomers = new Latecomers(registry);
+    this.latecomers = new Latecomers(registry, clock);
     this.started = clock.instant();
     registry
         .list(PEERS, "", PEERS_MAX)
@@ -337,25 +337,14 @@ public final class Peers {
     return queues.computeIfAbsent(id, _ -> new AtomicLong());
   }
 
-  /// Waits for [Latecomers] anew, as a peer has joined that an import names.
-  void expectLatecomers() {
-    latecomers.expect(clock.instant());
-  }
-
-  /// Reads whether another server waits for [Latecomers].
-  void refreshLatecomers() {
-    latecomers.refresh();
-  }
-
-  /// Runs `sequel` once if the wait for [Latecomers] is over.
-  void afterLatecomers(Runnable sequel) {
-    latecomers.whenOver(clock.instant(), sequel);
+  Latecomers latecomers() {
+    return latecomers;
   }
 
   /// True if the peer keeps its pins: it is not lost, or has yet to join and is waited for.
   boolean isKept(String id) {
     Peer peer = find(id);
-    return peer == null ? latecomers.areAwaited(clock.instant()) : !isLost(peer);
+    return peer == null ? latecomers.areAwaited() : !isLost(peer);
   }
 
   /// True if the peer has been away for so long that its pins go to others.
@@ -379,7 +368,7 @@ public final class Peers {
     long version = changes;
     Instant now = clock.instant();
     Choice last = choice;
-    boolean patient = latecomers.areAwaited(now);
+    boolean patient = latecomers.areAwaited();
     if (last == null || !last.holds(version, patient, now)) {
       last = choose(version, patient, now);
       choice = last;

@@ -75,7 +75,7 @@ public final class Sweeps {
 
   void joined(String peer) {
     if (service.store().placementCounts(peer).values().stream().anyMatch(count -> count > 0)) {
-      peers.expectLatecomers();
+      peers.latecomers().expect();
     }
     begin(Reason.JOINED, peer);
   }
@@ -119,7 +119,7 @@ public final class Sweeps {
   synchronized boolean step() {
     beginShort();
     beginRules();
-    peers.afterLatecomers(() -> begin(Reason.SHORT, ""));
+    peers.latecomers().whenOver(() -> begin(Reason.SHORT, ""));
     Map.Entry<String, byte[]> first = registry.list(SWEEPS, "", SWEEPS_MAX).firstEntry();
     return first != null && step(first.getKey(), Progress.decode(first.getValue()));
   }
@@ -153,7 +153,7 @@ public final class Sweeps {
     @Nullable Cid last = progress.after().isEmpty() ? null : Cid.parse(progress.after());
     List<Pin> page = service.store().page(last, PAGE);
     // The sweep may be of another server, for a peer that has joined there.
-    peers.refreshLatecomers();
+    peers.latecomers().refresh();
     List<Submission> changes = new ArrayList<>();
     for (Pin pin : page) {
       if (concerns(reason, about, pin)) {
