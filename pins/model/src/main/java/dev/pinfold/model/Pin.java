@@ -40,25 +40,12 @@ public record Pin(
 
   /// How many peers must hold it, -1 for all.
   public int replicationMin() {
-    return widest(true);
+    return RequestRef.widest(requests, RequestRef::replicationMin);
   }
 
   /// How many peers should hold it, -1 for all.
   public int replicationMax() {
-    return widest(false);
-  }
-
-  private int widest(boolean min) {
-    int widest = 0;
-    for (int i = 0; i < requests.size(); i++) {
-      RequestRef request = requests.get(i);
-      int wanted = min ? request.replicationMin() : request.replicationMax();
-      if (wanted < 0) {
-        return -1;
-      }
-      widest = Math.max(widest, wanted);
-    }
-    return widest;
+    return RequestRef.widest(requests, RequestRef::replicationMax);
   }
 
   /// Recursive if any request is.

@@ -1,6 +1,7 @@
 package dev.pinfold.model;
 
 import java.util.List;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// What a pin keeps of each request on it.
@@ -27,5 +28,18 @@ public record RequestRef(
       }
     }
     return refs.isEmpty() ? null : refs.getFirst().id();
+  }
+
+  /// The most peers that any of the requests wants, -1 for all.
+  public static int widest(List<RequestRef> refs, ToIntFunction<RequestRef> peers) {
+    int widest = 0;
+    for (int i = 0; i < refs.size(); i++) {
+      int wanted = peers.applyAsInt(refs.get(i));
+      if (wanted < 0) {
+        return -1;
+      }
+      widest = Math.max(widest, wanted);
+    }
+    return widest;
   }
 }

@@ -81,6 +81,15 @@ final class PinDocument {
         + ref.replicationMax();
   }
 
+  /// Reads the member `requests`.
+  static List<RequestRef> requests(ValueReader array) {
+    List<RequestRef> requests = new ArrayList<>(2);
+    for (ValueReader each = array.children(); each.next(); ) {
+      requests.add(ref(each.string()));
+    }
+    return requests;
+  }
+
   private static RequestRef ref(String text) {
     int flags = text.indexOf(' ') + 1;
     int min = flags + 3;
@@ -199,7 +208,7 @@ final class PinDocument {
   static Pin decode(Cid cid, ValueReader document) {
     SpecFields.Reader spec = new SpecFields.Reader();
     String name = "";
-    List<RequestRef> requests = new ArrayList<>(2);
+    List<RequestRef> requests = List.of();
     List<String> allocations = List.of();
     ValueReader placements = null;
     PinStatus status = PinStatus.QUEUED;
@@ -209,11 +218,7 @@ final class PinDocument {
     for (ValueReader member = document.children(); member.next(); ) {
       switch (member.name()) {
         case "name" -> name = member.string();
-        case "requests" -> {
-          for (ValueReader each = member.children(); each.next(); ) {
-            requests.add(ref(each.string()));
-          }
-        }
+        case "requests" -> requests = requests(member);
         case "allocations" -> allocations = SpecFields.readStrings(member);
         case "placements" -> placements = member.children();
         case "status" -> status = PinStatus.of((int) member.integer());

@@ -1,31 +1,35 @@
 package dev.pinfold.pins.documents;
 
 import dev.pinfold.documents.value.ValueReader;
-import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.PinsetEntry;
 import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The entry of a [PinDocument] with one request, as most are, whose texts stay where they lie.
+/// The entry of a [PinDocument], whose texts stay where they lie.
 ///
+/// @param shared its requests if there are several; what a single one wants is in the options
 /// @param meta before its first member
 /// @param peers before the first allocation
 record StoredEntry(
     String cid,
     PinSpec options,
     Instant created,
+    boolean isReleased,
+    List<RequestRef> shared,
     @Nullable ValueReader meta,
     @Nullable ValueReader peers)
     implements PinsetEntry {
 
-  /// The entry of any pin's document.
   static PinsetEntry read(String id, ValueReader document) {
     SpecFields.Reader spec = new SpecFields.Reader();
     String name = "";
     ValueReader meta = null;
     ValueReader peers = null;
-    boolean single = false;
+    boolean released = true;
+    List<RequestRef> shared = List.of();
     for (ValueReader member = document.children(); member.next(); ) {
       switch (member.name()) {
         case "name" -> name = member.string();
@@ -36,15 +40,18 @@ record StoredEntry(
             spec.read(member);
           }
         }
-        case "requests" -> single = isSingle(member.children());
+        case "requests" -> {
+          released = false;
+          if (!isSingle(member.children())) {
+            shared = PinDocument.requests(member);
+          }
+        }
         case "allocations" -> peers = member.children();
         case "placements", "pending", "status", "size", "updated", "version" -> {}
         default -> spec.read(member);
       }
     }
-    return single
-        ? new StoredEntry(id, spec.spec(name), spec.made(0), meta, peers)
-        : PinsetEntry.of(PinDocument.decode(Cid.parse(id), document));
+    return new StoredEntry(id, spec.spec(name), spec.made(0), released, shared, meta, peers);
   }
 
   private static boolean isSingle(ValueReader elements) {
@@ -65,18 +72,17 @@ record StoredEntry(
   }
 
   @Override
-  public boolean isReleased() {
-    return false;
-  }
-
-  @Override
   public int replicationMin() {
-    return options.replicationMin();
+    return shared.isEmpty()
+        ? options.replicationMin()
+        : RequestRef.widest(shared, RequestRef::replicationMin);
   }
 
   @Override
   public int replicationMax() {
-    return options.replicationMax();
+    return shared.isEmpty()
+        ? options.replicationMax()
+        : RequestRef.widest(shared, RequestRef::replicationMax);
   }
 
   @Override
