@@ -155,6 +155,7 @@ public final class Node implements AutoCloseable {
             config.admin().eventsKept(),
             clock,
             random);
+    serving.onSwitch(services.work()::storeSwitched);
     Jobs jobs = new Jobs(services);
     Uploads uploads = null;
     FeedWork feeds = new FeedWork(config, serving, services);

@@ -16,6 +16,7 @@ public final class Serving {
   private volatile Backend backend;
   private volatile ReadCache cache = ReadCache.NONE;
   private volatile RequestIndex index = RequestIndex.NONE;
+  private volatile Runnable switched = () -> {};
 
   public Serving(Backend backend) {
     this.backend = backend;
@@ -51,6 +52,11 @@ public final class Serving {
     cache = front;
   }
 
+  /// Has each switch told, while writes still wait.
+  public void onSwitch(Runnable listener) {
+    switched = listener;
+  }
+
   ReadCache cache() {
     return cache;
   }
@@ -66,5 +72,6 @@ public final class Serving {
   /// Switches; called while the gate is closed, or before there are requests.
   void serve(Backend next) {
     backend = next;
+    switched.run();
   }
 }

@@ -53,6 +53,16 @@ final class Arrivals {
     }
   }
 
+  /// Notes that work may have arrived for any peer.
+  void arriveForAll() {
+    lock.lock();
+    try {
+      arrive(peers.keySet());
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /// Ends all waits, also later ones.
   void end() {
     lock.lock();

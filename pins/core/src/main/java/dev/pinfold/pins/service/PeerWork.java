@@ -98,6 +98,11 @@ public final class PeerWork {
     }
   }
 
+  /// Has all agents that wait look again: in another store, work may come without waking them.
+  public void storeSwitched() {
+    service.arrivals().arriveForAll();
+  }
+
   /// Answers all agents that wait, as the server ends.
   public void end() {
     service.arrivals().end();

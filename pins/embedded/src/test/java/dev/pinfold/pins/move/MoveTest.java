@@ -287,6 +287,19 @@ class MoveTest {
   }
 
   @Test
+  void eachSwitchIsToldWhenTheOtherStoreServes() {
+    List<String> told = new ArrayList<>();
+    serving.onSwitch(() -> told.add(serving.name()));
+    fill(1);
+    try (Move move = begin()) {
+      await(move, Phase.READY);
+      move.switchOver();
+      move.back();
+    }
+    assertEquals(List.of("new", "old"), told);
+  }
+
+  @Test
   void thereAndBackWhileEverybodyWrites() throws InterruptedException {
     fill(300);
     try (Move move = begin()) {

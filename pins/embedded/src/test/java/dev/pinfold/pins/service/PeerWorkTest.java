@@ -170,6 +170,12 @@ class PeerWorkTest {
   }
 
   @Test
+  void aSwitchOfTheStoreWakesAll() {
+    stage.alive("b");
+    assertWakes(List.of("a", "b"), stage.work::storeSwitched);
+  }
+
+  @Test
   void whoWaitsIsWokenByWhatIsTakenBack() throws Exception {
     want(0, 2);
     assertEquals(2, work(10).size());
