@@ -280,7 +280,7 @@ class CheckpointsOnZfsTest {
     }
     try (Database copy = Database.open(volume.database(restored.mountpoint()))) {
       put(copy, 3);
-      assertEquals(2, copy.sequence());
+      assertEquals(10_000_000_002L, copy.sequence(), "a branch: 2 is another commit");
     }
     ProblemException exists =
         assertThrows(ProblemException.class, () -> restore.run(made, target, null, _ -> {}));
