@@ -1,6 +1,7 @@
 // Servers for the scripts, whose arguments are a directory and the words of the command `pinfold`.
 
 import { spawn } from 'node:child_process'
+import { randomInt } from 'node:crypto'
 import { once } from 'node:events'
 import { openSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
@@ -26,12 +27,23 @@ export function run ([program, ...words], log) {
   return child
 }
 
+const drawn = new Set()
+
+/** Below the ports that the system hands out, so that no listener on port 0 takes it first. */
 export async function freePort () {
-  const listener = createServer().listen(0, '127.0.0.1')
-  await once(listener, 'listening')
-  const { port } = listener.address()
-  await once(listener.close(), 'close')
-  return port
+  for (;;) {
+    const port = randomInt(10_000, 32_768)
+    if (drawn.has(port)) continue
+    drawn.add(port)
+    const listener = createServer().listen(port, '127.0.0.1')
+    try {
+      await once(listener, 'listening')
+      await once(listener.close(), 'close')
+      return port
+    } catch (e) {
+      if (e.code !== 'EADDRINUSE') throw e
+    }
+  }
 }
 
 export class Server {

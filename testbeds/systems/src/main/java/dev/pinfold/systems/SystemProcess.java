@@ -3,8 +3,6 @@ package dev.pinfold.systems;
 import dev.pinfold.base.Disk;
 import java.io.Closeable;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -24,7 +22,7 @@ public final class SystemProcess implements Closeable {
 
   private final Path home = Files.createTempDirectory("pinfold-system");
   private final Thread hook = new Thread(this::kill);
-  private final int port = freePort();
+  private final int port = Ports.free();
   private final boolean inMemory;
   private List<String> command = List.of();
   private String ready = "";
@@ -43,12 +41,6 @@ public final class SystemProcess implements Closeable {
   /// A directory alone, for a sink without a process.
   public static SystemProcess disk(boolean fillable) throws IOException {
     return new SystemProcess(fillable);
-  }
-
-  public static int freePort() throws IOException {
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return free.getLocalPort();
-    }
   }
 
   Path home() {

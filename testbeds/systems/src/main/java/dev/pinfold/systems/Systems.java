@@ -57,7 +57,7 @@ public final class Systems {
             "-Ediscovery.type=single-node",
             "-Enetwork.host=127.0.0.1",
             "-Ehttp.port=" + system.port(),
-            "-Etransport.port=" + SystemProcess.freePort(),
+            "-Etransport.port=" + Ports.free(),
             "-Epath.data=" + system.data(),
             "-Ecluster.routing.allocation.disk.threshold_enabled=false"));
   }

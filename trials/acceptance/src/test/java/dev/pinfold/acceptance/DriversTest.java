@@ -14,7 +14,7 @@ import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.UpdateOptions;
 import dev.pinfold.base.tls.Authority;
-import dev.pinfold.systems.SystemProcess;
+import dev.pinfold.systems.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -175,7 +175,7 @@ class DriversTest {
 
   @Test
   void anOwnerReadsHerPinsAndNothingElse() throws Exception {
-    String address = "127.0.0.1:" + SystemProcess.freePort();
+    String address = "127.0.0.1:" + Ports.free();
     try (ServerProcess node =
         ServerProcess.start(
             "documents-and-pins",

@@ -3,6 +3,7 @@ package dev.pinfold.acceptance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.systems.Ports;
 import dev.pinfold.systems.SystemProcess;
 import dev.pinfold.systems.Systems;
 import java.nio.file.Files;
@@ -22,7 +23,7 @@ class HttpCacheTest {
   }
 
   private void behindVarnish(String time, boolean purges, Visit visit) throws Exception {
-    int port = SystemProcess.freePort();
+    int port = Ports.free();
     try (SystemProcess varnish =
             Systems.varnish(
                 Files.readString(Path.of("../../etc/varnish.vcl")).replace("9097", "" + port));

@@ -6,9 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.pinfold.cli.CommandRun;
 import dev.pinfold.node.Server;
 import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.systems.Ports;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -33,11 +32,8 @@ class InitCommandTest {
         new ArrayList<>(
             List.of("init", "--config", directory.resolve("server/pinfold.yaml").toString()));
     for (String api : new String[] {"cluster", "pinning", "admin"}) {
-      // Free for the moment: the configuration has to name it.
-      try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-        arguments.add("--" + api + "-listen");
-        arguments.add("127.0.0.1:" + socket.getLocalPort());
-      }
+      arguments.add("--" + api + "-listen");
+      arguments.add("127.0.0.1:" + Ports.free());
     }
     arguments.addAll(List.of(more));
     return run(arguments.toArray(String[]::new));
