@@ -52,7 +52,7 @@ public final class Serving {
     cache = front;
   }
 
-  /// Has each switch told, while writes still wait.
+  /// Calls the listener at each switch, while writes still wait.
   public void onSwitch(Runnable listener) {
     switched = listener;
   }
