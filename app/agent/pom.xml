@@ -33,11 +33,6 @@
       <artifactId>jetty-client</artifactId>
       <version>${jetty.version}</version>
     </dependency>
-    <dependency>
-      <groupId>dev.pinfold</groupId>
-      <artifactId>pinfold-systems</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>

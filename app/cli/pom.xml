@@ -50,11 +50,6 @@
       <artifactId>archunit</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>dev.pinfold</groupId>
-      <artifactId>pinfold-systems</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>

@@ -2,11 +2,12 @@ package dev.pinfold.agent;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.pinfold.systems.Ports;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -51,7 +52,11 @@ public final class IpfsDaemon implements AutoCloseable {
     if (init.waitFor() != 0) {
       throw new IOException("no repository: " + said);
     }
-    IpfsDaemon daemon = new IpfsDaemon(installation, repository, Ports.free());
+    int port;
+    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      port = free.getLocalPort();
+    }
+    IpfsDaemon daemon = new IpfsDaemon(installation, repository, port);
     daemon.configure();
     daemon.start();
     return daemon;

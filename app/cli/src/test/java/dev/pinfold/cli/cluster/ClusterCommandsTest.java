@@ -8,7 +8,7 @@ import dev.pinfold.base.Disk;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.CommandRun;
 import dev.pinfold.cli.client.RunningServer;
-import dev.pinfold.systems.Ports;
+import dev.pinfold.node.config.MemberAddress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -36,10 +37,16 @@ class ClusterCommandsTest {
   private final Map<String, String> keys = new HashMap<>();
   private final List<String> members = new ArrayList<>();
 
+  /// Ports below those that callers are given.
   @BeforeEach
-  void place() throws IOException {
-    for (int member = 1; member <= 3; member++) {
-      members.add("m" + member + "=127.0.0.1:" + Ports.free());
+  void place() {
+    for (int port = ThreadLocalRandom.current().nextInt(10_000, 19_000);
+        members.size() < 3;
+        port++) {
+      String member = "m" + (members.size() + 1) + "=127.0.0.1:" + port;
+      if (!MemberAddress.of(member).answers()) {
+        members.add(member);
+      }
     }
     keys.put("store", "replicated");
     keys.put("replicated.election-timeout", "1500ms");

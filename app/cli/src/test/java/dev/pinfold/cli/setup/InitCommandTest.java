@@ -6,8 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.pinfold.cli.CommandRun;
 import dev.pinfold.node.Server;
 import dev.pinfold.node.config.NodeConfig;
-import dev.pinfold.systems.Ports;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -27,13 +28,21 @@ class InitCommandTest {
         Map.of("XDG_CONFIG_HOME", directory.resolve("home").toString()), arguments);
   }
 
+  private static ServerSocket anyPort() throws IOException {
+    return new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+  }
+
   private CommandRun init(String... more) throws IOException {
     List<String> arguments =
         new ArrayList<>(
             List.of("init", "--config", directory.resolve("server/pinfold.yaml").toString()));
-    for (String api : new String[] {"cluster", "pinning", "admin"}) {
-      arguments.add("--" + api + "-listen");
-      arguments.add("127.0.0.1:" + Ports.free());
+    // Free for the moment: the configuration has to name them. Held together, so that they differ.
+    try (ServerSocket cluster = anyPort();
+        ServerSocket pinning = anyPort();
+        ServerSocket admin = anyPort()) {
+      arguments.addAll(List.of("--cluster-listen", "127.0.0.1:" + cluster.getLocalPort()));
+      arguments.addAll(List.of("--pinning-listen", "127.0.0.1:" + pinning.getLocalPort()));
+      arguments.addAll(List.of("--admin-listen", "127.0.0.1:" + admin.getLocalPort()));
     }
     arguments.addAll(List.of(more));
     return run(arguments.toArray(String[]::new));
