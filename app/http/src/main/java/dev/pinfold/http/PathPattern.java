@@ -86,11 +86,17 @@ final class PathPattern implements Comparable<PathPattern> {
       }
       switch (part.sort()) {
         case LITERAL -> {}
-        case CHOICE, NAME -> values.put(part.text(), segment);
+        case CHOICE, NAME -> values.put(part.text(), unescapeDots(segment));
         case REST -> rests.put(part.text(), List.copyOf(segments.subList(i, segments.size())));
       }
     }
     return new PathMatch(text, values, rests);
+  }
+
+  /// Browsers and proxies remove the segments `.` and `..`, even if they are percent-encoded, which
+  /// would select another route. Clients therefore send these two names as `~.` and `~..`.
+  private static String unescapeDots(String segment) {
+    return segment.equals("~.") || segment.equals("~..") ? segment.substring(1) : segment;
   }
 
   /// More literal patterns first.

@@ -1,5 +1,7 @@
 package dev.pinfold.http.admin;
 
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonWriter;
@@ -42,6 +44,15 @@ final class OwnersResource {
     Members body = Members.body(exchange, BODY_BYTES_MAX);
     body.only("name", "pins_max", "requests_per_second");
     String name = body.required("name", NAME_CHARS_MAX);
+    if (name.equals(".") || name.equals("..")) {
+      // Checked here and not in Owners, so that a backup with such an owner can still be restored.
+      throw new ProblemException(
+          Problem.of(
+                  Problem.Kind.INVALID,
+                  "invalid_owner",
+                  "an owner cannot be named '.' or '..', because URLs treat these names specially")
+              .with("owner", name));
+    }
     Owner owner = owners.create(name, quota(body, Quota.UNLIMITED));
     audit.note(
         exchange, AuditEvent.Kind.OWNER_CREATED, name, changes(Quota.UNLIMITED, false, owner));

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.pins.service.Quota;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -64,6 +66,18 @@ class OwnersTest {
     assertEquals(400, answer.status());
     assertEquals(code, answer.code());
     assertEquals(place, answer.details().path("place").asText());
+  }
+
+  @ParameterizedTest
+  @CsvSource({".", ".."})
+  void rejectsNewDotNamesAndServesStoredOnes(String name) {
+    assertEquals("invalid_owner", server.post("/v1/owners", "{\"name\":\"" + name + "\"}").code());
+
+    server.owners.create(name, Quota.UNLIMITED);
+    String path = URI.create("/v1/owners/~" + name + "/tokens").normalize().toString();
+    Answer issued = server.post(path, "{\"label\":\"customer\",\"right\":\"pin\"}");
+    assertEquals(name, issued.json().path("owner").asText());
+    assertEquals(0, server.get("/v1/tokens").json().path("tokens").size());
   }
 
   @Test

@@ -134,7 +134,7 @@ final class PinReturn {
       Objects.requireNonNull(admin)
           .exchange(
               "POST",
-              "/v1/owners/" + ApiClient.encode(owner) + "/bulk/" + action,
+              "/v1/owners/" + ApiClient.segment(owner) + "/bulk/" + action,
               new ByteArrayInputStream(body),
               answers::add);
     }

@@ -37,6 +37,12 @@ public final class ApiClient {
     return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
 
+  /// Encodes a name as one path segment. `.` and `..` get a `~` prefix, which the server removes,
+  /// because a proxy would otherwise resolve them to another route.
+  public static String segment(String name) {
+    return name.equals(".") || name.equals("..") ? "~" + name : encode(name);
+  }
+
   /// An answer that is one JSON document; null if it is empty.
   public @Nullable JsonNode ask(String method, String path, @Nullable String body) {
     JsonNode[] only = new JsonNode[1];

@@ -169,7 +169,7 @@ public final class ClusterWords {
       ApiClient cluster = server.cluster();
       PeerNames peers = PeerNames.ofCluster(cluster);
       String id = peers.id(peer);
-      cluster.ask("DELETE", "/peers/" + ApiClient.encode(id), null);
+      cluster.ask("DELETE", "/peers/" + ApiClient.segment(id), null);
       common.output().note("peer " + peers.shown(id) + " is removed");
       return ExitCode.DONE.number();
     }

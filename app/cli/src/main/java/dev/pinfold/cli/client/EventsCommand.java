@@ -113,7 +113,7 @@ public final class EventsCommand implements Callable<Integer> {
   }
 
   private void print(ApiClient admin, @Nullable String pin, @Nullable String request) {
-    String path = pin == null ? "/v1/events" : "/v1/pins/" + ApiClient.encode(pin) + "/events";
+    String path = pin == null ? "/v1/events" : "/v1/pins/" + ApiClient.segment(pin) + "/events";
     Map<String, @Nullable Object> query = conditions();
     Output output = common.output();
     int left = limit;

@@ -123,7 +123,7 @@ final class HealthCommands {
 
     @Override
     public Integer call() {
-      String path = "/monitor/metrics" + (name == null ? "" : "/" + ApiClient.encode(name));
+      String path = "/monitor/metrics" + (name == null ? "" : "/" + ApiClient.segment(name));
       JsonNode found = server.cluster().ask("GET", path, null);
       Output output = common.output();
       if (found == null) {

@@ -209,7 +209,7 @@ public final class OwnerCommand {
 
     @Override
     public Integer call() {
-      JsonNode found = server.admin().ask("GET", "/v1/owners/" + ApiClient.encode(owner), null);
+      JsonNode found = server.admin().ask("GET", "/v1/owners/" + ApiClient.segment(owner), null);
       if (found != null) {
         print(common.output(), found);
       }
@@ -246,7 +246,7 @@ public final class OwnerCommand {
         throw common.usage("say what to change: --pins-max, --suspend, ...");
       }
       JsonNode changed =
-          server.admin().ask("PATCH", "/v1/owners/" + ApiClient.encode(owner), Json.text(body));
+          server.admin().ask("PATCH", "/v1/owners/" + ApiClient.segment(owner), Json.text(body));
       if (changed != null) {
         print(common.output(), changed);
       }

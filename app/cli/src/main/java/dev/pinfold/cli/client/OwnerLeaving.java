@@ -79,7 +79,7 @@ final class OwnerLeaving {
   }
 
   private static String path(String owner) {
-    return "/v1/owners/" + ApiClient.encode(owner);
+    return "/v1/owners/" + ApiClient.segment(owner);
   }
 
   /// `pinfold owner rm`.

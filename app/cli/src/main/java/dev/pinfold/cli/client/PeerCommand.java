@@ -169,7 +169,7 @@ public final class PeerCommand {
       try (Table pins = common.output().table(Column.whole("CID"), Column.whole("STATUS"))) {
         print(
             admin,
-            "/v1/peers/" + ApiClient.encode(id) + "/placements?status=" + ApiClient.encode(status),
+            "/v1/peers/" + ApiClient.segment(id) + "/placements?status=" + ApiClient.encode(status),
             max,
             pins);
       }
@@ -213,7 +213,7 @@ public final class PeerCommand {
       ApiClient admin = server.admin();
       PeerNames peers = PeerNames.of(admin);
       String id = peers.id(peer);
-      admin.ask("DELETE", "/v1/peers/" + ApiClient.encode(id), null);
+      admin.ask("DELETE", "/v1/peers/" + ApiClient.segment(id), null);
       common.output().note("peer " + peers.shown(id) + " is removed");
       return ExitCode.DONE.number();
     }

@@ -64,7 +64,7 @@ final class PinListCommand implements Callable<Integer> {
       }
       JsonNode pin =
           CidText.either(
-              one, known -> cluster.ask("GET", "/allocations/" + ApiClient.encode(known), null));
+              one, known -> cluster.ask("GET", "/allocations/" + ApiClient.segment(known), null));
       if (pin != null) {
         printer.row(pins, pin);
       }

@@ -47,7 +47,7 @@ public final class TokenCommand {
 
   /// Where the tokens of an owner are, or those of the API itself.
   private static String tokens(@Nullable String owner) {
-    return owner == null ? "/v1/tokens" : "/v1/owners/" + ApiClient.encode(owner) + "/tokens";
+    return owner == null ? "/v1/tokens" : "/v1/owners/" + ApiClient.segment(owner) + "/tokens";
   }
 
   /// `pinfold token create`.
@@ -202,7 +202,7 @@ public final class TokenCommand {
 
     @Override
     public Integer call() {
-      server.admin().ask("DELETE", "/v1/tokens/" + ApiClient.encode(id), null);
+      server.admin().ask("DELETE", "/v1/tokens/" + ApiClient.segment(id), null);
       common.output().note("token " + id + " holds no more");
       return ExitCode.DONE.number();
     }

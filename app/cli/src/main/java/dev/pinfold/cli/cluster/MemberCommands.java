@@ -26,7 +26,7 @@ final class MemberCommands {
 
     JsonNode ask(String method, String path, String name, @Nullable String body) {
       return Objects.requireNonNull(
-          server.admin().ask(method, "/v1/cluster/" + path + ApiClient.encode(name), body));
+          server.admin().ask(method, "/v1/cluster/" + path + ApiClient.segment(name), body));
     }
 
     int done(JsonNode status, String name, String text) {

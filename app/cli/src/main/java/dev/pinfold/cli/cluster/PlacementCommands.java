@@ -196,7 +196,8 @@ final class PlacementCommands {
 
     @Override
     public Integer call() throws InterruptedException {
-      JsonNode status = ask(undo ? "DELETE" : "PUT", "/nodes/" + ApiClient.encode(name) + "/drain");
+      JsonNode status =
+          ask(undo ? "DELETE" : "PUT", "/nodes/" + ApiClient.segment(name) + "/drain");
       while (!undo && !noWait && hasCopies(status)) {
         status = look();
         JsonNode plan = ask("GET", "/plan");

@@ -37,7 +37,7 @@ public final class FeedCommand {
 
   static JsonNode ask(ApiClient admin, String method, String feed, String rest) {
     return Objects.requireNonNull(
-        admin.ask(method, "/v1/feeds/" + ApiClient.encode(feed) + rest, null));
+        admin.ask(method, "/v1/feeds/" + ApiClient.segment(feed) + rest, null));
   }
 
   /// What a feed does, and how far it is.

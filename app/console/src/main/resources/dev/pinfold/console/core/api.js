@@ -58,8 +58,11 @@ export function query (values) {
   return new URLSearchParams(pairs.filter(([, value]) => (value ?? '') !== '')).toString()
 }
 
-/** Tags a template of a path, whose values stay one segment each. */
-export const path = (strings, ...values) => String.raw(strings, ...values.map(encodeURIComponent))
+// The browser resolves "." and ".." to another route, even if percent-encoded. The server removes the "~" prefix.
+const segment = value => /^\.\.?$/.test(value) ? `~${value}` : encodeURIComponent(value)
+
+/** Template tag for a path in which each value is exactly one segment. */
+export const path = (strings, ...values) => String.raw(strings, ...values.map(segment))
 
 // XMLHttpRequest, as fetch tells nothing of an upload's progress.
 function exchange (method, target, { body, headers, signal, progress }) {
