@@ -121,7 +121,7 @@
     <tests.jvm>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading --sun-misc-unsafe-memory-access=allow -Xmx2g ${tests.compiler}</tests.jvm>
 
     <!-- A tag names the part of the tests that a class or method belongs to; those without one run in every build:
-         docs/testing.md. -->
+         docs/design/testing.md. -->
     <tests.groups />
     <tests.excludedGroups>backups,console,contracts,daemons,drivers,feeds,histories,imports,kills,long,members,models,nodes,packages,shards</tests.excludedGroups>
     <surefire.excludeJUnit5Engines>zfs-guest</surefire.excludeJUnit5Engines>

@@ -1,4 +1,4 @@
-# Sourced by ./dev: the parts of the tests that not every build runs. A part is a tag of JUnit; docs/testing.md says what each
+# Sourced by ./dev: the parts of the tests that not every build runs. A part is a tag of JUnit; docs/design/testing.md says what each
 # of them guards.
 #
 # run_parts [--resume] PART...  runs them one after the other, goes on behind one that fails, and prints how each ended

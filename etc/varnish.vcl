@@ -1,4 +1,4 @@
-# Varnish in front of an API of Pinfold: docs/caches.md. It needs varnish-modules.
+# Varnish in front of an API of Pinfold: docs/operations/caching.md. It needs varnish-modules.
 vcl 4.1;
 
 import xkey;

@@ -81,7 +81,7 @@ final class Backends implements Mover.Opener, AutoCloseable {
           Problem.of(
               Problem.Kind.CONFLICT,
               "store_replicated",
-              "pins move between the stores of a single server; an embedded store becomes a replicated one by a restart, and back: see docs/cluster.md"));
+              "pins move between the stores of a single server; an embedded store becomes a replicated one by a restart, and back: see docs/operations/high-availability.md"));
     }
     return open(
         Arrays.stream(StoreKind.values())

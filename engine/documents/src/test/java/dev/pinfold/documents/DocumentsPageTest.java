@@ -13,10 +13,10 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Runs the program in `docs/documents.md` as a reader would: copied into a file.
+/// Runs the program in `docs/guides/document-library.md` as a reader would: copied into a file.
 class DocumentsPageTest {
 
-  private static final Path PAGE = Path.of("..", "..", "docs", "documents.md");
+  private static final Path PAGE = Path.of("..", "..", "docs", "guides", "document-library.md");
 
   private static final Pattern PROGRAM_AND_OUTPUT =
       Pattern.compile("```java\n(.*?)```\n.*?```\n(.*?)```\n", Pattern.DOTALL);

@@ -12,7 +12,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.IntFunction;
 
-/// A pin with its requests and placements. Its members are a format: docs/feeds.md.
+/// A pin with its requests and placements. Its members are a format:
+/// docs/reference/feed-formats.md.
 ///
 /// @param key the CID
 /// @param requests in the order of their ids; their versions mean nothing

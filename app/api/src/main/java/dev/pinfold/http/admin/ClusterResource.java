@@ -21,7 +21,7 @@ record ClusterResource(Supplier<@Nullable Membership> membership, Audit audit) {
           Problem.of(
               Problem.Kind.NOT_FOUND,
               "not_replicated",
-              "the store of this server is not replicated: see docs/cluster.md"));
+              "the store of this server is not replicated: see docs/operations/high-availability.md"));
     }
     return there;
   }

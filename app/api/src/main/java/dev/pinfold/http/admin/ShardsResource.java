@@ -23,7 +23,7 @@ record ShardsResource(Supplier<@Nullable Shards> shards, Audit audit) {
           Problem.of(
               Problem.Kind.NOT_FOUND,
               "no_shards",
-              "this server is no node of shards: see docs/shards.md"));
+              "this server is no node of shards: see docs/operations/sharding.md"));
     }
     return there;
   }

@@ -62,9 +62,9 @@ public final class NextStep {
       case "checkpoint_exists" -> "name a directory that does not exist yet";
       case "changes_gone" -> goneChanges(problem);
       case "store_denied" ->
-          "docs/operating.md, \"On ScyllaDB or Cassandra\", lists the rights that a user needs";
+          "docs/operations/cql.md lists the rights that a user needs";
       case "store_pins_misplaced" ->
-          "docs/operating.md, \"Backups\", tells how a backup of a cluster is loaded";
+          "docs/operations/cql-backups.md tells how a backup of a cluster is loaded";
       case "lock_timeout", "transaction_restarted" -> "run the command again";
       case "disk_full", "output_failed" -> "make room, then run the command again";
       case "log_damaged" ->

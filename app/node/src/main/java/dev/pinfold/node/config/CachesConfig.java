@@ -38,7 +38,7 @@ public record CachesConfig(@Nullable Remote redis, Duration sharedFor, @Nullable
           ValueTypes.duration(Duration.ZERO, Duration.ofHours(1)),
           "0s",
           "How long it may answer reads of pins by itself, in whole seconds. Only for one that keeps"
-              + " answers apart by their Authorization header: see docs/caches.md.");
+              + " answers apart by their Authorization header: see docs/operations/caching.md.");
 
   private static final Setting<@Nullable URI> PURGE =
       unset(

@@ -14,7 +14,7 @@ final class BackupCheck {
 
   static final String SUBJECT = "backup";
 
-  private static final String MANUAL = "see docs/backups.md";
+  private static final String MANUAL = "see docs/operations/backups.md";
 
   private BackupCheck() {}
 

@@ -25,7 +25,7 @@ final class FeedCheck {
           troubles.isEmpty()
               ? Finding.ok(SUBJECT, name + " is " + feed.asObject().required("state").asText())
               : Finding.warning(
-                  SUBJECT, name + ": " + String.join("; ", troubles), "see docs/feeds.md"));
+                  SUBJECT, name + ": " + String.join("; ", troubles), "see docs/guides/feeds.md"));
     }
     return findings;
   }

@@ -18,7 +18,7 @@ final class MemberCheck {
 
   static final String SUBJECT = "cluster";
 
-  private static final String MANUAL = "see docs/cluster.md";
+  private static final String MANUAL = "see docs/operations/high-availability.md";
   private static final String CERTIFY =
       "make another with `pinfold cluster certify`, and restart this member";
   private static final Duration SOON = Duration.ofDays(30);

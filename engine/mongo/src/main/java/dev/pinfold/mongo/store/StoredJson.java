@@ -39,7 +39,7 @@ import org.bson.types.ObjectId;
 
 /// BSON as the engine's JSON, without loss: relaxed Extended JSON in one spelling. A long that fits
 /// an int is written `5E0`, so that indexes know it as a number; dates have milliseconds, so that
-/// their texts are in order. This is a format: docs/mongodb.md.
+/// their texts are in order. This is a format: docs/reference/mongodb-compatibility.md.
 final class StoredJson {
   private static final JsonFactory JSON = new JsonFactory();
   private static final JsonWriterSettings CANONICAL =

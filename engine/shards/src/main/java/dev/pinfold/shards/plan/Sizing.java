@@ -29,7 +29,7 @@ public record Sizing(
   private static final double FILL = 0.6;
 
   /// What a copy takes beside its cache and its tables in memory, and the records of a map:
-  /// docs/shards.md.
+  /// docs/operations/sharding.md.
   private static final long COPY_OVERHEAD_BYTES = 16 << 20;
   private static final long SHARD_RECORD_BYTES = 350;
   private static final long NODE_RECORD_BYTES = 150;

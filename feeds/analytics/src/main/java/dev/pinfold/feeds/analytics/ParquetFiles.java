@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 public record ParquetFiles(Target target, String folder) {
   private static final Pattern NAME = Pattern.compile("[^/]+/\\d{4}-\\d\\d-\\d\\d-\\d+\\.parquet");
 
-  /// The columns of the files with their types, for DuckDB. They are a format: docs/analytics.md.
+  /// The columns of the files with their types, for DuckDB. They are a format:
+  /// docs/reference/feed-formats.md.
   static String columns(Row.Kind kind) {
     String row =
         kind == Row.Kind.DOCUMENTS

@@ -1,4 +1,5 @@
-/// Caches that servers share or stand behind, and how they learn of changes: docs/caches.md.
+/// Caches that servers share or stand behind, and how they learn of changes:
+/// docs/operations/caching.md.
 @NullMarked
 package dev.pinfold.feeds.caches;
 

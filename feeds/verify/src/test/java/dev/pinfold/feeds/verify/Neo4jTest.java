@@ -83,7 +83,7 @@ final class Neo4jTest extends SinkContract {
     pins.work(2, "north", 5, false);
     pins.work(2, "south", 5, false);
     carry(feed());
-    String manual = Files.readString(Path.of("../../docs/feeds.md"));
+    String manual = Files.readString(Path.of("../../docs/guides/feeds.md"));
     String queries = manual.split("```cypher", -1)[1].split(";\n```", -1)[0];
     assertEquals(
         List.of(

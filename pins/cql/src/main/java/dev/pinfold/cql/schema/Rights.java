@@ -8,7 +8,7 @@ import dev.pinfold.cql.session.Credentials;
 import org.jspecify.annotations.Nullable;
 
 /// Checks whether the user may do what a server does, by doing it where it changes nothing.
-/// `docs/operating.md` lists all rights.
+/// `docs/operations/cql.md` lists all rights.
 final class Rights {
 
   static final String DENIED = "store_denied";

@@ -41,7 +41,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// A keyspace comes back from a snapshot of its nodes, as `docs/operating.md` describes it.
+/// A keyspace comes back from a snapshot of its nodes, as `docs/operations/cql-backups.md`
+/// describes it.
 @Tag("cassandra")
 @Tag("nodes")
 class RestoreTest {

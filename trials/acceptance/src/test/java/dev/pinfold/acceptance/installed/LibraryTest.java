@@ -103,7 +103,8 @@ class LibraryTest {
 
   @Test
   void theProgramOfTheDocumentationRuns() throws Exception {
-    Matcher shown = PROGRAM.matcher(Files.readString(Made.CHECKOUT.resolve("docs/documents.md")));
+    Matcher shown =
+        PROGRAM.matcher(Files.readString(Made.CHECKOUT.resolve("docs/guides/document-library.md")));
     assertTrue(shown.find(), "there is a program, and what it prints");
     Path sources = Files.createDirectories(directory.resolve("src/main/java"));
     Files.writeString(sources.resolve("Pins.java"), shown.group(1));
