@@ -1,4 +1,4 @@
-# Sourced by ./dev and .ci/run: what the tests with clients and IPFS daemons from npm need.
+# Sourced by ./dev and .ci/run: locates Node.js for the tests that run clients from npm.
 #
 # has_node  returns 0 if there are Node.js 20 or newer and npm. NodeJs.java asks the same for the tests.
 

@@ -33,6 +33,11 @@
       <artifactId>jetty-client</artifactId>
       <version>${jetty.version}</version>
     </dependency>
+    <dependency>
+      <groupId>dev.pinfold</groupId>
+      <artifactId>pinfold-systems</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -51,4 +56,24 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Packing the tests resolves their dependencies, which the product build does not have. -->
+    <profile>
+      <id>product</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>none</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

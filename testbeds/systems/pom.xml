@@ -12,12 +12,35 @@
 
   <artifactId>pinfold-systems</artifactId>
   <name>Pinfold systems</name>
-  <description>Search engines, databases and caches as processes of tests and benchmarks.</description>
+  <description>Runs IPFS daemons, search engines, databases and caches for tests and benchmarks.</description>
 
   <dependencies>
     <dependency>
       <groupId>dev.pinfold</groupId>
       <artifactId>pinfold-base</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <!-- For the exception that skips a test when a system is not available. -->
+    <dependency>
+      <groupId>org.opentest4j</groupId>
+      <artifactId>opentest4j</artifactId>
+      <version>1.3.0</version>
+    </dependency>
   </dependencies>
+
+  <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <!-- The tests and `pinfold demo` share the configuration that keeps Kubo offline. -->
+      <resource>
+        <directory>${project.basedir}/../../etc/kubo</directory>
+        <targetPath>dev/pinfold/systems</targetPath>
+      </resource>
+    </resources>
+  </build>
 </project>

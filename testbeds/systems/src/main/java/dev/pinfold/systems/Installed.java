@@ -10,7 +10,7 @@ import java.util.List;
 
 /// Programs for tests, fetched once into the user's cache.
 final class Installed {
-  private static final Path CACHE =
+  static final Path CACHE =
       Path.of(
           System.getenv()
               .getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache"),
