@@ -1,8 +1,10 @@
 package dev.pinfold.pins;
 
+import dev.pinfold.base.ProblemException;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /// Chooses the IPFS peers for one command. Asked again for the same, it answers the same: a store
 /// may call it again when it retries.
@@ -11,8 +13,29 @@ public interface Allocator {
   /// Peers for a pin with a replication factor: those that should hold it, and those of its peers
   /// that keep it until enough others hold it.
   ///
-  /// @throws dev.pinfold.base.ProblemException `not_enough_peers`, if the demand is strict
-  List<String> allocate(Demand demand);
+  /// An implementation must override this method. The default exists for older implementations,
+  /// which override [#allocate(List, int, int, List)] instead.
+  ///
+  /// @throws ProblemException `not_enough_peers`, if the demand is strict
+  default List<String> allocate(Demand demand) {
+    try {
+      return allocate(demand.current(), demand.min(), demand.max(), demand.preferred());
+    } catch (ProblemException e) {
+      if (demand.strict() || !e.problem().code().equals("not_enough_peers")) {
+        throw e;
+      }
+      return demand.current();
+    }
+  }
+
+  /// Chooses between `min` and `max` peers for a pin that is allocated to `current`.
+  ///
+  /// @throws ProblemException `not_enough_peers`
+  /// @deprecated Use [#allocate(Demand)], which also knows which peers have pinned the content.
+  @Deprecated
+  default List<String> allocate(List<String> current, int min, int max, List<String> preferred) {
+    return allocate(new Demand(current, Set.of(), Set.of(), min, max, preferred, true));
+  }
 
   /// Peers for a pin that all of them should hold.
   ///
@@ -63,6 +86,19 @@ public interface Allocator {
   /// An allocator with the same peers for every pin. Where requests ask for more, the pin keeps
   /// enough of its current peers.
   static Allocator fixed(List<String> peers, List<String> everyone) {
+    return fixedLazily(peers, () -> everyone);
+  }
+
+  /// Returns an allocator with the same peers for every pin. It calls `everyone` each time a pin
+  /// needs all peers.
+  ///
+  /// @deprecated Use [#fixed(List, List)].
+  @Deprecated
+  static Allocator fixed(List<String> peers, Supplier<List<String>> everyone) {
+    return fixedLazily(peers, everyone);
+  }
+
+  private static Allocator fixedLazily(List<String> peers, Supplier<List<String>> everyone) {
     return new Allocator() {
       @Override
       public List<String> allocate(Demand demand) {
@@ -77,7 +113,7 @@ public interface Allocator {
 
       @Override
       public List<String> everyone() {
-        return everyone;
+        return everyone.get();
       }
     };
   }

@@ -9,6 +9,7 @@ import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -49,8 +50,12 @@ public interface PinStore extends AutoCloseable {
   /// outcome, marked as repeated, or a refusal as `operation_reused` if the hash differs. Null for
   /// an operation that was not done, or is forgotten.
   ///
+  /// The default finds none. A repeated command still gets its first outcome from [#apply(List)].
+  ///
   /// @param operations at most [#BATCH_MAX]
-  List<@Nullable Outcome> outcomesOf(List<Operation> operations);
+  default List<@Nullable Outcome> outcomesOf(List<Operation> operations) {
+    return Collections.<@Nullable Outcome>nCopies(operations.size(), null);
+  }
 
   /// The outcome of one past operation, or null.
   default @Nullable Outcome outcomeOf(Operation operation) {
@@ -88,7 +93,12 @@ public interface PinStore extends AutoCloseable {
 
   /// The token with which [#requests] goes on behind an id, which need not be of a request of
   /// that owner, or of any.
-  String tokenBehind(RequestId id);
+  ///
+  /// @throws UnsupportedOperationException by default. Only `RequestSearch` and lists that are
+  ///     served by the search index call this method.
+  default String tokenBehind(RequestId id) {
+    throw unsupported("tokenBehind");
+  }
 
   /// A page of requests.
   ///
@@ -219,6 +229,51 @@ public interface PinStore extends AutoCloseable {
 
   /// Figures of the engine, for metrics.
   Map<String, Map<String, Long>> figures();
+
+  /// Installs pins that were read from another store.
+  ///
+  /// @deprecated Use [MovablePinStore#install].
+  @Deprecated
+  default void install(List<PinImage> images) {
+    throw unsupported("install");
+  }
+
+  /// Returns images of pins that another store can install.
+  ///
+  /// @deprecated Use [MovablePinStore#images].
+  @Deprecated
+  default List<PinImage> images(List<Pin> pins, int events) {
+    throw unsupported("images");
+  }
+
+  /// Installs operations that were read from another store.
+  ///
+  /// @deprecated Use [MovablePinStore#installOperations].
+  @Deprecated
+  default void installOperations(List<PastOperation> operations) {
+    throw unsupported("installOperations");
+  }
+
+  /// Returns a page of the operations that ran at `since` or later.
+  ///
+  /// @deprecated Use [MovablePinStore#operations].
+  @Deprecated
+  default OperationPage operations(Instant since, int max, @Nullable String token) {
+    throw unsupported("operations");
+  }
+
+  /// Waits until the change feed contains all acknowledged changes.
+  ///
+  /// @deprecated Use [MovablePinStore#awaitSettled].
+  @Deprecated
+  default void awaitSettled() {
+    throw unsupported("awaitSettled");
+  }
+
+  private UnsupportedOperationException unsupported(String method) {
+    return new UnsupportedOperationException(
+        getClass().getName() + " does not implement " + method);
+  }
 
   @Override
   void close();

@@ -1,13 +1,23 @@
 package dev.pinfold.pins.move;
 
 import dev.pinfold.pins.MovablePinStore;
+import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import java.util.List;
 
 /// A store of pins with its registry.
 ///
 /// @param name as configurations have it: `embedded`, `cql`
-public record Backend(String name, MovablePinStore pins, Registry registry) {
+public record Backend(String name, MovablePinStore pins, Registry registry)
+    implements LegacyBackend {
+
+  /// Creates a backend from a store that implements the deprecated migration methods of [PinStore].
+  ///
+  /// @deprecated Implement [MovablePinStore] and use the canonical constructor.
+  @Deprecated
+  public Backend(String name, PinStore pins, Registry registry) {
+    this(name, LegacyBackend.movable(pins), registry);
+  }
 
   /// Kinds of small records that go where the pins go.
   public static final List<String> RECORDS =

@@ -46,6 +46,12 @@ public final class Housekeeping implements AutoCloseable {
   private final Seldom seldom = new Seldom();
   private final CountDownLatch closing = new CountDownLatch(1);
 
+  /// Creates the background task without additional steps.
+  public Housekeeping(
+      PinService service, Peers peers, Sweeps sweeps, ServiceSettings settings, Clock clock) {
+    this(service, peers, sweeps, settings, clock, new BooleanSupplier[0]);
+  }
+
   /// @param others further work, which comes first, a step at a time; each says whether there is
   ///     more of it
   public Housekeeping(

@@ -38,6 +38,15 @@ public final class PeerWork {
   private final RestoreMark mark;
   private final Clock clock;
 
+  /// Creates the service with a [RestoreMark] that it reads from the registry of `peers`.
+  ///
+  /// @deprecated Pass the [RestoreMark] explicitly.
+  @Deprecated
+  public PeerWork(
+      PinService service, Peers peers, Sweeps sweeps, ServiceSettings settings, Clock clock) {
+    this(service, peers, sweeps, new RestoreMark(peers.registry()), settings, clock);
+  }
+
   public PeerWork(
       PinService service,
       Peers peers,

@@ -178,6 +178,18 @@ public final class Peers {
     queues.remove(id);
   }
 
+  Registry registry() {
+    return registry;
+  }
+
+  /// Records a heartbeat and returns whether the peer is new.
+  ///
+  /// @deprecated Use [#heartbeat].
+  @Deprecated
+  public boolean tell(Peer told, String session) {
+    return heartbeat(told, session);
+  }
+
   /// Records a heartbeat; the times in it do not count.
   ///
   /// @param session identifies the start of the agent

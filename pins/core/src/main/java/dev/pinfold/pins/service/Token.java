@@ -18,6 +18,15 @@ public record Token(
     Instant created,
     @Nullable Instant expires) {
 
+  /// Creates a token that has all of its owner's permissions.
+  ///
+  /// @deprecated Use the canonical constructor.
+  @Deprecated
+  public Token(
+      String hash, String owner, String label, Instant created, @Nullable Instant expires) {
+    this(hash, owner, label, null, created, expires);
+  }
+
   /// First digits of the hash, enough to tell tokens apart.
   public String id() {
     return hash.substring(0, 12);

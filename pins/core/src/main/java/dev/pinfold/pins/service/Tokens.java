@@ -92,9 +92,25 @@ public final class Tokens {
     byte[] secret = new byte[SECRET_BYTES];
     random.nextBytes(secret);
     String text = "pf_" + Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
+    return new Issued(text, store(text, owner, label, right, expires));
+  }
+
+  /// Stores a token whose secret the caller has chosen.
+  Token register(String text, String owner, String label, @Nullable Instant expires) {
+    Token token = store(text, owner, label, null, expires);
+    cache.changed(List.of(subject(token.hash())));
+    return token;
+  }
+
+  private Token store(
+      String text,
+      @Nullable String owner,
+      String label,
+      @Nullable String right,
+      @Nullable Instant expires) {
     Token token = new Token(hash(text), owner, label, right, clock.instant(), expires);
     registry.put(KIND, token.hash(), encode(token));
-    return new Issued(text, token);
+    return token;
   }
 
   // ---- looking
@@ -144,7 +160,7 @@ public final class Tokens {
     return all(token -> token.owner() == null);
   }
 
-  private List<Token> all(Predicate<Token> wanted) {
+  List<Token> all(Predicate<Token> wanted) {
     List<Token> all = new ArrayList<>();
     SortedMap<String, byte[]> page = registry.list(KIND, "", PAGE);
     while (!page.isEmpty()) {
