@@ -12,7 +12,7 @@
 
   <artifactId>pinfold-console</artifactId>
   <name>Pinfold console</name>
-  <description>The pages that show a server in a browser, and what serves them.</description>
+  <description>The web console: static pages and the HTTP handler that serves them.</description>
 
   <dependencies>
     <dependency>

@@ -11,10 +11,11 @@ import java.util.zip.CRC32C;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/// A file of the console: a resource of this package, or below `lit-html/` one of that library.
+/// A static file of the console, loaded from this package's resources or, for names under
+/// `lit-html/`, from that library's WebJar.
 ///
-/// @param packed by gzip
-/// @param tag for `ETag`; weak, as it is of both forms
+/// @param packed the gzip-compressed content
+/// @param tag the `ETag`, which is weak because both encodings share it
 record Asset(String type, byte[] bytes, byte[] packed, String tag) {
 
   private static final String LIBRARY = "lit-html/";
@@ -23,7 +24,7 @@ record Asset(String type, byte[] bytes, byte[] packed, String tag) {
       Map.of(
           "html", "text/html", "js", "text/javascript", "css", "text/css", "svg", "image/svg+xml");
 
-  /// The file of that name, or null.
+  /// Loads the named file, or returns null if it does not exist.
   static @Nullable Asset read(String name) {
     try (InputStream in = Asset.class.getResourceAsStream(resource(name))) {
       if (in == null) {

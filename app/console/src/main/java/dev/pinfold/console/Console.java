@@ -9,12 +9,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Answers `/` with the page of the console, and `/console/{file...}` with what that loads.
+/// Serves the console's HTML page at `/` and its assets at `/console/{file...}`.
 ///
-/// Safe for use by many threads.
+/// Thread-safe.
 public final class Console implements Handler {
 
-  /// Nothing from elsewhere, nothing inline, no frame around it, and no text turned into markup.
+  /// Forbids other origins, inline code, framing, and the assignment of strings as markup.
   private static final String POLICY =
       "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self';"
           + " base-uri 'none'; form-action 'none'; frame-ancestors 'none';"

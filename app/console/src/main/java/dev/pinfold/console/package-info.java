@@ -1,4 +1,4 @@
-/// Serves the console: files that ask Pinfold's own API, and have no other way in.
+/// Serves the web console, a set of static files that use only the admin API.
 @NullMarked
 package dev.pinfold.console;
 

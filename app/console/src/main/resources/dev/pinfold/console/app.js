@@ -1,4 +1,4 @@
-// The frame around the pages: who is signed in, where one can go, which page is shown.
+// The application frame: session, navigation and routing.
 
 import { html, render } from './lit-html/lit-html.js'
 import { identify, isOperator, kept, session, signOut } from './core/api.js'
@@ -8,7 +8,7 @@ import { button, heading, trouble } from './parts/bits.js'
 import { choice } from './parts/form.js'
 import signInPage from './pages/sign-in.js'
 
-/** Each is a module in pages/. One that is `under` another has no entry in the menu. */
+/** Each page is a module in pages/. A page that is `under` another has no menu entry. */
 const PAGES = new Map(Object.entries({
   overview: { ofOwners: true },
   pins: { ofOwners: true },
@@ -55,7 +55,7 @@ const frame = (page, main) => html`
   </footer>
   <div id="said" role="status"></div>`
 
-/** Draws a page anew: nothing of the one before is used again. */
+/** Renders a page from scratch, reusing no elements of the previous page. */
 function draw (page, title, content) {
   for (const dialog of document.querySelectorAll('dialog')) dialog.close()
   const main = document.createElement('main')

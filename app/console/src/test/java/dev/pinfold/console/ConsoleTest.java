@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// What can be told without a browser. The part `console` of the tests has one.
+/// Checks that need no browser. The `console` part of the acceptance tests runs in Chromium.
 class ConsoleTest {
 
   private static final Path FILES = Path.of("src/main/resources/dev/pinfold/console");

@@ -1,8 +1,9 @@
-// Asks Pinfold's own API, by addresses relative to the page: it may stand behind any prefix.
+// Client of the admin API. URLs are relative to the page, so the console works under any path
+// prefix.
 
 const READ_LIMIT_MS = 60_000
 
-/** A refusal as the API tells it; status 0 if there was no answer. */
+/** An error response of the API. The status is 0 if there was no response. */
 export class Problem extends Error {
   constructor (status, { code = 'no_answer', title = '', details = {} } = {}) {
     super(title)
@@ -10,13 +11,13 @@ export class Problem extends Error {
   }
 }
 
-/** What the browser keeps for this console, apart from others of its origin. */
+/** Local storage, namespaced by path so that consoles on the same origin do not share it. */
 export const kept = {
   get: name => JSON.parse(localStorage.getItem(location.pathname + name)),
   set: (name, value) => localStorage.setItem(location.pathname + name, JSON.stringify(value))
 }
 
-/** Who asks, as the server last said. It decides what is drawn; the server decides what is allowed. */
+/** The caller's identity, as last reported by the server. It only affects rendering; the server enforces permissions. */
 export const session = () => kept.get('session')
 
 export const isOperator = () => session()?.owner === null
@@ -30,7 +31,7 @@ function remember (who) {
   dispatchEvent(new Event('session'))
 }
 
-/** Asks the server who this is. */
+/** Refreshes the caller's identity from the server. */
 export async function identify () {
   const key = session()?.key
   try {
@@ -52,7 +53,7 @@ export async function signOut () {
   remember(null)
 }
 
-/** A query of the values that are not empty; a list gives its name several times. */
+/** Builds a query string from the non-empty values. An array repeats its parameter. */
 export function query (values) {
   const pairs = Object.entries(values).flatMap(([name, all]) => [all].flat().map(one => [name, one]))
   return new URLSearchParams(pairs.filter(([, value]) => (value ?? '') !== '')).toString()
@@ -64,7 +65,7 @@ const segment = value => /^\.\.?$/.test(value) ? `~${value}` : encodeURIComponen
 /** Template tag for a path in which each value is exactly one segment. */
 export const path = (strings, ...values) => String.raw(strings, ...values.map(segment))
 
-// XMLHttpRequest, as fetch tells nothing of an upload's progress.
+// Uses XMLHttpRequest because fetch does not report upload progress.
 function exchange (method, target, { body, headers, signal, progress }) {
   return new Promise(resolve => {
     const request = new XMLHttpRequest()
@@ -80,7 +81,7 @@ function exchange (method, target, { body, headers, signal, progress }) {
   })
 }
 
-/** Returns a document, the documents of a stream, or nothing; throws a Problem. */
+/** Returns the JSON response, an array for an NDJSON stream, or undefined for 204. Throws a Problem on failure. */
 export async function ask (method, target, options = {}) {
   const answer = await exchange(method, target, options)
   const { status, responseText: text } = answer
@@ -89,12 +90,14 @@ export async function ask (method, target, options = {}) {
   if (type.includes('problem+json')) {
     const problem = new Problem(status, JSON.parse(text))
     if (problem.code === 'too_many_requests') {
-      // The owner's rate: nothing was done, and the parts of a page take turns.
+      // Rate limited: the request had no effect. Retry with jitter, so that the parts of a page do
+      // not collide again.
       await new Promise(resolve => setTimeout(resolve, 1000 + 1000 * Math.random()))
       const tries = (options.tries ?? 0) + 1
       if (tries < 5 && !options.signal?.aborted) return ask(method, target, { ...options, tries })
     }
-    // A member of a cluster may not know a new session yet: the leader is asked.
+    // A follower may not have replicated a new session yet. Confirm with the leader before signing
+    // out.
     if (status === 401 && (target !== 'session' || method === 'DELETE')) await identify()
     throw problem
   }
@@ -105,7 +108,7 @@ export async function ask (method, target, options = {}) {
   return type.includes('ndjson') ? text.trim().split('\n').map(line => JSON.parse(line)) : JSON.parse(text)
 }
 
-/** Makes a change; all that is shown is read again. */
+/** Sends a modifying request, then refreshes everything on the page. */
 export async function change (method, target, json) {
   try {
     return await ask(method, target, { body: JSON.stringify(json), headers: { 'Content-Type': 'application/json' } })

@@ -1,4 +1,4 @@
-// Where the reader is: a page and its parameters, behind the # of the address, so that each view has a link.
+// Routing. The page and its parameters are in the URL fragment, so every view has a link.
 
 import { query } from './api.js'
 

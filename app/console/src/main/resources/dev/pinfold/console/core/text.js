@@ -1,4 +1,4 @@
-// Words, numbers and times in the reader's language.
+// Localised texts, numbers and times.
 
 import { kept } from './api.js'
 
@@ -13,14 +13,14 @@ let dates
 
 export const number = value => numbers.format(value)
 
-/** The text of a key, with each `{name}` filled in. One with several forms goes by `count`. */
+/** Returns the text for a key with each `{name}` substituted. `count` selects the plural form. */
 export function t (key, values = {}) {
   const forms = texts[key]
   const text = typeof forms === 'string' ? forms : forms[new Intl.PluralRules(language).select(values.count)]
   return text.replace(/\{(\w+)\}/g, (_, name) => typeof values[name] === 'number' ? number(values[name]) : values[name])
 }
 
-/** A word of the server's; as it is if it is not known here. */
+/** Translates a value returned by the API. An unknown value is returned unchanged. */
 export const word = (group, name, otherwise = name) => texts[`${group}.${name}`] ?? otherwise
 
 export function size (bytes) {
@@ -35,7 +35,7 @@ export function date (time) {
   return dates.format(new Date(time))
 }
 
-/** Such as "5 minutes ago". */
+/** Formats a time relative to now, such as "5 minutes ago". */
 export function distance (time) {
   const seconds = (new Date(time) - Date.now()) / 1000
   const [unit, length] = [['day', 86_400], ['hour', 3_600], ['minute', 60]]

@@ -5,7 +5,7 @@ import { heading, ownerLink, text, time } from '../parts/bits.js'
 import { live } from '../parts/live.js'
 import { PAGE, pager, table } from '../parts/table.js'
 
-/** Who changed what, by a filter of the API. */
+/** Lists the audit events that match an API filter. */
 export const eventList = filter => live(`events?${query({ ...filter, limit: PAGE })}`, page => [table(page.events, [
   [t('when'), event => time(event.at)],
   [t('what'), event => word('audit', event.kind)],

@@ -8,7 +8,7 @@ import { ownerField } from '../parts/owner-field.js'
 import { table } from '../parts/table.js'
 import { eventList } from './events.js'
 
-/** Shows the import under way, or the last. It stays while the reader is on other pages. */
+/** Shows the running or most recent import. The element is retained while the user visits other pages. */
 const status = Object.assign(document.createElement('div'), { role: 'status' })
 let isRunning = false
 

@@ -52,7 +52,7 @@ const ofOperator = span => html`
     ${card(t('peers'), live('peers?limit=6', peers), all('peers'))}
   </div>`
 
-/** An owner's requests count against her rate, so she is asked for less often. */
+/** An owner's pins with a given status. Polled less often, because each poll counts against the owner's rate limit. */
 const hers = (title, status, empty) => card(title, live(`pins?owner=*&errors=true&limit=5&status=${status}`, ({ pins }) => table(pins, [
   [t('pin'), pinLink, 'wide'],
   [t('status'), request => [badge(request.status), reason(request.error)], 'wide'],

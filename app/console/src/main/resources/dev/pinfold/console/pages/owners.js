@@ -17,7 +17,7 @@ export const quota = typed => ({ pins_max: Number(typed.pins), requests_per_seco
 
 const limit = value => value ? number(value) : t('quota.none')
 
-/** Names and views of the figures of an owner. */
+/** Column headings and cell renderers for an owner's status, usage and quota. */
 export const figures = () => [
   [t('status'), owner => badge(owner.leaving ? 'leaving' : owner.suspended ? 'suspended' : 'active')],
   [t('pins'), owner => html`<a href=${link('pins', { owner: owner.name })}>${number(owner.requests.total)}</a>`],

@@ -9,7 +9,7 @@ import { PAGE, pager, table } from '../parts/table.js'
 
 const work = (peer, status, count) => html`<a href=${link('work', { status, peer: peer.id })}>${number(count)}</a>`
 
-/** Names and views of the figures of a peer. */
+/** Column headings and cell renderers for a peer's status and counters. */
 export const figures = () => [
   [t('status'), peer => [peerStatus(peer), reason(peer.ipfs.error)]],
   [t('room'), ({ ipfs }) => room(ipfs.repo_bytes, ipfs.free_bytes)],

@@ -13,7 +13,7 @@ import { actions, PAGE, pager, table } from '../parts/table.js'
 
 const CID = /^(Qm\w{44}|ba[a-z2-7]{48,}|[kz][a-zA-Z\d]{45,}|f01[\da-f]{64,})$/
 
-/** The API's filter for the values of the form. */
+/** Converts the values of the search form to an API filter. */
 function filterOf ({ q = '', match, owner, status, priority, tags, metadata, after, before }) {
   const isCid = match === 'cid' || (!match && CID.test(bare(q)))
   return query({
@@ -60,7 +60,7 @@ const bulk = (label, selection) => html`
     ${button(t('action.remove'), () => propose({ action: 'remove', ...selection }))}
   </div>`
 
-/** Makes the view of the list. While pins are chosen it stands still, so that all that are chosen are seen. */
+/** Creates the list view. It stops refreshing while pins are selected, so that all selected pins stay visible. */
 function list (filter) {
   const chosen = new Set()
   let page
@@ -92,7 +92,7 @@ function list (filter) {
   }
 }
 
-/** Only counts that the server keeps: others cost what there is, and a job tells its own. */
+/** Shows a count only if the server maintains one. Other counts need a scan; a job reports its own count. */
 const count = filter => [...new URLSearchParams(filter).keys()].every(name => ['owner', 'status'].includes(name))
   ? live(`pins/count?${filter}`, ({ count, exact }) => html`<h2>${pinCount(count, exact)}</h2>`, { seconds: 5 })
   : html`<a href=${link('pins')}>${t('search.clear')}</a>`

@@ -1,4 +1,4 @@
-// What is seen here and changed by commands.
+// Read-only system status. Changes are made on the command line.
 
 import { html } from '../lit-html/lit-html.js'
 import { number, size, t, word } from '../core/text.js'

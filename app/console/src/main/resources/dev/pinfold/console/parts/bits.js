@@ -1,4 +1,4 @@
-// Small pieces that many pages have. Values in templates are always text.
+// Small shared components. Template values are always rendered as text, never as markup.
 
 import { html, render } from '../lit-html/lit-html.js'
 import { ask, isOperator, may, path } from '../core/api.js'
@@ -7,7 +7,7 @@ import { date, distance, size, t, word } from '../core/text.js'
 
 const SAID_MS = 8_000
 
-/** Text of users, whose direction does not reach what is around it. */
+/** Renders user-supplied text, isolating its writing direction from the surrounding text. */
 export const text = value => html`<bdi>${value}</bdi>`
 
 export const quiet = words => html`<p class="quiet">${words}</p>`
@@ -29,7 +29,7 @@ export const ownerLink = name => name && isOperator() ? html`<a href=${link('own
 
 const peerNames = new Map()
 
-/** <pf-peer>: the name of a peer, and its id until that is known. */
+/** <pf-peer>: shows a peer's name, or its ID until the name has loaded. */
 customElements.define('pf-peer', class extends HTMLElement {
   set peer (id) {
     const draw = name => this.title === id && render(text(name || short(id)), this)
@@ -57,7 +57,7 @@ export const heading = (title, ...actions) =>
 export const card = (title, content, ...actions) =>
   html`<section class="card"><div class="bar"><h2>${title}</h2>${actions}</div>${content}</section>`
 
-/** Names and values; those without a value are left out. */
+/** Renders a definition list, omitting entries without a value. */
 export const facts = pairs => html`<dl>${pairs.filter(([, value]) => value || value === 0)
   .map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>`
 
@@ -65,7 +65,7 @@ export const chips = values => values.length ? values.map(value => html`<bdi cla
 
 export const pairs = map => chips(Object.entries(map).map(([key, value]) => `${key}=${value}`))
 
-/** A problem in words: the server's own, which are English, unless there is a text for its code. */
+/** Renders an error: the translation of its code if there is one, otherwise the server's English message. */
 export function trouble ({ code, message, details = {} }) {
   const more = Object.entries(details).map(([name, value]) => `${name}: ${value}`).join('; ')
   return html`${word('problem', code, html`<span lang="en">${message}</span>`)} ${more && text(`(${more})`)}`
@@ -73,7 +73,7 @@ export function trouble ({ code, message, details = {} }) {
 
 let saying
 
-/** Tells what came of an action, screen readers too. */
+/** Shows the result of an action in a live region, which screen readers announce. */
 export function say (words) {
   const place = document.querySelector('#said')
   render(html`<p>${words}</p>`, place)
@@ -81,7 +81,7 @@ export function say (words) {
   saying = setTimeout(() => render('', place), SAID_MS)
 }
 
-/** A button for who has the right. It does one thing at a time, and tells if that fails. */
+/** Renders a button if the caller has the permission. It ignores clicks while busy and reports failures. */
 export function button (label, act, { right = 'read', kind = '' } = {}) {
   async function press ({ currentTarget: pressed }) {
     if (pressed.ariaDisabled) return
@@ -98,7 +98,7 @@ export function button (label, act, { right = 'read', kind = '' } = {}) {
 }
 
 export function copyable (value) {
-  // The newer way to the clipboard is not there on a page without TLS.
+  // navigator.clipboard is unavailable on pages served without TLS.
   function copy (pressed) {
     getSelection().selectAllChildren(pressed.previousElementSibling)
     if (document.execCommand('copy')) say(t('copied'))
@@ -106,10 +106,10 @@ export function copyable (value) {
   return html`<div class="copyable"><code>${value}</code>${button(t('copy'), copy)}</div>`
 }
 
-/** The address of this API, for commands. */
+/** The base URL of the admin API, for use in example commands. */
 export const address = () => new URL('.', location).href.replace(/\/$/, '')
 
 const quoted = value => /^[\w@:/.,=-]+$/.test(value) ? value : `'${value.replaceAll("'", "'\\''")}'`
 
-/** Tags a template of a command to copy, whose values stay one word each in a shell. */
+/** Template tag for a copyable shell command. Each value is quoted as one argument. */
 export const command = (strings, ...values) => copyable(String.raw(strings, ...values.map(quoted)))

@@ -22,20 +22,20 @@ export const tick = (name, label, checked) =>
 
 export const submit = (label, kind = 'primary') => html`<button class=${kind}>${label}</button>`
 
-/** The lines of an area that are not empty. */
+/** Returns the non-blank lines of a text area. */
 export const lines = (typed = '') => typed.split(/\r?\n/).filter(line => line.trim())
 
-/** A line such as `album=2024` as key and value. */
+/** Splits a line such as `album=2024` into key and value. */
 export const pair = line => line.match(/^([^=]*)=?(.*)$/s).slice(1)
 
-/** A time as a field of dates has it, and back. */
+/** Formats a time for a `datetime-local` input. `instant` is the inverse. */
 export function localTime (time) {
   const at = new Date(time ?? NaN)
   return isNaN(at) ? '' : new Date(at - at.getTimezoneOffset() * 60_000).toISOString().slice(0, 16)
 }
 export const instant = typed => typed ? new Date(typed).toISOString() : undefined
 
-/** A form that acts once at a time. If that fails, it tells why, and what was typed stays. */
+/** Renders a form that allows one submission at a time. On failure it shows the error and keeps the input. */
 export function form (content, act, kind = '') {
   async function send (event) {
     event.preventDefault()
@@ -56,9 +56,9 @@ export function form (content, act, kind = '') {
 }
 
 /**
- * Asks in a dialog; without `act` it only tells. It stays if `act` returns false.
+ * Shows a modal dialog. Without `act` it is informational. It stays open if `act` returns false.
  *
- * @returns {Promise<boolean>} whether it was acted on
+ * @returns {Promise<boolean>} whether the user confirmed and `act` succeeded
  */
 export function dialog (title, content, { label, act, kind } = {}) {
   const shown = document.body.appendChild(document.createElement('dialog'))

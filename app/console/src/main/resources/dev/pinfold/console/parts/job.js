@@ -5,16 +5,16 @@ import { t, word } from '../core/text.js'
 import { chips } from './bits.js'
 import { dialog } from './form.js'
 
-/** The conditions of a filter. */
+/** Renders the conditions of a filter as chips. */
 export const conditions = filter => chips([...new URLSearchParams(filter)].filter(([name]) => name !== 'match')
   .map(([name, value]) => name === 'owner' && value === '*' ? t('owners.any') : `${name}=${value}`))
 
 export const pinCount = (count, exact) => exact ? t('pins.count', { count }) : t('pins.over', { count })
 
 /**
- * Says how many pins a job would touch, and begins it if the reader agrees.
+ * Shows how many pins a job would affect, and starts the job if the user confirms.
  *
- * @returns {Promise<boolean>} whether it has begun
+ * @returns {Promise<boolean>} whether the job was started
  */
 export async function propose (order) {
   const counted = await ask('POST', 'jobs', { body: JSON.stringify({ ...order, dry_run: true }) })

@@ -1,5 +1,5 @@
-// <pf-live>: a part of a page that reads one address again and again. If that fails or takes long, it shows what it
-// last knew, with its age.
+// <pf-live>: a page section that polls one API resource. If a poll fails or is slow, it shows the
+// last response and its age.
 
 import { html, render } from '../lit-html/lit-html.js'
 import { ask } from '../core/api.js'
@@ -10,9 +10,9 @@ const SLOW_MS = 3_000
 const PAUSE_MS_MAX = 300_000
 
 /**
- * @param {string} target of the API
+ * @param {string} target the API path and query
  * @param {(answer: any, draw: () => void) => unknown} view
- * @param {{seconds?: number, absent?: unknown}} options how often it is read; what stands there after a 404
+ * @param {{seconds?: number, absent?: unknown}} options the polling interval, and the content to show after a 404
  */
 export const live = (target, view, options) =>
   html`<pf-live .source=${{ target, view, seconds: 3, ...options }}></pf-live>`
@@ -58,7 +58,7 @@ customElements.define('pf-live', class extends HTMLElement {
     this.#reading = undefined
     this.#problem = isAbsent ? undefined : problem
     if (!this.#problem) this.#last = { answer, isAbsent, at: Date.now() }
-    // What is costly is asked for less often.
+    // Slow requests are polled less often.
     const rest = Math.min(PAUSE_MS_MAX, (problem ? 1 : 4) * (Date.now() - reading.since))
     this.#timer = setTimeout(this.#read, Math.max(1000 * this.source.seconds, rest))
     this.#draw()

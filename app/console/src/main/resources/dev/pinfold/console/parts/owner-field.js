@@ -5,12 +5,12 @@ import { field } from './form.js'
 
 let made = 0
 
-/** A field for an operator that suggests owners as she types. An owner has nobody to choose. */
+/** An owner input with autocompletion. It is shown to operators only, because an owner cannot act for another. */
 export function ownerField (value, { name = 'owner', label = t('owner'), ...options } = {}) {
   const list = `owners-${made++}`
   function suggest ({ target: input }) {
     const show = owners => input.list && render(owners.map(owner => html`<option value=${owner.name}></option>`), input.list)
-    // Without suggestions a name can still be typed.
+    // Suggestions are optional: if the request fails, the user can still type a name.
     ask('GET', `owners?${query({ after: input.value, limit: 10 })}`).then(page => show(page.owners), () => show([]))
   }
   return isOperator()

@@ -11,7 +11,7 @@ import { ownerField } from './owner-field.js'
 
 export const priorities = () => ['critical', 'high', 'normal', 'low'].map(one => [one, word('priority', one)])
 
-// What would not come back the same from lines of text is not shown in them, and stays as it is.
+// Values that would not survive a round trip through a text area are hidden and left unchanged.
 const isLine = value => value.trim() && !/[\r\n]/.test(value)
 const shownTags = request => (request?.tags ?? []).filter(isLine)
 const shownMetadata = request => Object.entries(request?.metadata ?? {})
@@ -29,7 +29,7 @@ const specFields = request => html`
     ] : ''}
   </div>`
 
-/** The change that the fields make of a request, or of any; it names only what was touched. */
+/** Builds a patch from the fields that the user modified. `request` is absent for new pins and bulk edits. */
 function edit (typed, request) {
   const differs = (name, before) => (typed[name] ?? String(before ?? '')) !== String(before ?? '')
   const replicates = differs('min', request?.replication_min) || differs('max', request?.replication_max)
@@ -51,7 +51,7 @@ function edit (typed, request) {
   }
 }
 
-/** A CID as people copy it: alone, as a path, or from the address of a gateway. */
+/** Extracts the CID from a bare CID, an IPFS path or a gateway URL. */
 export const bare = typed => typed.trim().replace(/^(ipfs:\/\/|\S*\/ipfs\/)(\w+)\/?$/, '$2')
 
 function named (line) {

@@ -4,7 +4,7 @@ import { distance, number, t } from '../core/text.js'
 const WIDTH = 240
 const HEIGHT = 60
 
-/** A small plot from zero up, whose last and greatest values are also told in words. */
+/** Renders a small zero-based chart, with the latest and peak values also shown as text. */
 export function plot (title, href, times, values) {
   const most = Math.max(...values)
   const x = at => WIDTH * (at - times[0]) / (times.at(-1) - times[0] || 1)

@@ -1,4 +1,4 @@
-// What the overview shows in short, and another page at length.
+// Components shared by the overview and the detail pages.
 
 import { html } from '../lit-html/lit-html.js'
 import { change, path, query } from '../core/api.js'
@@ -14,7 +14,7 @@ export const WAITING = 'pin_queued,pinning'
 export const tile = (label, count, href, status) => html`
   <a class="tile" href=${href} data-status=${count ? status : ''}><span>${label}</span> <b>${number(count)}</b></a>`
 
-/** Requests by status, of one owner or of all. */
+/** Renders request counts by status, for one owner or for all. */
 export const statusTiles = (counts, owner) =>
   STATUSES.map(status => tile(word('status', status), counts[status], link('pins', { owner, status }), status))
 
@@ -27,7 +27,7 @@ export const retryButton = (cid, { peer, kind } = {}) => button(t('action.retry'
   say(t('retried'))
 }, { right: 'pin', kind })
 
-/** Pins at which peers have work left. */
+/** Renders pins with pending or failed work on a peer. */
 export const workTable = (pins, empty) => table(pins, [
   [t('pin'), pinLink, 'wide'],
   [t('status'), ({ placement }) => [badge(placement.status), reason(placement.error)], 'wide'],

@@ -1,4 +1,4 @@
-// Lists, a page at a time.
+// Paginated tables.
 
 import { html } from '../lit-html/lit-html.js'
 import { repeat } from '../lit-html/directives/repeat.js'
@@ -6,11 +6,11 @@ import { here, link } from '../core/place.js'
 import { t } from '../core/text.js'
 import { quiet } from './bits.js'
 
-/** Rows that are asked for and drawn at once. */
+/** The number of rows per page. */
 export const PAGE = 25
 
 /**
- * A row keeps its elements while others come and go, so the focus stays on its buttons.
+ * Renders a table. Rows are keyed, so a focused button keeps its focus when other rows are added or removed.
  *
  * @param {Array<false | [heading: unknown, cell: (row: any) => unknown, kind?: string]>} columns
  */
@@ -28,7 +28,7 @@ export function table (rows, columns, empty = t('nothing')) {
 
 export const actions = cell => [html`<span class="unseen">${t('actions')}</span>`, cell, 'actions']
 
-/** By the link of a page, that of the one from which the reader came: cursors only go forward. */
+/** Maps the link of a page to the link of the previous page, because cursors only move forward. */
 const before = new Map()
 
 export function pager (cursor) {

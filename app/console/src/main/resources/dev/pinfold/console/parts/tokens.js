@@ -1,4 +1,4 @@
-// Tokens of an owner, or without one those of operators.
+// Token management for one owner or, if no owner is given, for operators.
 
 import { html } from '../lit-html/lit-html.js'
 import { change, path } from '../core/api.js'
