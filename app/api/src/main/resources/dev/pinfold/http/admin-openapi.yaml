@@ -2927,6 +2927,10 @@ components:
           properties:
             up: {type: boolean}
             error: {type: string}
+            down_since:
+              type: [string, "null"]
+              format: date-time
+              description: When the daemon's outage began. Null while the daemon is up.
             peer_id: {type: string}
             addresses:
               type: array

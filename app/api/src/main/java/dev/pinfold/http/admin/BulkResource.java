@@ -18,6 +18,7 @@ import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.service.Outages;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.PinService;
@@ -209,7 +210,7 @@ final class BulkResource {
     }
   }
 
-  private static void status(Owner owner, Cid cid, @Nullable Pin pin, JsonWriter json) {
+  private void status(Owner owner, Cid cid, @Nullable Pin pin, JsonWriter json) {
     boolean wanted =
         pin != null && pin.requests().stream().anyMatch(ref -> ref.owner() == owner.number());
     json.text("cid", cid.toString());
@@ -218,10 +219,11 @@ final class BulkResource {
       return;
     }
     RequestRef keyed = OwnedPinsResource.keyed(pin, owner);
-    json.text("status", pin.status().word())
+    Outages outages = service.outages();
+    json.text("status", outages.status(pin).word())
         .number("size_bytes", pin.size())
         .text("id", keyed == null ? null : keyed.id().toString());
-    PinJson.statuses(pin, json);
+    PinJson.statuses(pin, outages, json);
   }
 
   private static void error(Failure failure, JsonWriter json) {

@@ -41,7 +41,7 @@ final class OwnedPinsResource {
     this.service = service;
     this.owners = owners;
     this.wishes = new WishJson(clock);
-    this.pins = new PinJson(owners);
+    this.pins = new PinJson(service, owners);
   }
 
   private Owner owner(Exchange exchange) {

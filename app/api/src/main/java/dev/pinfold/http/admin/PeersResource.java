@@ -12,6 +12,7 @@ import dev.pinfold.pins.service.AuditEvent;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.Sweeps;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -101,6 +102,7 @@ final class PeersResource {
     for (Map.Entry<PlacementStatus, Long> count : counts.entrySet()) {
       queue += count.getKey().isSettled() ? 0 : count.getValue();
     }
+    Instant down = peers.downSince(peer);
     json.beginObject()
         .text("id", peer.id())
         .text("name", peer.name())
@@ -112,6 +114,7 @@ final class PeersResource {
         .beginObject("ipfs")
         .bool("up", peer.error().isEmpty())
         .text("error", peer.error())
+        .text("down_since", down == null ? null : Rfc3339.format(down))
         .text("peer_id", peer.ipfsId())
         .texts("addresses", peer.ipfsAddresses())
         .number("free_bytes", peer.freeBytes())

@@ -1,38 +1,80 @@
 package dev.pinfold.http.admin;
 
+import dev.pinfold.http.exchange.PinStreams;
 import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.PinEvent;
+import dev.pinfold.pins.service.Outages;
 import dev.pinfold.pins.service.Owners;
+import dev.pinfold.pins.service.PinService;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Pins, requests and events in the JSON of this API.
 final class PinJson {
 
+  private final PinService service;
   private final Owners owners;
 
-  PinJson(Owners owners) {
+  PinJson(PinService service, Owners owners) {
+    this.service = service;
     this.owners = owners;
   }
 
   /// Writes a request with all members.
   void request(PinRequest request, JsonWriter json) {
-    request(request, "", json);
+    requests(List.of(request), Map.of(), json);
+  }
+
+  /// Writes requests. During an outage, reads their pins to find those that no live daemon holds.
+  ///
+  /// @param errors a peer's error to show, by CID
+  void requests(List<PinRequest> requests, Map<Cid, String> errors, JsonWriter json) {
+    Outages outages = service.outages();
+    for (int from = 0; from < requests.size(); from += PinStreams.PINS) {
+      List<PinRequest> some =
+          requests.subList(from, Math.min(requests.size(), from + PinStreams.PINS));
+      Map<Cid, Pin> unavailable = outages.isEmpty() ? Map.of() : unavailable(some, outages);
+      for (PinRequest request : some) {
+        Pin pin = unavailable.get(request.cid());
+        if (pin == null) {
+          request(request, errors.getOrDefault(request.cid(), ""), json);
+        } else {
+          request(
+              request.with(outages.status(pin)), outages.reasons(pin).findFirst().orElse(""), json);
+        }
+      }
+    }
+  }
+
+  private Map<Cid, Pin> unavailable(List<PinRequest> requests, Outages outages) {
+    List<Cid> cids =
+        requests.stream()
+            .filter(request -> request.status() == PinStatus.PINNED)
+            .map(PinRequest::cid)
+            .distinct()
+            .toList();
+    return service.store().pins(cids).stream()
+        .filter(Objects::nonNull)
+        .filter(outages::isUnavailable)
+        .collect(Collectors.toMap(Pin::cid, pin -> pin));
   }
 
   /// @param error why a peer has failed at its pin; empty to leave that out
-  void request(PinRequest request, String error, JsonWriter json) {
+  private void request(PinRequest request, String error, JsonWriter json) {
     json.beginObject()
         .text("id", request.id().toString())
         .text("owner", owners.nameOf(request.owner()))
@@ -73,9 +115,11 @@ final class PinJson {
 
   /// Writes a pin with its placements, and some of its requests.
   void pin(Pin pin, Stream<PinRequest> requests, JsonWriter json) {
+    Outages outages = service.outages();
+    PinStatus status = outages.status(pin);
     json.beginObject()
         .text("cid", pin.cid().toString())
-        .text("status", pin.status().word())
+        .text("status", status.word())
         .number("version", pin.version())
         .text("created", Rfc3339.format(pin.created()))
         .text("updated", Rfc3339.format(pin.updated()))
@@ -85,27 +129,31 @@ final class PinJson {
         .number("replication_min", pin.replicationMin())
         .number("replication_max", pin.replicationMax())
         .texts("allocations", pin.allocations());
-    placements(pin, json);
+    placements(pin, outages, json);
     json.number("request_count", pin.requests().size()).beginArray("requests");
-    requests.forEach(request -> request(request, json));
+    requests.forEach(request -> request(request.with(status), "", json));
     json.endArray().endObject();
   }
 
   /// Writes a pin with one of its placements, and how many are like it.
-  static void unsettled(Pin pin, List<Map.Entry<String, Placement>> matching, JsonWriter json) {
+  void unsettled(Pin pin, List<Map.Entry<String, Placement>> matching, JsonWriter json) {
     json.beginObject()
         .text("cid", pin.cid().toString())
         .text("name", pin.spec().name())
         .number("matching", matching.size())
         .text("peer", matching.getFirst().getKey())
         .name("placement");
-    placement(matching.getFirst().getValue(), json);
+    placement(
+        service.outages().placement(matching.getFirst().getKey(), matching.getFirst().getValue()),
+        json);
     json.endObject();
   }
 
-  private static void placements(Pin pin, JsonWriter json) {
+  private static void placements(Pin pin, Outages outages, JsonWriter json) {
     json.beginObject("placements");
-    pin.placements().forEach((peer, placement) -> placement(placement, json.name(peer)));
+    pin.placements()
+        .forEach(
+            (peer, placement) -> placement(outages.placement(peer, placement), json.name(peer)));
     json.endObject();
   }
 
@@ -123,9 +171,12 @@ final class PinJson {
   }
 
   /// Writes the statuses of a pin's placements by peer.
-  static void statuses(Pin pin, JsonWriter json) {
+  static void statuses(Pin pin, Outages outages, JsonWriter json) {
     json.beginObject("placements");
-    pin.placements().forEach((peer, placement) -> json.text(peer, placement.status().word()));
+    pin.placements()
+        .forEach(
+            (peer, placement) ->
+                json.text(peer, outages.placement(peer, placement).status().word()));
     json.endObject();
   }
 

@@ -53,7 +53,7 @@ final class PinsResource {
     this.search = services.search();
     this.store = service.store();
     this.owners = services.owners();
-    this.pins = new PinJson(owners);
+    this.pins = new PinJson(service, owners);
   }
 
   static Cid cid(Exchange exchange) {
@@ -77,9 +77,7 @@ final class PinsResource {
     exchange.json(
         json -> {
           json.beginObject().beginArray("pins");
-          page.requests()
-              .forEach(
-                  request -> pins.request(request, errors.getOrDefault(request.cid(), ""), json));
+          pins.requests(page.requests(), errors, json);
           json.endArray().text("next", page.next()).endObject();
         });
   }
@@ -129,7 +127,7 @@ final class PinsResource {
         json -> {
           json.beginObject().beginArray("pins");
           for (Pin pin : page.pins()) {
-            PinJson.unsettled(
+            pins.unsettled(
                 pin, pin.placements().entrySet().stream().filter(matches).toList(), json);
           }
           json.endArray().text("next", page.next()).endObject();

@@ -66,6 +66,8 @@ record RequestsResource(Services services, EditJson edits) {
 
   private void answer(Exchange exchange, Outcome outcome) {
     PinRequest request = Objects.requireNonNull(outcome.orThrow().request());
-    exchange.json(Json.document(json -> new PinJson(services.owners()).request(request, json)));
+    exchange.json(
+        Json.document(
+            json -> new PinJson(services.pins(), services.owners()).request(request, json)));
   }
 }

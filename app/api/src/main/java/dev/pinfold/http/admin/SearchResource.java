@@ -11,6 +11,7 @@ import dev.pinfold.pins.RequestQuery.NameMatch;
 import dev.pinfold.pins.service.RequestSearch;
 import dev.pinfold.pins.service.Services;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 
@@ -54,11 +55,11 @@ record SearchResource(Services services, Supplier<Feeds> feeds) {
         found == null
             ? services.search().list(query, limit, behind)
             : new RequestSearch.Page(found.requests(), found.next());
-    PinJson pins = new PinJson(services.owners());
+    PinJson pins = new PinJson(services.pins(), services.owners());
     exchange.json(
         json -> {
           json.beginObject().beginArray("pins");
-          page.requests().forEach(request -> pins.request(request, json));
+          pins.requests(page.requests(), Map.of(), json);
           json.endArray()
               .text("next", page.next() == null ? null : page.next().toString())
               .endObject();

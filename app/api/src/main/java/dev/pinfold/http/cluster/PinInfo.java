@@ -11,16 +11,17 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.Priority;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.service.Outages;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Peers;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumMap;
 import java.util.EnumSet;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -35,7 +36,7 @@ final class PinInfo {
   private static final Duration PRIORITY_AGE_MAX = Duration.ofDays(1);
 
   private final Map<String, Peer> peers = new LinkedHashMap<>();
-  private final Set<String> alive = new HashSet<>();
+  private final Outages outages;
   private final Set<TrackerStatus> wanted;
   private final Instant now;
 
@@ -43,10 +44,8 @@ final class PinInfo {
   PinInfo(Peers known, Set<TrackerStatus> wanted, Instant now) {
     for (Peer peer : known.all()) {
       peers.put(peer.id(), peer);
-      if (known.isAlive(peer)) {
-        alive.add(peer.id());
-      }
     }
+    this.outages = known.outages();
     this.wanted = wanted;
     this.now = now;
   }
@@ -94,7 +93,7 @@ final class PinInfo {
           .forEach(
               (status, count) -> {
                 others.merge(status, -count, Long::sum);
-                if (count > 0 && !alive.contains(id)) {
+                if (count > 0 && !isAvailable(id)) {
                   found.add(status);
                 }
               });
@@ -139,9 +138,14 @@ final class PinInfo {
     json.endObject().endObject();
   }
 
-  /// A peer that does not answer cannot say how a pin is there.
+  private boolean isAvailable(String id) {
+    return peers.containsKey(id) && outages.reason(id) == null;
+  }
+
+  /// Returns `cluster_error` for a placement on a peer whose agent or daemon is down, as IPFS
+  /// Cluster does.
   private TrackerStatus status(String id, @Nullable Pin pin, @Nullable Placement placement) {
-    return placement == null || alive.contains(id)
+    return placement == null || isAvailable(id)
         ? TrackerStatus.of(pin, placement)
         : TrackerStatus.CLUSTER_ERROR;
   }
@@ -161,16 +165,15 @@ final class PinInfo {
     }
     json.text("status", status.word())
         .text("timestamp", Rfc3339.format(placement == null ? now : placement.observed()))
-        .text("error", error(status, peer, placement))
+        .text("error", error(id, status, placement))
         .number("attempt_count", placement == null ? 0 : placement.attempts())
         .bool("priority_pin", pin != null && placement != null && isUrgent(pin, placement, now))
         .endObject();
   }
 
-  private static String error(
-      TrackerStatus status, @Nullable Peer peer, @Nullable Placement placement) {
+  private String error(String id, TrackerStatus status, @Nullable Placement placement) {
     if (status == TrackerStatus.CLUSTER_ERROR) {
-      return peer == null ? "the peer is not known" : ClusterPeers.silent(peer);
+      return Objects.requireNonNullElse(outages.reason(id), "the peer is not known");
     }
     return placement == null ? "" : placement.error();
   }

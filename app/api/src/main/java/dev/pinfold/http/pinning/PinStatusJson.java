@@ -10,7 +10,8 @@ import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.Rfc3339;
-import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.service.Outages;
+import dev.pinfold.pins.service.PinService;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -23,11 +24,11 @@ final class PinStatusJson {
 
   private static final int ERRORS_MAX = 3;
 
-  private final PinStore store;
+  private final PinService service;
   private final Delegates delegates;
 
-  PinStatusJson(PinStore store, Delegates delegates) {
-    this.store = store;
+  PinStatusJson(PinService service, Delegates delegates) {
+    this.service = service;
     this.delegates = delegates;
   }
 
@@ -82,15 +83,21 @@ final class PinStatusJson {
   }
 
   private void write(PinRequest request, Map<Cid, Pin> pins, JsonWriter json) {
+    Pin pin = pins.get(request.cid());
+    Outages outages = service.outages();
+    PinStatus status = request.status();
+    String error = status == PinStatus.FAILED ? error(pin) : "";
+    if (status == PinStatus.PINNED && pin != null && outages.isUnavailable(pin)) {
+      status = outages.status(pin);
+      error = outages.reasons(pin).limit(ERRORS_MAX).collect(Collectors.joining("; "));
+    }
     json.beginObject()
         .text("requestid", request.id().toString())
-        .text("status", request.status().word())
+        .text("status", status.word())
         .text("created", created(request))
         .beginObject("pin");
     PinObject.write(request.cid(), request.spec(), json);
-    Pin pin = pins.get(request.cid());
     json.endObject().texts("delegates", delegates.of(request, pin));
-    String error = request.status() == PinStatus.FAILED ? error(pin) : "";
     if (!error.isEmpty()) {
       json.texts("info", Map.of("status_details", error));
     }
@@ -108,10 +115,14 @@ final class PinStatusJson {
 
   /// The pins that requests are on, which know their peers and errors, as far as these are told.
   private Map<Cid, Pin> pins(List<PinRequest> requests) {
+    boolean outage = !service.outages().isEmpty();
     List<Cid> cids =
         requests.stream()
             .filter(
-                request -> request.status() == PinStatus.FAILED || !delegates.areForAll(request))
+                request ->
+                    request.status() == PinStatus.FAILED
+                        || (outage && request.status() == PinStatus.PINNED)
+                        || !delegates.areForAll(request))
             .map(PinRequest::cid)
             .distinct()
             .toList();
@@ -119,7 +130,7 @@ final class PinStatusJson {
       return Map.of();
     }
     Map<Cid, Pin> pins = new HashMap<>();
-    for (Pin pin : store.pins(cids)) {
+    for (Pin pin : service.store().pins(cids)) {
       if (pin != null) {
         pins.put(pin.cid(), pin);
       }

@@ -71,7 +71,7 @@ public final class PinningApi {
       Clock clock) {
     this.service = service;
     this.owners = owners;
-    this.json = new PinStatusJson(service.store(), new Delegates(delegates, peers, clock));
+    this.json = new PinStatusJson(service, new Delegates(delegates, peers, clock));
     this.requests = new OwnRequests(service);
     this.bulk = new BulkPins(service, requests, json, highest);
     this.counts = new PageCounts(service.store());

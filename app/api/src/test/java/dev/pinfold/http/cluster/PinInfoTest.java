@@ -10,8 +10,11 @@ import dev.pinfold.http.json.JsonValue.JsonObject;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Command.Observation;
+import dev.pinfold.pins.service.Peer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -81,7 +84,23 @@ class PinInfoTest {
     assertEquals(Map.of(PINNED.toString(), Map.of("peer-1", "pinned")), list("pinned"));
     assertEquals(Map.of(QUEUED.toString(), Map.of("peer-1", "pin_queued")), list("queued"));
     String body = cluster.ask("GET", "/pins/" + PINNED).body();
-    assertTrue(body.contains("\"error\":\"the peer has not been heard of since "), body);
+    assertTrue(body.contains("\"error\":\"the peer's agent has sent no heartbeat since "), body);
+  }
+
+  @Test
+  void aPeerWhoseDaemonIsDownHasAnErrorUntilTheDaemonReturns() {
+    Instant now = cluster.clock.instant();
+    cluster.peers.heartbeat(
+        new Peer("peer-2", "", "", List.of(), "connection refused", -1, -1, Map.of(), "", now, now),
+        "session");
+    Map<String, String> down = Map.of("peer-2", "cluster_error");
+    assertEquals(Map.of(PINNED.toString(), down, QUEUED.toString(), down), list("error"));
+    assertEquals(Map.of(PINNED.toString(), Map.of("peer-1", "pinned")), list("pinned"));
+    String body = cluster.ask("GET", "/pins/" + PINNED).body();
+    assertTrue(body.contains("the peer's IPFS daemon is down: connection refused"), body);
+
+    cluster.live("peer-2", "ipfs-2");
+    assertEquals(Map.of(), list("error"));
   }
 
   @Test

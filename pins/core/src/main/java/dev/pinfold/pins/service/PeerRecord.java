@@ -10,17 +10,20 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// Peers as the registry has them: JSON, with the session of their agents.
 final class PeerRecord {
 
   static final String SESSION = "session";
 
+  private static final String DOWN_SINCE = "daemon_down_since";
   private static final JsonMapper JSON = new JsonMapper();
 
   private PeerRecord() {}
 
-  static byte[] encode(Peer peer, String session) {
+  /// @param downSince when the outage of the peer's daemon began; null if the daemon is up
+  static byte[] encode(Peer peer, String session, @Nullable Instant downSince) {
     ObjectNode json =
         JSON.createObjectNode()
             .put("name", peer.name())
@@ -32,6 +35,9 @@ final class PeerRecord {
             .put("version", peer.version())
             .put("seen", peer.seen().toEpochMilli())
             .put("joined", peer.joined().toEpochMilli());
+    if (downSince != null) {
+      json.put(DOWN_SINCE, downSince.toEpochMilli());
+    }
     peer.ipfsAddresses().forEach(json.putArray("ipfs_addresses")::add);
     ObjectNode tags = json.putObject("tags");
     peer.tags().forEach(tags::put);
@@ -50,8 +56,18 @@ final class PeerRecord {
     }
   }
 
-  /// @param errors whether its errors are of interest
-  static Peer decode(String id, byte[] json, boolean errors) {
+  /// Returns when the daemon's outage began. For a record without that field, returns the time of
+  /// the last heartbeat.
+  static Instant downSince(byte[] json) {
+    try {
+      JsonNode node = JSON.readTree(json);
+      return Instant.ofEpochMilli(node.path(node.has(DOWN_SINCE) ? DOWN_SINCE : "seen").asLong());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  static Peer decode(String id, byte[] json) {
     try {
       JsonNode node = JSON.readTree(json);
       List<String> addresses = new ArrayList<>();
@@ -65,7 +81,7 @@ final class PeerRecord {
           node.path("name").asText(),
           node.path("ipfs_id").asText(),
           addresses,
-          errors ? node.path("error").asText() : "",
+          node.path("error").asText(),
           node.path("free_bytes").asLong(),
           node.path("repo_bytes").asLong(),
           tags,

@@ -63,6 +63,9 @@ public final class Peers {
   /// Session of each agent at its last heartbeat.
   private final Map<String, String> sessions = new HashMap<>();
 
+  /// When the outage began, for each peer whose agent reports that its daemon is down.
+  private final Map<String, Instant> downSince = new ConcurrentHashMap<>();
+
   /// Pins that each peer has yet to do, as last counted, with those that it was given since.
   private final ConcurrentHashMap<String, AtomicLong> queues = new ConcurrentHashMap<>();
 
@@ -86,13 +89,18 @@ public final class Peers {
     this.started = clock.instant();
     registry
         .list(PEERS, "", PEERS_MAX)
-        .forEach(
-            (id, json) -> {
-              // Its error may be mended since, and it could not report that.
-              peers.put(id, PeerRecord.decode(id, json, false));
-              sessions.put(id, PeerRecord.session(json));
-            });
+        .forEach((id, json) -> load(PeerRecord.decode(id, json), json));
     expect();
+  }
+
+  private void load(Peer peer, byte[] record) {
+    if (peer.error().isEmpty()) {
+      downSince.remove(peer.id());
+    } else {
+      downSince.put(peer.id(), PeerRecord.downSince(record));
+    }
+    peers.put(peer.id(), peer);
+    sessions.put(peer.id(), PeerRecord.session(record));
   }
 
   /// The server ran at least until the last heartbeat, and a peer alive then was persisted at most
@@ -122,12 +130,13 @@ public final class Peers {
   synchronized void clockSetBack() {
     Instant now = clock.instant();
     kept.clear();
+    downSince.replaceAll((_, since) -> since.isAfter(now) ? now : since);
     for (Peer peer : peers.values()) {
       if (peer.seen().isAfter(now)) {
         Peer heard = peer.seen(now);
         String session = sessions.getOrDefault(peer.id(), "");
         peers.put(peer.id(), heard);
-        registry.put(PEERS, peer.id(), PeerRecord.encode(heard, session));
+        registry.put(PEERS, peer.id(), PeerRecord.encode(heard, session, downSince(heard)));
       }
     }
     started = now;
@@ -161,11 +170,10 @@ public final class Peers {
 
   @GuardedBy("this")
   private void learn(String id, byte[] record) {
-    Peer told = PeerRecord.decode(id, record, true);
+    Peer told = PeerRecord.decode(id, record);
     Peer known = peers.get(id);
     if (known == null || told.seen().isAfter(known.seen())) {
-      peers.put(id, told);
-      sessions.put(id, PeerRecord.session(record));
+      load(told, record);
       kept.put(id, told.seen());
     }
   }
@@ -176,6 +184,7 @@ public final class Peers {
     kept.remove(id);
     sessions.remove(id);
     queues.remove(id);
+    downSince.remove(id);
   }
 
   Registry registry() {
@@ -225,6 +234,13 @@ public final class Peers {
             told.version(),
             now,
             before == null ? now : before.joined());
+    if (peer.error().isEmpty()) {
+      downSince.remove(peer.id());
+    } else {
+      // An agent that returns with a dead daemon continues the outage that its silence began.
+      downSince.putIfAbsent(
+          peer.id(), before == null || isAlive(before, now) ? now : heard(before));
+    }
     peers.put(peer.id(), peer);
     changes++;
     Instant last = kept.get(peer.id());
@@ -236,7 +252,7 @@ public final class Peers {
             && before.error().equals(peer.error())
             && session.equals(sessions.get(peer.id()));
     if (!same || last == null || Duration.between(last, now).compareTo(keepEvery()) > 0) {
-      registry.put(PEERS, peer.id(), PeerRecord.encode(peer, session));
+      registry.put(PEERS, peer.id(), PeerRecord.encode(peer, session, downSince(peer)));
       kept.put(peer.id(), now);
       sessions.put(peer.id(), session);
     }
@@ -299,6 +315,16 @@ public final class Peers {
     return !heard(peer).plus(silence()).isBefore(now);
   }
 
+  /// Returns when the outage of a peer's daemon began, or null if its agent last reported it as up.
+  public @Nullable Instant downSince(Peer peer) {
+    return peer.error().isEmpty() ? null : downSince.get(peer.id());
+  }
+
+  /// Returns the peers that cannot serve content now.
+  public Outages outages() {
+    return choice().outages();
+  }
+
   private Instant heard(Peer peer) {
     Instant seen = peer.seen();
     return started.isAfter(seen) && expected.contains(peer.id()) ? started : seen;
@@ -359,23 +385,31 @@ public final class Peers {
     return peer == null ? latecomers.areAwaited() : !isLost(peer);
   }
 
-  /// True if the peer has been away for so long that its pins go to others.
+  /// Returns whether the peer's agent has been unresponsive, or its daemon down, for longer than
+  /// [ServiceSettings#reallocateAfter], so that other peers take over its pins.
   public boolean isLost(Peer peer) {
     return isLost(peer, clock.instant());
   }
 
   private boolean isLost(Peer peer, Instant now) {
-    return !isAlive(peer, now) && lostAt(peer).isBefore(now);
+    // While the agent is alive, a heartbeat must confirm that the daemon is still down. The daemon
+    // may have recovered while the server was stopped.
+    return lostAt(peer).isBefore(isAlive(peer, now) ? peer.seen() : now);
   }
 
-  /// Last moment at which a silent peer keeps its pins.
+  /// Returns the last instant at which a peer keeps its pins, unless it reports a live daemon.
   private Instant lostAt(Peer peer) {
-    Duration patience = settings.reallocateAfter();
-    return patience.isZero() ? Instant.MAX : heard(peer).plus(patience);
+    Duration timeout = settings.reallocateAfter();
+    Instant down = downSince(peer);
+    return timeout.isZero() ? Instant.MAX : (down == null ? heard(peer) : down).plus(timeout);
   }
 
   /// An allocator for the peers as they are now, for one command.
   public Allocator allocator() {
+    return new BalancedAllocator(choice().candidates());
+  }
+
+  private Choice choice() {
     // Read before the peers: a change meanwhile makes the choice old at once.
     long version = changes;
     Instant now = clock.instant();
@@ -385,21 +419,26 @@ public final class Peers {
       last = choose(version, patient, now);
       choice = last;
     }
-    return new BalancedAllocator(last.candidates());
+    return last;
   }
 
   private Choice choose(long version, boolean patient, Instant now) {
     List<Peer> alive = new ArrayList<>();
     Map<String, Boolean> keeping = new HashMap<>();
+    Map<String, String> outages = new HashMap<>();
     Instant until = Instant.MAX;
     for (Peer peer : peers.values()) {
       boolean lives = isAlive(peer, now);
-      if (lives && peer.error().isEmpty()) {
+      if (!lives) {
+        outages.put(peer.id(), "the peer's agent has sent no heartbeat since " + peer.seen());
+      } else if (!peer.error().isEmpty()) {
+        outages.put(peer.id(), "the peer's IPFS daemon is down: " + peer.error());
+      } else {
         alive.add(peer);
       }
       boolean lost = isLost(peer, now);
       keeping.put(peer.id(), !lost);
-      if (!lost) {
+      if (lives || !lost) {
         // Until then nothing changes for the peer by itself.
         Instant next = lives ? heard(peer).plus(silence()) : lostAt(peer);
         until = next.isBefore(until) ? next : until;
@@ -421,7 +460,7 @@ public final class Peers {
             id -> keeping.getOrDefault(id, patient),
             this::queue,
             missing::addAll);
-    return new Choice(version, patient, now, until, candidates);
+    return new Choice(version, patient, now, until, candidates, new Outages(outages));
   }
 
   /// Candidates, and the time for which they are as good as new ones.
@@ -431,7 +470,12 @@ public final class Peers {
   /// @param from time when they were made
   /// @param until last moment at which the state of all peers is unchanged
   private record Choice(
-      long version, boolean patient, Instant from, Instant until, Candidates candidates) {
+      long version,
+      boolean patient,
+      Instant from,
+      Instant until,
+      Candidates candidates,
+      Outages outages) {
 
     boolean holds(long version, boolean patient, Instant now) {
       return this.version == version

@@ -62,6 +62,11 @@ public final class PinService {
     return store;
   }
 
+  /// Returns the peers that cannot serve content now.
+  public Outages outages() {
+    return peers.outages();
+  }
+
   Arrivals arrivals() {
     return arrivals;
   }

@@ -252,10 +252,12 @@ class PeersTest {
         "session");
     other.refresh();
     assertEquals(List.of("a"), other.allocator().allocate(demand(1, 2)));
-    // After a restart it gets the chance to be well again.
+    // The outage outlasts a restart, until the agent reports that its daemon is up.
     Peers restarted = new Peers(stage.registry, Stage.SETTINGS, stage.clock);
     restarted.refresh();
-    assertEquals(List.of("a", "b"), restarted.allocator().allocate(demand(1, 2)));
+    assertEquals(List.of("a"), restarted.allocator().allocate(demand(1, 2)));
+    restarted.heartbeat(Stage.peer("b", 1), "session");
+    assertEquals(Set.of("a", "b"), Set.copyOf(restarted.allocator().allocate(demand(1, 2))));
   }
 
   @Test

@@ -114,6 +114,24 @@ final class Stage implements AutoCloseable {
     }
   }
 
+  /// Sends the heartbeat of an agent whose daemon is down.
+  void daemonDown(String id) {
+    work.heartbeat(
+        new Peer(
+            id,
+            "name of " + id,
+            "",
+            List.of(),
+            "connection refused",
+            -1,
+            -1,
+            Map.of(),
+            "1",
+            START,
+            START),
+        "session");
+  }
+
   /// Goes on with sweeps until there is nothing left to do.
   void sweep() {
     while (sweeps.step()) {
