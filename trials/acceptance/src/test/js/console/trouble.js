@@ -66,7 +66,7 @@ await check('a session on a follower outlasts the leader, and members are seen w
   await other.kill()
   await follower.page.reload()
   await follower.sees('Unreachable', follower.row(other.name).first())
-  await follower.sees('No member of the cluster leads', follower.card('Backup'))
+  await follower.sees('cannot reach a cluster leader', follower.card('Backup'))
   await follower.page.screenshot({ path: 'pictures/members.png' })
 })
 

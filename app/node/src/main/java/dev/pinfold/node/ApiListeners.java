@@ -31,10 +31,10 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The APIs of a node over its parts, each with a listener.
+/// Builds the HTTP APIs of a node and one listener for each of them.
 final class ApiListeners implements Listeners {
 
-  /// Three APIs and the proxy.
+  /// The three APIs and the IPFS proxy.
   private static final int LISTENERS_MAX = 4;
 
   private final @Nullable LineFile access;
@@ -42,15 +42,15 @@ final class ApiListeners implements Listeners {
   private final Closing closing;
   private volatile @Nullable Apis apis;
 
-  /// @param access gets a line for each request; null if none is wanted
-  /// @param closing closes what a listener needs, after it
+  /// @param access the access log; null if disabled
+  /// @param closing closes a listener's resources after the listener
   ApiListeners(@Nullable LineFile access, Apis.Budgets budgets, Closing closing) {
     this.budgets = budgets;
     this.access = access;
     this.closing = closing;
   }
 
-  /// Lets in those whom a configuration names, and nobody else any more.
+  /// Replaces the accepted credentials with those of the given configuration.
   void admit(NodeConfig changed) {
     Apis made = apis;
     if (made != null) {
@@ -58,7 +58,7 @@ final class ApiListeners implements Listeners {
     }
   }
 
-  /// Counts each request, and logs it if that is wanted.
+  /// Returns an observer that records request metrics and, if enabled, writes the access log.
   static RequestObserver observer(NodeMetrics metrics, @Nullable LineFile access, Clock clock) {
     RequestObserver counting =
         request ->
@@ -85,7 +85,7 @@ final class ApiListeners implements Listeners {
     return listeners(parts.config(), endpoint -> Objects.requireNonNull(made.get(endpoint.api())));
   }
 
-  /// A listener for each API that is offered.
+  /// Creates a listener for each enabled API.
   static List<Listener> listeners(NodeConfig config, Function<Endpoint, Api> apis) {
     int connections = Descriptors.connections(config.limits().connections(), LISTENERS_MAX);
     return config.endpoints().stream()
@@ -94,8 +94,7 @@ final class ApiListeners implements Listeners {
         .toList();
   }
 
-  /// The APIs by their names.
-  ///
+  /// Builds the enabled APIs, keyed by name.
   /// @param membership null unless the store is replicated
   Map<String, Api> apis(NodeParts parts, @Nullable Membership membership) {
     NodeConfig config = parts.config();

@@ -38,7 +38,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The manners of the APIs: who may ask, how often, and how errors look.
+/// Applies authentication, rate limits, CORS and the error format to each API's routes.
 final class Apis {
 
   private static final int RATED_OWNERS_MAX = 100_000;
@@ -55,16 +55,17 @@ final class Apis {
   private final ConfiguredUsers clusterUsers;
   private final ConfiguredUsers operators;
 
-  /// Null if everyone may use the cluster API.
+  /// Null if the cluster API needs no authentication.
   private volatile @Nullable SignedTokens clusterTokens;
 
-  /// Finds what the store knows of those who ask; null for what it does not.
+  /// Looks up owners, tokens and sessions in the store. Each function returns null if there is no
+  /// match.
   record Callers(
       Function<String, @Nullable Owner> byName,
       Function<String, @Nullable Token> byHash,
       Function<String, byte @Nullable []> bySession) {}
 
-  /// What all APIs of a process share, also those of several tenures.
+  /// The memory budget and rate limiter shared by all APIs of a process, across leader terms.
   record Budgets(RequestMemory memory, OwnerRateLimit rates) {
     Budgets() {
       this(RequestMemory.ofHeap(), new OwnerRateLimit(_ -> 0, RATED_OWNERS_MAX, System::nanoTime));
@@ -82,10 +83,9 @@ final class Apis {
     this.operators = new ConfiguredUsers(operators(config.admin()));
   }
 
-  /// Lets in those whom a configuration names, and nobody else any more.
-  ///
-  /// @throws ProblemException `open_listener` if that is everybody, where the listeners that run
-  ///     can be reached from other machines
+  /// Replaces the accepted credentials with those of the given configuration.
+  /// @throws ProblemException `open_listener` if this would disable authentication on a running
+  ///     listener that other machines can reach
   void admit(NodeConfig changed) {
     boolean opens =
         (changed.cluster().isOpen()
@@ -96,7 +96,9 @@ final class Apis {
           Problem.of(
               Problem.Kind.CONFLICT,
               "open_listener",
-              "An API that other machines reach until the next start would ask for no credentials."));
+              "The new configuration would disable authentication on an API that other"
+                  + " machines can reach. Keep the credentials, or restart the server to"
+                  + " change its listen address."));
     }
     clusterUsers.replace(clusterUsers(changed.cluster()));
     operators.replace(operators(changed.admin()));
@@ -146,7 +148,8 @@ final class Apis {
         .build();
   }
 
-  /// The users of the cluster API, as the pins are theirs.
+  /// Builds the IPFS proxy. It authenticates the cluster API's users, because it manages their
+  /// pins.
   Api proxy(Router routes) {
     return api(config.ipfsProxy(), routes, ErrorShape.kubo(), clusterUsers)
         .rateLimit(rateLimit)
@@ -191,13 +194,14 @@ final class Apis {
   Api admin(Router routes) {
     return api(config.admin().endpoint(), routes, ErrorShape.problemDetails(), operators)
         .ofConfined(RouteRights.OF_OWNERS)
-        // An operator is no owner, even one of that name.
+        // Owner rate limits do not apply to an operator, even one with an owner's name.
         .rateLimit(rateLimit.at(principal -> principal.confined() ? allowed(principal) : 0))
         .sharer("peer")
         .build();
   }
 
-  /// What listens on a member of a cluster: it answers its own routes, and relays all others.
+  /// Builds the API that a cluster member listens with. It serves `own` locally and relays all
+  /// other routes.
   Api front(Endpoint endpoint, Router own, Relay relay) {
     Api.Builder api;
     if (endpoint.equals(config.admin().endpoint())) {
@@ -222,7 +226,7 @@ final class Apis {
   private Api.Builder api(
       Endpoint endpoint, Router routes, ErrorShape errors, Authenticator authenticator) {
     Api.Builder api = Api.named(endpoint.api());
-    // On a network an open API has the names that the network gives it: somebody wants it so.
+    // Host names are checked on loopback only. A listener on the network may have any name.
     if (endpoint.listen().isLoopback()) {
       api.hostNames(Set.copyOf(config.hostNames()));
     }

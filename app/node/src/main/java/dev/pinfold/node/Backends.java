@@ -34,9 +34,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Opens stores of pins by their names, each once, and closes what it has opened.
-///
-/// Safe for use by many threads.
+/// Opens each pin store at most once, by name, and closes all stores that it opened.
+/// Thread-safe.
 final class Backends implements Mover.Opener, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Backends.class);
@@ -53,15 +52,15 @@ final class Backends implements Mover.Opener, AutoCloseable {
   private volatile @Nullable Database database;
   private volatile @Nullable CqlPinStore cluster;
 
-  // Statements are observed from the first on, so the health of what they go through comes later.
+  // Metrics must exist before the CQL session does, so the session's health is attached later.
   private volatile Supplier<Health> health = () -> NO_HEALTH;
 
   Backends(NodeConfig config, NodeMetrics metrics, Clock clock) {
     this(config, metrics, clock, null);
   }
 
-  /// @param replicated the database of a tenure, which stays open; null for that in the data
-  ///     directory
+  /// @param replicated the replicated database, which the caller closes; null to open the database
+  ///     in the data directory
   Backends(NodeConfig config, NodeMetrics metrics, Clock clock, @Nullable Database replicated) {
     this.replicated = replicated;
     this.config = config;
@@ -69,7 +68,7 @@ final class Backends implements Mover.Opener, AutoCloseable {
     this.clock = clock;
   }
 
-  /// The store that the configuration names.
+  /// Opens the configured store.
   Backend configured() {
     return open(config.store());
   }
@@ -81,7 +80,9 @@ final class Backends implements Mover.Opener, AutoCloseable {
           Problem.of(
               Problem.Kind.CONFLICT,
               "store_replicated",
-              "pins move between the stores of a single server; an embedded store becomes a replicated one by a restart, and back: see docs/operations/high-availability.md"));
+              "cannot migrate pins to or from a replicated store; to convert between embedded"
+                  + " and replicated, change the store and restart: see"
+                  + " docs/operations/high-availability.md"));
     }
     return open(
         Arrays.stream(StoreKind.values())
@@ -90,7 +91,7 @@ final class Backends implements Mover.Opener, AutoCloseable {
             .orElseThrow(
                 () ->
                     new ProblemException(
-                        Problem.of(Problem.Kind.INVALID, "unknown_store", "there is no such store")
+                        Problem.of(Problem.Kind.INVALID, "unknown_store", "unknown store")
                             .with("store", name)
                             .with("allowed", words()))));
   }
@@ -112,14 +113,14 @@ final class Backends implements Mover.Opener, AutoCloseable {
     return backend;
   }
 
-  /// The database in the data directory; null if no store uses it.
+  /// Returns the database in the data directory, or null if no store uses it.
   @Nullable Database database() {
     return database;
   }
 
   private Database openDatabase() {
     if (config.store() == StoreKind.EMBEDDED) {
-      Secession.ofLastMember(config);
+      StandaloneConversion.ofLastMember(config);
     }
     BackupConfig backup = config.backup();
     Database opened =
@@ -164,12 +165,13 @@ final class Backends implements Mover.Opener, AutoCloseable {
     }
   }
 
-  /// Why a store cannot be used now, as far as can be told at once; null if it can.
+  /// Returns why the named store is unusable, or null if no failure is known. Does not block.
   @Nullable String failure(String name) {
     return name.equals(StoreKind.CQL.word()) ? clusterFailure() : failure(database);
   }
 
-  /// Why the store on a cluster never writes again; null if it may, or is not open.
+  /// Returns the failure that permanently stopped writes to the CQL store, or null if there was no
+  /// such failure or the store is not open.
   @Nullable Problem loss() {
     CqlPinStore opened = cluster;
     return opened == null ? null : opened.failure();
@@ -177,12 +179,12 @@ final class Backends implements Mover.Opener, AutoCloseable {
 
   private @Nullable String clusterFailure() {
     Problem loss = loss();
-    return loss == null ? failure(health.get()) : "it can no longer write: " + loss.message();
+    return loss == null ? failure(health.get()) : "writes have stopped: " + loss.message();
   }
 
   private static @Nullable String failure(@Nullable Database database) {
     Problem failure = database == null ? null : database.failure();
-    return failure == null ? null : "it can no longer write: " + failure.message();
+    return failure == null ? null : "writes have stopped: " + failure.message();
   }
 
   @Override
@@ -194,11 +196,13 @@ final class Backends implements Mover.Opener, AutoCloseable {
   }
 
   private static @Nullable String failure(Health health) {
-    return health.breakerOpen() ? "the database has not answered for a while" : null;
+    return health.breakerOpen()
+        ? "the CQL database is not responding (circuit breaker open)"
+        : null;
   }
 
   private static void say(String progress) {
-    LOG.atInfo().addKeyValue("step", progress).log("the keyspace is made ready");
+    LOG.atInfo().addKeyValue("step", progress).log("preparing the keyspace");
   }
 
   private static void say(Checked checked) {
@@ -207,11 +211,11 @@ final class Backends implements Mover.Opener, AutoCloseable {
           .addKeyValue("subject", checked.subject())
           .addKeyValue("found", checked.found())
           .addKeyValue("advice", checked.advice())
-          .log("the database could be better");
+          .log("CQL database check raised a warning");
     }
   }
 
-  /// What people know this node by, where several share a database.
+  /// Returns the name that identifies this node among those that share a CQL database.
   private static String name() {
     return host() + "/" + ProcessHandle.current().pid();
   }

@@ -14,12 +14,11 @@ import java.time.Clock;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The caches of a node, as its configuration has them.
-///
-/// @param owners keeps owners and tokens
-/// @param buckets of the rate limits; null if the node has its own
+/// The configured caches of a node.
+/// @param owners caches owners and tokens
+/// @param buckets shared rate limit buckets; null if rate limits are local to the node
 record Caches(ReadCache owners, OwnerRateLimit.@Nullable Buckets buckets) {
-  /// Starts them, and puts that of pins in front of the store.
+  /// Starts the caches and installs the pin cache in front of the store.
   static Caches start(
       CachesConfig config, Serving serving, NodeMetrics metrics, Clock clock, Closing closing) {
     ReadCache owners = new TimedCache();
@@ -30,7 +29,7 @@ record Caches(ReadCache owners, OwnerRateLimit.@Nullable Buckets buckets) {
       closing.add("Redis", channel::close);
       SharedCache ofOwners = new SharedCache(channel);
       SharedCache ofPins = new SharedCache(channel);
-      closing.add("metrics of caches", metrics.caches(channel, ofOwners, ofPins));
+      closing.add("cache metrics", metrics.caches(channel, ofOwners, ofPins));
       owners = ofOwners;
       pins = ofPins;
       buckets = new SharedBuckets(channel)::take;
@@ -38,7 +37,7 @@ record Caches(ReadCache owners, OwnerRateLimit.@Nullable Buckets buckets) {
     if (config.purge() != null) {
       Purger purger = new Purger(config.purge());
       closing.add("purges", purger::close);
-      closing.add("metrics of purges", metrics.purges(purger));
+      closing.add("purge metrics", metrics.purges(purger));
       owners = purger.behind(owners, _ -> List.of(Purger.ALL));
       pins = purger.behind(pins, subjects -> subjects);
     }

@@ -7,9 +7,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Closes what was opened, the last first, each once, whatever happens to the others.
-///
-/// Used by one thread at a time.
+/// Closes resources in reverse order of registration. Each is closed once, even if another fails.
+/// Not thread-safe.
 final class Closing {
 
   private static final Logger LOG = LoggerFactory.getLogger(Closing.class);
@@ -18,12 +17,12 @@ final class Closing {
 
   private record Step(String name, Runnable close) {}
 
-  /// Something was opened.
+  /// Registers a resource to close.
   void add(String name, Runnable close) {
     steps.push(new Step(name, close));
   }
 
-  /// Starts something, and closes what it has opened if it fails.
+  /// Runs `start`. If it throws, closes the resources that it registered.
   static <T> T orClosed(Function<Closing, T> start) {
     Closing closing = new Closing();
     try {
@@ -38,21 +37,20 @@ final class Closing {
     }
   }
 
-  /// Closes everything.
-  ///
-  /// @throws RuntimeException the first failure, with the others
+  /// Closes all registered resources.
+  /// @throws RuntimeException the first failure, with later ones attached as suppressed
   void run() {
     @Nullable RuntimeException first = null;
     for (Step step = steps.poll(); step != null; step = steps.poll()) {
       try {
         step.close().run();
       } catch (RuntimeException e) {
-        // What follows from the first failure needs no stack of its own.
+        // Later failures usually follow from the first, so only its stack trace is logged.
         LOG.atError()
             .setCause(first == null ? e : null)
             .addKeyValue("part", step.name())
             .addKeyValue("reason", e.getMessage())
-            .log("a part did not close");
+            .log("failed to close a component");
         if (first == null) {
           first = e;
         } else {

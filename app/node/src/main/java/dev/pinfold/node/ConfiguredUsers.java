@@ -6,9 +6,8 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Who may use an API by the configuration as it was last read.
-///
-/// Safe for use by many threads.
+/// An authenticator that is replaced when the configuration is reloaded.
+/// Thread-safe.
 final class ConfiguredUsers implements Authenticator {
 
   private volatile Authenticator current;
@@ -17,7 +16,7 @@ final class ConfiguredUsers implements Authenticator {
     current = first;
   }
 
-  /// From now on others may.
+  /// Uses the given authenticator for all later requests.
   void replace(Authenticator others) {
     current = others;
   }

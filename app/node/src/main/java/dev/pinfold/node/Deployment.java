@@ -6,22 +6,22 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What a server runs: one node, or a member of a cluster, which has one for each tenure.
+/// The running form of a server: a standalone node, or a cluster member that starts a node for each
+/// role it assumes.
 sealed interface Deployment permits SingleNode, ReplicatedNode {
 
-  /// Those of the node that may write.
-  ///
+  /// Returns the components of the writable node.
   /// @throws dev.pinfold.base.ProblemException `not_leader`
   NodeParts parts();
 
   Readiness readiness();
 
-  /// Where each listener listens, by its name.
+  /// Returns the bound address of each listener, by name.
   Map<String, InetSocketAddress> addresses();
 
-  /// Lets in those whom another configuration names, and shows renewed certificates.
+  /// Applies the credentials of a reloaded configuration and reloads TLS certificates.
   void take(NodeConfig changed);
 
-  /// Why it must be started anew; null if it need not.
+  /// Returns the failure that requires a restart, or null.
   @Nullable Problem failure();
 }

@@ -5,18 +5,17 @@ import java.lang.management.ManagementFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// File descriptors, which connections share with the store: one that cannot open its next file can
-/// write no more.
+/// Limits connections so that the store keeps enough file descriptors. A store that cannot open its
+/// next file stops accepting writes.
 final class Descriptors {
 
   private static final Logger LOG = LoggerFactory.getLogger(Descriptors.class);
 
   private Descriptors() {}
 
-  /// How many connections each of some listeners may have: of what is left to the process now, half
-  /// is for them all.
-  ///
-  /// @param wanted how many are configured
+  /// Returns the connection limit per listener. All listeners together get at most half of the
+  /// process's free descriptors.
+  /// @param wanted the configured limit
   static int connections(int wanted, int listeners) {
     if (!(ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix)) {
       return wanted;
@@ -25,8 +24,8 @@ final class Descriptors {
     int allowed = share(wanted, listeners, left);
     if (allowed < wanted) {
       LOG.warn(
-          "each API has up to {} connections, not {}: the process may open {} files only (ulimit -n,"
-              + " LimitNOFILE= of systemd)",
+          "connection limit per API lowered to {} (configured: {}) because the open file"
+              + " limit is {}; raise it with ulimit -n or systemd's LimitNOFILE=",
           allowed,
           wanted,
           unix.getMaxFileDescriptorCount());

@@ -13,14 +13,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 
-/// The server's peer id, drawn once and kept: clients of the cluster expect one. It is that of an
-/// Ed25519 key that nobody has, as the server speaks no libp2p.
+/// The server's peer ID, which IPFS Cluster clients expect. It is generated once and stored. It has
+/// the form of an Ed25519 key, but no private key exists because the server does not use libp2p.
 final class Identity {
 
   private static final String KIND = "server";
   private static final String ID = "identity";
 
-  /// The head of a libp2p public key of type Ed25519 with 32 bytes.
+  /// The prefix of a serialized 32-byte Ed25519 libp2p public key.
   private static final byte[] KEY_HEAD = {0x08, 0x01, 0x12, 0x20};
 
   private static final int KEY_BYTES = 32;
@@ -51,13 +51,13 @@ final class Identity {
     return ofKey(bytes);
   }
 
-  /// The peer id of an instant peer, the same at every start.
+  /// Returns the peer ID of a simulated peer, which is stable across restarts.
   static PeerId instant(int number) {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");
       return ofKey(digest.digest(("instant peer " + number).getBytes(StandardCharsets.UTF_8)));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("Every Java has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available", e);
     }
   }
 

@@ -2,25 +2,24 @@ package dev.pinfold.node;
 
 import java.net.InetSocketAddress;
 
-/// Takes requests from the network and lets an API answer them.
+/// Accepts network requests and passes them to an API.
 public interface Listener extends AutoCloseable {
 
-  /// The name of its API, in logs.
+  /// Returns the API's name, for logs.
   String name();
 
-  /// Begins to listen.
-  ///
-  /// @throws dev.pinfold.base.ProblemException if its address cannot be listened at
+  /// Starts listening.
+  /// @throws dev.pinfold.base.ProblemException if the address cannot be bound
   void start();
 
-  /// Where it listens, with the port that it was given. Only after [#start].
+  /// Returns the bound address, including the assigned port. Valid only after [#start].
   InetSocketAddress address();
 
-  /// Shows the certificate that is configured now, if another one is in its files.
+  /// Reloads the TLS certificate if its files have changed.
   default void renew() {}
 
-  /// Takes no more requests and waits for those that it has, but not for ever: agents wait up to a
-  /// minute for work, and are sent away.
+  /// Stops accepting requests and waits a limited time for those in flight. Agents' long polls,
+  /// which last up to a minute, are ended early.
   @Override
   void close();
 }

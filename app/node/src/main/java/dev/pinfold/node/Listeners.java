@@ -2,14 +2,14 @@ package dev.pinfold.node;
 
 import java.util.List;
 
-/// Makes the listeners of a node from its parts.
+/// Creates the listeners of a node.
 @FunctionalInterface
 public interface Listeners {
 
-  /// The listeners, not started yet, in the order in which they are to start.
+  /// Returns the listeners, not yet started, in start order.
   List<Listener> of(NodeParts parts);
 
-  /// A node that only works by itself.
+  /// Returns a factory that creates no listeners.
   static Listeners none() {
     return _ -> List.of();
   }

@@ -19,22 +19,20 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 
-/// Makes the embedded store that a configuration names from lists of pins, before a server has run
-/// on it.
+/// Bulk-loads pin lists into a new embedded store, before a server first runs on it.
 public final class Load {
 
   private Load() {}
 
-  /// Gives the pins.
+  /// Supplies the pins to load.
   @FunctionalInterface
   public interface Feeding {
 
-    /// Applies them by the services, and finishes the load.
+    /// Applies the pins through `services` and finishes the load.
     void run(Services services, PinLoad load) throws IOException;
   }
 
-  /// Keeps a server from making an empty store in the place of one that is being loaded.
-  ///
+  /// Prevents a server from creating an empty store while a bulk load is unfinished.
   /// @throws ProblemException `load_unfinished`
   static void requireFinished(NodeConfig config) {
     Path work = LoadDirectory.of(config.databaseDirectory());
@@ -43,16 +41,16 @@ public final class Load {
           Problem.of(
               Problem.Kind.CONFLICT,
               "load_unfinished",
-              "\"pinfold load\" has not come to its end here: let it, give it again, or delete "
+              "\"pinfold load\" has not finished in this data directory: wait for it, run it"
+                  + " again to resume, or delete "
                   + work));
     }
   }
 
-  /// Begins a load, or goes on with one.
-  ///
-  /// @param source names what is loaded, see [Loader#open]
-  /// @param pinned whether the peers of a pin are taken to hold it already
-  /// @throws ProblemException `store_not_embedded`, and what [Loader#open] throws
+  /// Starts or resumes a bulk load.
+  /// @param source identifies the input, see [Loader#open]
+  /// @param pinned whether to assume that each pin's peers already have the content
+  /// @throws ProblemException `store_not_embedded`, or any problem of [Loader#open]
   public static void run(NodeConfig config, String source, boolean pinned, Feeding feeding)
       throws IOException {
     if (config.store() != StoreKind.EMBEDDED) {
@@ -60,7 +58,8 @@ public final class Load {
           Problem.of(
                   Problem.Kind.INVALID,
                   "store_not_embedded",
-                  "a load makes an embedded store: import into others, or make a cluster of this one afterwards")
+                  "bulk loading requires the embedded store; use `pinfold import` for other"
+                      + " stores, or load an embedded store and then convert it to a cluster")
               .with("store", config.store().word()));
     }
     Clock clock = Clock.systemUTC();

@@ -5,8 +5,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Learns of threads that have ended by an error, as for want of memory: nobody does any more what
-/// they did in the background. Requests do not end so; their errors are answered.
+/// Detects background threads that died of an [Error], such as running out of memory, because their
+/// work has then stopped. Request threads catch their errors and never get here.
 final class LostThreads implements Thread.UncaughtExceptionHandler, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(LostThreads.class);
@@ -18,7 +18,7 @@ final class LostThreads implements Thread.UncaughtExceptionHandler, AutoCloseabl
 
   private LostThreads() {}
 
-  /// Begins to look at all threads of the process that nobody else looks at.
+  /// Installs a new instance as the default uncaught exception handler.
   static LostThreads watch() {
     LostThreads watching = new LostThreads();
     Thread.setDefaultUncaughtExceptionHandler(watching);
@@ -28,19 +28,19 @@ final class LostThreads implements Thread.UncaughtExceptionHandler, AutoCloseabl
   @Override
   public void uncaughtException(Thread thread, Throwable thrown) {
     if (thrown instanceof Error) {
-      // Before the log, which may fail, too.
+      // Record the failure first, because logging may fail too.
       failure =
           Problem.of(
                   Problem.Kind.UNAVAILABLE,
                   "background_work_ended",
-                  "a thread of the server has ended by an error")
+                  "a background thread terminated with a fatal error")
               .with("thread", thread.getName())
               .with("error", thrown.toString());
     }
-    LOG.error("the thread {} has ended", thread.getName(), thrown);
+    LOG.error("thread {} terminated unexpectedly", thread.getName(), thrown);
   }
 
-  /// What has happened; null if nothing has.
+  /// Returns the recorded failure, or null.
   @Nullable Problem failure() {
     return failure;
   }

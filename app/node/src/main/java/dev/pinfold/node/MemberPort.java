@@ -13,7 +13,7 @@ import dev.pinfold.replication.Report;
 import java.time.Instant;
 import java.util.Map;
 
-/// A member as Pinfold's own API knows it.
+/// Adapts a cluster [Member] to the admin API's [Membership] interface.
 record MemberPort(Member member, ReplicatedConfig config) implements Membership {
 
   @Override
@@ -76,7 +76,8 @@ record MemberPort(Member member, ReplicatedConfig config) implements Membership 
           Problem.of(
               Problem.Kind.INVALID,
               "invalid_member",
-              "a member on another machine needs replicated.tls on all of them"));
+              "cannot add a member on another machine without TLS; set replicated.tls on all"
+                  + " members"));
     }
     member.administration().add(added.name(), added.address().toString());
   }

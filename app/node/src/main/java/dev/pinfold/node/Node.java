@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A server: a store of pins, what works on it, and those who listen for requests.
+/// A pin store together with its services, background tasks and listeners.
 ///
 /// ```java
 /// try (Node node = Node.start(NodeConfig.read(file, Map.of()), listeners)) {
@@ -46,10 +46,11 @@ import org.slf4j.LoggerFactory;
 /// }
 /// ```
 ///
-/// It is opened from below to above and closed from above to below: first nothing new comes in,
-/// then what runs ends, then the store is closed. A start that fails closes what it had opened.
+/// Components start from the store upwards and close in reverse: the listeners stop accepting
+/// requests, running work finishes, and then the store closes. A failed start closes everything
+/// that it opened.
 ///
-/// Safe for use by many threads.
+/// Thread-safe.
 public final class Node implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Node.class);
@@ -70,24 +71,22 @@ public final class Node implements AutoCloseable {
     this.closing = closing;
   }
 
-  /// Starts a server.
-  ///
-  /// @throws dev.pinfold.base.ProblemException what opening the store throws, such as
-  ///     `directory_in_use` or `store_unsuitable`, and what the listeners throw
+  /// Starts a node.
+  /// @throws dev.pinfold.base.ProblemException if the store cannot be opened (such as
+  ///     `directory_in_use` or `store_unsuitable`) or a listener cannot start
   public static Node start(NodeConfig config, Listeners listeners) {
     return start(config, listeners, Clock.systemUTC(), new SecureRandom());
   }
 
-  /// Starts a server with a clock and chance of its own.
+  /// Starts a node with the given clock and source of randomness.
   public static Node start(
       NodeConfig config, Listeners listeners, Clock clock, SecureRandom random) {
     return start(config, listeners, clock, random, new Seat(new NodeMetrics(), null));
   }
 
-  /// Where a node runs.
-  ///
-  /// @param metrics of its process
-  /// @param tenure in which it runs on a member of a cluster; null if it opens its store itself
+  /// The context that a node runs in.
+  /// @param metrics the metrics of the process
+  /// @param tenure the cluster member's current role; null if the node opens its own store
   record Seat(NodeMetrics metrics, @Nullable Tenure tenure) {}
 
   static Node start(
@@ -108,13 +107,13 @@ public final class Node implements AutoCloseable {
     boolean writes = !(tenure instanceof Readership);
     String member = config.replicated() == null ? null : config.replicated().name();
     Readiness readiness = new Readiness();
-    readiness.hold(SELF, "it is starting");
+    readiness.hold(SELF, "starting");
     Volume volume = Volume.of(config);
     VolumeWork volumeWork = null;
     if (volume != null) {
-      // Before a database is made in a directory that the dataset would hide.
+      // Mount first: otherwise the dataset would hide a database created in its mount point.
       volumeWork = VolumeWork.prepare(volume, config.data());
-      closing.add("volume's key", volumeWork::release);
+      closing.add("volume key", volumeWork::release);
     }
     Load.requireFinished(config);
     Archive archive = writes ? openArchive(config, closing) : null;
@@ -140,7 +139,7 @@ public final class Node implements AutoCloseable {
               clock);
       backup.start();
       closing.add("backup", backup::close);
-      closing.add("metrics of the backup", metrics.backup(backup, archive));
+      closing.add("backup metrics", metrics.backup(backup, archive));
     }
     MeteredPinStore store =
         new MeteredPinStore(serving.pins(), metrics.store(), config.log().slowFrom());
@@ -162,8 +161,8 @@ public final class Node implements AutoCloseable {
     if (writes) {
       closing.add("feeds", feeds::close);
       feeds.start();
-      closing.add("metrics of feeds", metrics.feeds(feeds, clock));
-      closing.add("metrics of restores", metrics.restores(services.work().restoreMark()));
+      closing.add("feed metrics", metrics.feeds(feeds, clock));
+      closing.add("restore metrics", metrics.restores(services.work().restoreMark()));
       closing.add("metrics", metrics.watch(store, services.peers(), services.owners(), mover));
       SettingsWatch.look(config.given(), member, services.registry(), services.audit());
       uploads = startWriting(config, services, jobs, closing);
@@ -191,12 +190,12 @@ public final class Node implements AutoCloseable {
             startShards(config, metrics, readiness, closing));
     List<Listener> made = List.copyOf(listeners.of(parts));
     for (Listener listener : made) {
-      // Before its start: one that began to listen and then failed has something to close.
+      // Register before starting: a listener that fails after binding must still be closed.
       closing.add("listener " + listener.name(), listener::close);
       listener.start();
     }
     closing.add("waiting agents", services.work()::end);
-    closing.add("readiness", () -> readiness.hold(SELF, "it is stopping"));
+    closing.add("readiness", () -> readiness.hold(SELF, "shutting down"));
     readiness.clear(SELF);
     Node node = new Node(parts, backends, made, closing);
     if (writes) {
@@ -205,9 +204,8 @@ public final class Node implements AutoCloseable {
     return node;
   }
 
-  /// Starts the threads that change the store.
-  ///
-  /// @return null without an IPFS daemon
+  /// Starts the background tasks that write to the store.
+  /// @return the upload tracker; null if no IPFS daemon is configured
   private static @Nullable Uploads startWriting(
       NodeConfig config, Services services, Jobs jobs, Closing closing) {
     ownersOf(config.cluster()).forEach(services.owners()::ensure);
@@ -229,7 +227,7 @@ public final class Node implements AutoCloseable {
     return uploads;
   }
 
-  /// Null unless it is a node of shards.
+  /// Starts the shard node. Returns null if sharding is not configured.
   private static @Nullable ShardsPort startShards(
       NodeConfig config, NodeMetrics metrics, Readiness readiness, Closing closing) {
     if (config.shards() == null) {
@@ -242,7 +240,8 @@ public final class Node implements AutoCloseable {
     return shards;
   }
 
-  /// Opens the archive, and takes the database from it if that is wanted; null if there is none.
+  /// Opens the backup archive and, if so configured, restores a missing database from it. Returns
+  /// null if backups are not configured.
   private static @Nullable Archive openArchive(NodeConfig config, Closing closing) {
     BackupConfig backup = config.backup();
     if (backup == null) {
@@ -263,10 +262,10 @@ public final class Node implements AutoCloseable {
     if (unreachable != null || failure == null) {
       return unreachable;
     }
-    return "writes fail: " + failure.code() + ", " + failure.message();
+    return "writes are failing: " + failure.code() + ", " + failure.message();
   }
 
-  /// The owners whose names the configuration has.
+  /// Returns the names of the owners that the configuration defines.
   static Set<String> ownersOf(ClusterConfig cluster) {
     Map<String, ?> credentials = cluster.credentials();
     return credentials == null ? Set.of(cluster.owner()) : credentials.keySet();
@@ -282,20 +281,24 @@ public final class Node implements AutoCloseable {
                 : StoreKind.REPLICATED.word())
         .addKeyValue("pins", parts.services().store().pinCount())
         .addKeyValue("millis", nanos / 1_000_000)
-        .log(parts.config().replicated() == null ? "the node is ready" : "this member leads");
+        .log(
+            parts.config().replicated() == null
+                ? "node is ready"
+                : "this member is now the leader");
     if (parts.services().work().restoreMark().holdsUnpins()) {
       LOG.warn(
-          "the store was restored: no peer unpins anything before `pinfold backup release-unpins`");
+          "the store was restored from a backup; unpinning is suspended until you run"
+              + " `pinfold backup release-unpins`");
     }
   }
 
-  /// What it is made of.
+  /// Returns the node's components.
   public NodeParts parts() {
     return parts;
   }
 
-  /// Why the database can write again only when a node is started anew; null if that is not so, or
-  /// would not help yet. Until then reads go on.
+  /// Returns the write failure that a restart would fix. Returns null if writes work, or if a
+  /// restart would not help yet. Reads continue in either case.
   public @Nullable Problem failure() {
     Database database = backends.database();
     Problem failure = database == null ? null : database.failure();
@@ -309,12 +312,12 @@ public final class Node implements AutoCloseable {
     return full && parts.config().data().toFile().getUsableSpace() < room() ? null : failure;
   }
 
-  /// A start writes to tables what was in memory.
+  /// Returns the disk space that a restart needs to flush the write buffers.
   private long room() {
     return 2 * parts.config().memory().writeBufferBytes();
   }
 
-  /// Where each listener listens, by its name.
+  /// Returns the bound address of each listener, by name.
   public Map<String, InetSocketAddress> addresses() {
     Map<String, InetSocketAddress> addresses = new LinkedHashMap<>();
     for (Listener listener : listeners) {
@@ -323,19 +326,19 @@ public final class Node implements AutoCloseable {
     return addresses;
   }
 
-  /// Shows renewed certificates.
+  /// Reloads changed TLS certificates.
   void renewCertificates() {
     listeners.forEach(Listener::renew);
   }
 
-  /// Ends everything in order. Again, it does nothing.
+  /// Shuts the node down. Further calls have no effect.
   @Override
   public synchronized void close() {
     if (!closed) {
       closed = true;
       closing.run();
       if (parts.config().replicated() == null) {
-        LOG.info("the node has stopped");
+        LOG.info("node has stopped");
       }
     }
   }

@@ -13,15 +13,14 @@ import dev.pinfold.pins.move.Mover;
 import dev.pinfold.pins.service.Services;
 import org.jspecify.annotations.Nullable;
 
-/// What an API may be made of.
-///
-/// @param services over the store that serves, which is metered
-/// @param uploads what an IPFS daemon takes for the APIs; null without one
-/// @param volume null if the data lies in a plain directory
-/// @param backups null if the server makes none
-/// @param shards null unless it is a node of shards
-/// @param buckets of the rate limits; null unless they are shared with other servers
-/// @param mover which store serves, and what moves all pins to another one
+/// The components of a node that its APIs are built from.
+/// @param services the services over the active, metered store
+/// @param uploads tracks content added through the IPFS daemon; null without a daemon
+/// @param volume null if the data directory is not on a managed ZFS volume
+/// @param backups null if backups are not configured
+/// @param shards null unless this is a shard node
+/// @param buckets rate limit buckets; null unless they are shared with other servers
+/// @param mover selects the active store and migrates pins between stores
 public record NodeParts(
     NodeConfig config,
     Services services,

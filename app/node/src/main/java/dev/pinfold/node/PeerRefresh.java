@@ -7,16 +7,16 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/// Lets a node that only reads learn of the heartbeats that the leader has written.
+/// Periodically reloads peers on a read-only node, so that it sees the heartbeats that the leader
+/// has stored.
 final class PeerRefresh {
 
   private static final Duration EVERY_MAX = Duration.ofSeconds(2);
 
   private PeerRefresh() {}
 
-  /// Begins with it. A read that fails ends it, and takes the member out.
-  ///
-  /// @return what ends it
+  /// Starts refreshing. A failed read stops the refresh and takes the member out of service.
+  /// @return an action that stops the refresh
   static Runnable start(Peers peers, Duration heartbeat) {
     ScheduledExecutorService thread =
         Executors.newSingleThreadScheduledExecutor(

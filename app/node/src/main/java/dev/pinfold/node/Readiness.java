@@ -6,34 +6,31 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Whether requests should be sent here, and why not.
-///
-/// Being alive is another thing: a node that is not ready may become so without being restarted.
-///
-/// Safe for use by many threads.
+/// Collects the reasons why this node should not receive requests.
+/// Readiness differs from liveness: a node that is not ready may recover without a restart.
+/// Thread-safe.
 public final class Readiness {
 
   @GuardedBy("this")
   private final Map<String, Supplier<@Nullable String>> checks = new LinkedHashMap<>();
 
-  /// Says why the subject is not ready, until it is said otherwise.
+  /// Marks the subject as not ready until it is cleared.
   synchronized void hold(String subject, String reason) {
     checks.put(subject, () -> reason);
   }
 
-  /// The subject is ready.
+  /// Marks the subject as ready.
   synchronized void clear(String subject) {
     checks.remove(subject);
   }
 
-  /// Asks each time.
-  ///
-  /// @param reason gives null while the subject is ready; it must not block
+  /// Registers a check that runs on every readiness query.
+  /// @param reason returns null while the subject is ready; must not block
   synchronized void check(String subject, Supplier<@Nullable String> reason) {
     checks.put(subject, reason);
   }
 
-  /// What is not ready, and why; empty if all is.
+  /// Returns the reason for each subject that is not ready. Empty if the node is ready.
   public synchronized Map<String, String> reasons() {
     Map<String, String> reasons = new LinkedHashMap<>();
     checks.forEach(

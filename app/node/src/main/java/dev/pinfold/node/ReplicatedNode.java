@@ -33,11 +33,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// A member of a cluster. Its listeners stay for as long as it runs. Behind them is a node that
-/// reads while it is in the group, and one that writes for each time it leads: so sweeps, expiry
-/// and the backup are the leader's, and end with its tenure.
-///
-/// Safe for use by many threads.
+/// A cluster member. Its listeners stay open for the life of the process. It runs a read-only node
+/// while it belongs to the Raft group, and a writable node for each term in which it is the leader.
+/// Sweeps, expiry and backups therefore run on the leader only and stop when it steps down.
+/// Thread-safe.
 final class ReplicatedNode implements Deployment, Tenant {
 
   private record Running(Tenure tenure, SingleNode node) {}
@@ -94,7 +93,7 @@ final class ReplicatedNode implements Deployment, Tenant {
     return node;
   }
 
-  /// Refuses a database that a single server would not serve as it is, before it becomes a replica.
+  /// Before a database becomes a replica, rejects it if a standalone server would not serve it.
   private static void verifyFitToFound(NodeConfig config) {
     if (Database.isIn(config.databaseDirectory()) && !Replica.isIn(config.databaseDirectory())) {
       try (Backends backends = new Backends(config, new NodeMetrics(), Clock.systemUTC());
@@ -104,9 +103,9 @@ final class ReplicatedNode implements Deployment, Tenant {
     }
   }
 
-  /// Sends waiting agents away, so that the listeners need not wait for them.
+  /// Ends agents' long polls so that the listeners can stop promptly.
   private void retire() {
-    readiness.hold("node", "it is stopping");
+    readiness.hold("node", "shutting down");
     relay.stop();
     member.retire();
     Running last = leading;
@@ -127,7 +126,7 @@ final class ReplicatedNode implements Deployment, Tenant {
     return fronts.front(endpoint, own, relay);
   }
 
-  /// Looks something up in this member's own copy; null while that cannot be read.
+  /// Runs a lookup on the local replica. Returns null while the replica is not readable.
   private <T> @Nullable T read(Function<Services, @Nullable T> lookup) {
     Running now = reading;
     if (now == null || !now.tenure().enter()) {
@@ -209,7 +208,7 @@ final class ReplicatedNode implements Deployment, Tenant {
     return listeners.stream().collect(Collectors.toMap(Listener::name, Listener::address));
   }
 
-  /// Returns null: a member mends itself.
+  /// Returns null, because a member recovers without a restart.
   @Override
   public @Nullable Problem failure() {
     return null;

@@ -26,21 +26,20 @@ import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Fills the empty store that a configuration names, from an exported state or from a backup. No
-/// server may run on it.
+/// Restores the configured store, which must be empty, from a state export or a backup. No server
+/// may be running on it.
 public final class Restore {
 
   private static final Logger LOG = LoggerFactory.getLogger(Restore.class);
 
   private Restore() {}
 
-  /// What came of a backup.
+  /// The result of restoring a backup.
   public record Restored(Restoration.Restored database, long pins) {}
 
-  /// Puts all lines of a state.
-  ///
-  /// @param progress is told how many lines are done
-  /// @throws ProblemException what [StateImport#run] throws, and what opening the store does
+  /// Imports a state export.
+  /// @param progress receives the number of lines imported so far
+  /// @throws ProblemException if the store cannot be opened or [StateImport#run] fails
   public static StateImport.Restored run(NodeConfig config, InputStream in, LongConsumer progress)
       throws IOException {
     try (Closeable _ = mount(config);
@@ -49,10 +48,9 @@ public final class Restore {
     }
   }
 
-  /// Restores a moment of a backup.
-  ///
-  /// @param check may refuse the database before it takes its place
-  /// @throws ProblemException what [Restoration#run] throws
+  /// Restores a backup to a point in time.
+  /// @param check may reject the restored database before it is moved into place
+  /// @throws ProblemException if [Restoration#run] fails
   public static Restored run(
       NodeConfig config, Restoration from, Moment moment, Consumer<Database> check)
       throws IOException {
@@ -61,7 +59,7 @@ public final class Restore {
     }
   }
 
-  /// Makes the volume of the data ready, if there is one.
+  /// Mounts the data volume, if one is configured.
   static Closeable mount(NodeConfig config) {
     Volume volume = Volume.of(config);
     return volume == null ? () -> {} : VolumeWork.prepare(volume, config.data())::release;
@@ -83,19 +81,21 @@ public final class Restore {
     return new Restored(restored, pins.get());
   }
 
-  /// Restores the newest moment where a server has no database, and the archive has one. A server
-  /// that cannot tell does not start: an empty one would answer that nothing is pinned.
+  /// Restores the latest backup if the server has no database and the archive has one. Fails if the
+  /// archive cannot be read, because an empty server would report that nothing is pinned.
   static void ifEmpty(NodeConfig config, Archive archive) {
     if (Database.isIn(config.databaseDirectory())) {
       return;
     }
     if (archive.database() == null && archive.timeline().isEmpty()) {
-      LOG.warn("there is no database, and no backup at {}: beginning empty", archive.location());
+      LOG.warn(
+          "no database found and no backup at {}; starting with an empty store",
+          archive.location());
       return;
     }
     try {
       LOG.info(
-          "there is no database: restoring {}, once its last writer is known to be gone",
+          "no database found; restoring from {} after the previous writer's lease ends",
           archive.location());
       Lease.awaitEnd(archive);
       Restored restored = restore(config, new Restoration(archive), Moment.NEWEST, _ -> {});
@@ -103,18 +103,18 @@ public final class Restore {
           .addKeyValue("moment", restored.database.time())
           .addKeyValue("commit", restored.database.commit())
           .addKeyValue("pins", restored.pins)
-          .log("the backup is restored");
+          .log("backup restored");
     } catch (IOException e) {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.UNAVAILABLE,
               "storage_failed",
-              "the backup was not restored: " + Disk.reason(e)),
+              "cannot restore the backup: " + Disk.reason(e)),
           e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ProblemException(
-          Problem.of(Problem.Kind.CANCELLED, "interrupted", "the backup was not restored"), e);
+          Problem.of(Problem.Kind.CANCELLED, "interrupted", "the restore was interrupted"), e);
     }
   }
 }

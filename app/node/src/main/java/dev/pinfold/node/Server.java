@@ -25,14 +25,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A node with its APIs, and peers inside if they are wanted.
-///
-/// Safe for use by many threads.
+/// A running Pinfold server: a node, its APIs and optional simulated peers.
+/// Thread-safe.
 public final class Server implements AutoCloseable {
 
   private static final Duration COORDINATOR_CALL = Duration.ofSeconds(90);
 
-  /// The keys that [#take] goes by.
+  /// The configuration keys that [#take] applies without a restart.
   private static final Set<String> TAKEN =
       Set.of(
           "cluster.credentials",
@@ -58,10 +57,10 @@ public final class Server implements AutoCloseable {
   }
 
   /// Starts a server.
-  ///
-  /// @param instantPeers how many peers run inside that pin at once and hold nothing
-  /// @throws dev.pinfold.base.ProblemException what is wrong with the directory, the addresses or
-  ///     the certificates
+  /// @param instantPeers the number of in-process simulated peers, which acknowledge pins
+  ///     immediately and store no content
+  /// @throws dev.pinfold.base.ProblemException if the data directory, an address or a certificate
+  ///     is unusable
   public static Server start(NodeConfig config, int instantPeers) {
     Logs.apply(config.log());
     Logs.driver(config.cql().driverLog());
@@ -70,10 +69,10 @@ public final class Server implements AutoCloseable {
 
   private static Server start(NodeConfig config, int instantPeers, Closing closing) {
     for (PrivateFiles.Open open : PrivateFiles.openToAll(config)) {
-      LOG.warn("every user of this machine can read {}: {}", open.file(), open.advice());
+      LOG.warn("{} is world-readable: {}", open.file(), open.advice());
     }
     LostThreads threads = LostThreads.watch();
-    closing.add("watch over threads", threads::close);
+    closing.add("thread watcher", threads::close);
     Path accessFile = config.log().access();
     LineFile access = accessFile == null ? null : LineFile.open(accessFile);
     if (access != null) {
@@ -96,7 +95,7 @@ public final class Server implements AutoCloseable {
       HttpCoordinator coordinator =
           new HttpCoordinator(
               server.adminUri(), token == null ? null : token.text(), COORDINATOR_CALL);
-      closing.add("coordinator of a peer", coordinator::close);
+      closing.add("peer coordinator", coordinator::close);
       InstantPeer peer =
           InstantPeer.start(
               Identity.instant(i).toString(),
@@ -109,8 +108,8 @@ public final class Server implements AutoCloseable {
     return server;
   }
 
-  /// Reads the configuration again whenever the process is sent `SIGHUP`, and goes on with the one
-  /// before if it has mistakes.
+  /// Reloads the configuration on each `SIGHUP`. An invalid configuration is logged and the
+  /// previous one stays in effect.
   public void rereadOnHangUp(Supplier<NodeConfig> read) {
     Signals.handle(
         "HUP",
@@ -119,15 +118,15 @@ public final class Server implements AutoCloseable {
             take(read.get());
           } catch (ProblemException e) {
             LOG.error(
-                "the configuration was read again and is not taken: {} {}",
+                "configuration reload failed; keeping the previous configuration: {} {}",
                 e.problem().message(),
                 e.problem().details());
           }
         });
   }
 
-  /// Goes by another configuration as far as that needs no new start: who may use the APIs, which
-  /// certificates they show, what is logged. The log tells what must wait.
+  /// Applies the settings that need no restart: credentials, certificates and logging. Logs the
+  /// changed keys that do need one.
   void take(NodeConfig changed) {
     node.take(changed);
     Logs.apply(changed.log());
@@ -135,40 +134,40 @@ public final class Server implements AutoCloseable {
     Set<String> waiting = new TreeSet<>(SettingsWatch.differing(config.given(), changed.given()));
     waiting.removeAll(TAKEN);
     LOG.info(
-        "the configuration was read again{}",
-        waiting.isEmpty() ? "" : "; these keys count from the next start on: " + waiting);
+        "configuration reloaded{}",
+        waiting.isEmpty() ? "" : "; these keys take effect after a restart: " + waiting);
   }
 
-  /// Why it must be started anew: see [Node#failure], or a thread of it has ended. Null if it need
-  /// not.
+  /// Returns the failure that requires a restart (a dead background thread or [Node#failure]), or
+  /// null.
   public @Nullable Problem failure() {
     Problem lost = threads.failure();
     return lost == null ? node.failure() : lost;
   }
 
-  // ---- where it is
+  // ---- addresses
 
-  /// Where the IPFS Cluster API listens.
+  /// Returns the URI of the IPFS Cluster API.
   public URI clusterUri() {
     return uri(config.cluster().endpoint());
   }
 
-  /// Where the Pinning Service API listens.
+  /// Returns the URI of the Pinning Service API.
   public URI pinningUri() {
     return uri(config.pinning().endpoint());
   }
 
-  /// Where Pinfold's own API listens.
+  /// Returns the URI of the admin API.
   public URI adminUri() {
     return uri(config.admin().endpoint());
   }
 
-  /// Where the IPFS proxy listens; null if it is not offered.
+  /// Returns the URI of the IPFS proxy, or null if it is disabled.
   public @Nullable URI proxyUri() {
     return config.ipfsProxy().enabled() ? uri(config.ipfsProxy()) : null;
   }
 
-  /// Where MongoDB's drivers reach it; null if they do not.
+  /// Returns the MongoDB connection string, or null if that listener is disabled.
   public @Nullable String documentsUri() {
     return node instanceof SingleNode single && single.documents() != null
         ? single.documents().uri()
@@ -183,12 +182,12 @@ public final class Server implements AutoCloseable {
         : URI.create(scheme + "://" + address.getHostString() + ":" + address.getPort());
   }
 
-  /// Its name in its cluster; null unless the store is replicated.
+  /// Returns this member's name, or null unless the store is replicated.
   public @Nullable String member() {
     return config.replicated() == null ? null : config.replicated().name();
   }
 
-  // ---- what it is made of; on a member of a cluster, while that leads
+  // ---- components; on a cluster member, available only while it is the leader
 
   public PinService service() {
     return node.parts().services().pins();

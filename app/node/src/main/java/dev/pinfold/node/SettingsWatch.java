@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Notices at the start what is configured otherwise than at the last one.
+/// Detects at startup which settings changed since the previous run.
 final class SettingsWatch {
 
   private static final String KIND = "server";
@@ -26,10 +26,9 @@ final class SettingsWatch {
 
   private SettingsWatch() {}
 
-  /// Leaves an event if something is.
-  ///
-  /// @param settings what is not as by default, by its path, without secrets
-  /// @param member the name of this one in its cluster; null if there is none
+  /// Stores the settings and records an audit event if any changed.
+  /// @param settings the non-default values by key, without secrets
+  /// @param member this member's name; null on a standalone server
   static void look(
       Map<String, String> settings, @Nullable String member, Registry registry, AuditLog audit) {
     String id = member == null ? ID : ID + "-" + member;
@@ -49,7 +48,7 @@ final class SettingsWatch {
     }
   }
 
-  /// Such as `replication.min default to 2`.
+  /// Describes each change, such as `replication.min default to 2`.
   private static List<String> changes(Map<String, String> last, Map<String, String> now) {
     return differing(last, now).stream()
         .map(
@@ -62,7 +61,7 @@ final class SettingsWatch {
         .toList();
   }
 
-  /// The keys whose values are not the same in both, in order.
+  /// Returns the sorted keys whose values differ.
   static List<String> differing(Map<String, String> last, Map<String, String> now) {
     TreeSet<String> paths = new TreeSet<>(last.keySet());
     paths.addAll(now.keySet());

@@ -7,18 +7,16 @@ import java.lang.invoke.MethodType;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Signals to this process. Java's classes for them belong to the supported ones, but its compiler
-/// warns of them: they are found by name.
+/// Installs signal handlers. `sun.misc.Signal` is supported, but the compiler warns about it, so it
+/// is accessed by reflection.
 public final class Signals {
 
   private static final Logger LOG = LoggerFactory.getLogger(Signals.class);
 
   private Signals() {}
 
-  /// Does that at each signal from now on, in the place of Java's own answer, which ends the
-  /// process.
-  ///
-  /// @param name such as `HUP`
+  /// Runs `action` on each delivery of a signal. This replaces the JVM's default, which exits.
+  /// @param name the signal, such as `HUP`
   public static void handle(String name, Runnable action) {
     try {
       Class<?> signal = Class.forName("sun.misc.Signal");
@@ -34,7 +32,7 @@ public final class Signals {
           .getMethod("handle", signal, handler)
           .invoke(null, signal.getConstructor(String.class).newInstance(name), handling);
     } catch (ReflectiveOperationException e) {
-      LOG.info("the signal {} is answered by Java, as it cannot be handled here", name, e);
+      LOG.info("cannot install a handler for signal {}; the JVM's default applies", name, e);
     }
   }
 }

@@ -8,7 +8,7 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A node with its listeners, for as long as its server runs.
+/// A standalone node and its listeners, which run for the life of the server.
 record SingleNode(Node node, ApiListeners listeners, @Nullable DocumentsListener documents)
     implements Deployment {
 

@@ -23,7 +23,7 @@ final class SocketListener implements Listener {
   private final Exposure exposure;
   private @Nullable HttpListener listening;
 
-  /// @param connections how many it may have
+  /// @param connections the maximum number of connections
   SocketListener(Endpoint endpoint, Api api, NodeConfig config, int connections) {
     this.api = api;
     LimitsConfig limits = config.limits();

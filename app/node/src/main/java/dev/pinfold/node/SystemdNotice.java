@@ -12,9 +12,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What a service tells systemd of itself, as `sd_notify(3)` does: a datagram to the socket that
-/// `NOTIFY_SOCKET` names. Java has no datagrams for sockets that are files, so this calls the C
-/// library.
+/// Sends `sd_notify(3)` messages to the socket named by `NOTIFY_SOCKET`. Java has no Unix domain
+/// datagram sockets, so this class calls the C library.
 public final class SystemdNotice {
 
   private static final Logger LOG = LoggerFactory.getLogger(SystemdNotice.class);
@@ -24,24 +23,24 @@ public final class SystemdNotice {
 
   private static final int DATAGRAM = 2;
 
-  /// Of `sockaddr_un`: the family, then the path with the byte that ends it.
+  /// The layout of `sockaddr_un`: the address family, then the NUL-terminated path.
   private static final int FAMILY_BYTES = 2;
 
   private static final int PATH_BYTES_MAX = 107;
 
   private final @Nullable String socket;
 
-  /// @param socket the value of `NOTIFY_SOCKET`; null if nobody is to be told
+  /// @param socket the value of `NOTIFY_SOCKET`; null to send nothing
   public SystemdNotice(@Nullable String socket) {
     this.socket = socket;
   }
 
-  /// The service does its work from now on.
+  /// Reports that startup has finished.
   public void ready() {
     tell("READY=1");
   }
 
-  /// The service was asked to end, and does.
+  /// Reports that shutdown has begun.
   public void ending() {
     tell("STOPPING=1");
   }
@@ -55,10 +54,10 @@ public final class SystemdNotice {
         LOG.atWarn()
             .addKeyValue("socket", socket)
             .addKeyValue("state", state)
-            .log("systemd could not be told");
+            .log("cannot notify systemd");
       }
     } catch (Throwable e) {
-      throw new IllegalStateException("The C library has no sockets", e);
+      throw new IllegalStateException("cannot call the C library's socket functions", e);
     }
   }
 
@@ -69,7 +68,7 @@ public final class SystemdNotice {
     if (path.length > PATH_BYTES_MAX) {
       return false;
     }
-    // A name that begins with @ is none of a file: a zero stands there, and none at its end.
+    // A leading @ denotes an abstract socket. Its name starts with NUL and has no terminator.
     boolean isAbstract = path[0] == '@';
     if (isAbstract) {
       path[0] = 0;
@@ -91,8 +90,7 @@ public final class SystemdNotice {
           (int)
               function("connect", ValueLayout.JAVA_INT, ValueLayout.ADDRESS, ValueLayout.JAVA_INT)
                   .invokeExact(descriptor, address, addressBytes);
-      // Of a few bytes a datagram takes all or none, so the length that is returned may be cut to
-      // an int.
+      // A short datagram is written whole or not at all, so the result fits in an int.
       int written =
           (int)
               function("write", ValueLayout.JAVA_INT, ValueLayout.ADDRESS, ValueLayout.JAVA_LONG)

@@ -1,4 +1,4 @@
-/// The server that wires everything together. Nothing but the command imports it.
+/// The server, which wires all other modules together. Only the command line depends on it.
 @NullMarked
 package dev.pinfold.node;
 

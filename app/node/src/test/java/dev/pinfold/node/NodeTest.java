@@ -167,8 +167,8 @@ class NodeTest {
         List.of(
             "start one, ready false",
             "start two, ready false",
-            "close two, {node=it is stopping}, pins 0",
-            "close one, {node=it is stopping}, pins 0"),
+            "close two, {node=shutting down}, pins 0",
+            "close one, {node=shutting down}, pins 0"),
         seen);
   }
 
@@ -182,8 +182,8 @@ class NodeTest {
         List.of(
             "start one, ready false",
             "start broken, ready false",
-            "close broken, {node=it is starting}, pins 0",
-            "close one, {node=it is starting}, pins 0"),
+            "close broken, {node=starting}, pins 0",
+            "close one, {node=starting}, pins 0"),
         seen);
     Node.start(config(), Listeners.none()).close();
   }

@@ -171,7 +171,7 @@ class ServerTest {
       assertTrue(
           ask(server.adminUri(), "GET", "Accept", "text/html").body().contains("console/app.js"));
       assertTrue(
-          ask(server.adminUri(), "GET", "Accept", "*/*").body().startsWith("Pinfold's own API"));
+          ask(server.adminUri(), "GET", "Accept", "*/*").body().startsWith("Pinfold's admin API"));
     }
   }
 

@@ -149,7 +149,7 @@ class CqlServerTest {
   }
 
   private static int starts(ServerProcess server) throws IOException {
-    return server.log().split("the node is ready", -1).length - 1;
+    return server.log().split("node is ready", -1).length - 1;
   }
 
   private static String status(ServerProcess server, String cid) throws Exception {

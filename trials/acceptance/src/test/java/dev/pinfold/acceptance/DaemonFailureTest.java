@@ -52,7 +52,7 @@ class DaemonFailureTest {
       Pinset pinset = Pinset.of(server);
       host.join(server);
       server.stop();
-      assertTrue(server.log().contains("the node has stopped"), server.log());
+      assertTrue(server.log().contains("node has stopped"), server.log());
       assertFalse(server.log().contains("requests unanswered"), server.log());
 
       server.restart();

@@ -17,22 +17,21 @@ import java.time.Clock;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Pinfold's own API over the pin service. Its errors are problem details (RFC 9457), see
+/// The routes of the admin API. Errors are RFC 9457 problem details, see
 /// [dev.pinfold.http.ErrorShape#problemDetails].
-///
-/// Safe for use by many threads.
+/// Thread-safe.
 public final class AdminApi {
 
   private static final Greeting GREETING =
       new Greeting(
-          "Pinfold's own API",
-          "Agents beside IPFS daemons and the pinfold command speak to this address.",
+          "Pinfold's admin API",
+          "Agents and the pinfold command connect to this address.",
           "pinfold doctor",
           List.of(
-              "/ is the console, in a browser",
-              "/health/ready tells whether it serves",
-              "/metrics has figures for Prometheus",
-              "/openapi.yaml describes all that can be asked"));
+              "/ serves the web console to browsers",
+              "/health/ready reports readiness",
+              "/metrics serves Prometheus metrics",
+              "/openapi.yaml describes the API"));
 
   private final Router.Builder routes;
   private volatile @Nullable Checkpoints checkpoints;
@@ -42,18 +41,16 @@ public final class AdminApi {
   private volatile @Nullable Volumes volumes;
   private volatile Feeds feeds = List::of;
 
-  /// What each process answers for itself, without credentials.
-  ///
-  /// @param readiness answers `GET /health/ready`
-  /// @param metrics answers `GET /metrics`
-  /// @param console answers browsers at `/`, and `GET /console/{file...}`
+  /// The handlers that each process serves locally and without authentication.
+  /// @param readiness serves `GET /health/ready`
+  /// @param metrics serves `GET /metrics`
+  /// @param console serves `/` to browsers, and `GET /console/{file...}`
   public record Front(Readiness readiness, Metrics metrics, Handler console) {}
 
-  /// An API over services.
-  ///
-  /// @param importOwner owner of the pins of an import that names none, created if necessary; null
-  ///     if imports must name one
-  /// @param highest the priority above which owners may not ask for any
+  /// Creates the API.
+  /// @param importOwner the default owner for imports, created if necessary; null if each import
+  ///     must name an owner
+  /// @param highest the highest priority that owners may request
   public AdminApi(
       Services services,
       Jobs jobs,
@@ -260,50 +257,50 @@ public final class AdminApi {
         .delete("/v1/shards/nodes/{name}/drain", resource::keep);
   }
 
-  /// The routes that each member of a cluster answers for itself, also without a leader.
+  /// Returns the routes that each cluster member serves locally, even without a leader.
   public static Router ofMember(Front front, Membership membership) {
     Router.Builder own = Router.builder(RouteRights.ADMIN);
     front(own, front);
     return own.get("/v1/cluster", exchange -> ClusterResource.status(exchange, membership)).build();
   }
 
-  /// Lets the API change the members of a cluster. Without one, it answers that there is none.
+  /// Enables the cluster membership routes. Otherwise they report that the store is not replicated.
   public AdminApi withMembership(@Nullable Membership given) {
     membership = given;
     return this;
   }
 
-  /// Lets the API tell of shards, and change them. Without them, it answers that there are none.
+  /// Enables the shard routes. Otherwise they report that sharding is not configured.
   public AdminApi withShards(@Nullable Shards given) {
     shards = given;
     return this;
   }
 
-  /// Lets the API tell of feeds, and search with their help.
+  /// Enables the feed routes and index-backed search.
   public AdminApi withFeeds(Feeds given) {
     feeds = given;
     return this;
   }
 
-  /// Lets the API tell of the backup. Without one, it answers that there is none.
+  /// Enables the backup routes. Otherwise they report that backups are not configured.
   public AdminApi withBackups(@Nullable Backups given) {
     backups = given;
     return this;
   }
 
-  /// Lets the API tell of volumes. Without them, it answers that there is none.
+  /// Enables the volume routes. Otherwise they report that no volume is configured.
   public AdminApi withVolumes(@Nullable Volumes given) {
     volumes = given;
     return this;
   }
 
-  /// Lets the API make checkpoints. Without them, it answers that there is no volume.
+  /// Enables the checkpoint routes. Otherwise they report that no volume is configured.
   public AdminApi with(@Nullable Checkpoints given) {
     checkpoints = given;
     return this;
   }
 
-  /// Its routes, for [dev.pinfold.http.Api.Builder#router].
+  /// Returns the routes, for [dev.pinfold.http.Api.Builder#router].
   public Router router() {
     return routes.build();
   }

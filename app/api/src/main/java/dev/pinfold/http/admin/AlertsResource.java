@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Gathers what needs somebody from all parts of the server.
+/// Serves `GET /v1/alerts`, which lists the firing alerts of all server components.
 record AlertsResource(
     Services services,
     Readiness readiness,
@@ -26,7 +26,7 @@ record AlertsResource(
 
   private static final int TOLD_MAX = 50;
 
-  /// A peer is nearly full with less than one part in so many free.
+  /// A peer is nearly full when less than 1/FULL of its space is free.
   private static final int FULL = 20;
 
   private record Alert(String source, String name, String subject, String message) {}

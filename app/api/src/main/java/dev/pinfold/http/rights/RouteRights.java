@@ -5,10 +5,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 
-/// Which route needs which right: all of them, or their API does not start.
+/// The permission that each route requires. An API fails to start if one of its routes is missing
+/// here.
 public final class RouteRights {
 
-  /// IPFS Cluster's API. Its users have all rights, but a suspended one may only read.
+  /// The IPFS Cluster API. Its users have all permissions, but a suspended user may only read.
   public static final Map<String, Right> CLUSTER =
       table(
           """
@@ -59,7 +60,7 @@ public final class RouteRights {
           pin         POST    /bulk/unpins
           """);
 
-  /// Pinfold's own API. What agents ask needs `pin`.
+  /// The admin API. Agent routes require `pin`.
   public static final Map<String, Right> ADMIN =
       table(
           """
@@ -155,7 +156,7 @@ public final class RouteRights {
           administer  POST    /v1/move/abort
           """);
 
-  /// The routes of Pinfold's own API that take an owner's token, too, for what is hers.
+  /// The admin API routes that also accept an owner's token, scoped to that owner's data.
   public static final Set<String> OF_OWNERS =
       Set.of(
           "GET /v1/session",

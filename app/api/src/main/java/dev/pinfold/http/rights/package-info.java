@@ -1,4 +1,4 @@
-/// What the routes of the APIs need.
+/// The permissions required by the routes of each API.
 @NullMarked
 package dev.pinfold.http.rights;
 

@@ -8,7 +8,7 @@ import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.NextStep;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.server.NodeOptions;
-import dev.pinfold.node.Secession;
+import dev.pinfold.node.StandaloneConversion;
 import dev.pinfold.node.config.MemberAddress;
 import dev.pinfold.replication.Survivor;
 import java.util.concurrent.Callable;
@@ -37,7 +37,7 @@ final class RecoverCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    if (!Secession.ofSurvivor(node.read(), this::consent)) {
+    if (!StandaloneConversion.ofSurvivor(node.read(), this::consent)) {
       throw new ProblemException(
           Problem.of(Problem.Kind.CONFLICT, "not_confirmed", "nothing was changed")
               .with(NextStep.DETAIL, "if the others are gone for good, say it again with --yes"));

@@ -189,7 +189,7 @@ class ClusterCommandsTest {
     start("m2");
     start("m3");
     until("m1", "cluster", "status");
-    assertRefused("asks for no credentials", running.get("m2").run("owner", "ls"));
+    assertRefused("requires no authentication", running.get("m2").run("owner", "ls"));
     until("m1", "cluster", "transfer", "m3", "--token-file", token);
     assertRefused("token", running.get("m2").run("owner", "ls"));
     assertRefused("token", running.get("m2").run("cluster", "status"));

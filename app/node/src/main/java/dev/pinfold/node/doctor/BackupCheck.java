@@ -9,7 +9,7 @@ import dev.pinfold.node.config.BackupConfig;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Looks at the archive, and at what a running server says of it.
+/// Checks the backup archive and the backup status of a running server.
 final class BackupCheck {
 
   static final String SUBJECT = "backup";
@@ -18,7 +18,7 @@ final class BackupCheck {
 
   private BackupCheck() {}
 
-  /// Reads the archive, and writes nothing.
+  /// Checks that the archive is readable. Writes nothing.
   static Finding examine(BackupConfig config) {
     try (Archive archive = Archives.open(config)) {
       List<Timeline.Stretch> times =
@@ -27,14 +27,14 @@ final class BackupCheck {
           SUBJECT,
           archive.location()
               + (times.isEmpty()
-                  ? " can be read, and has none yet"
-                  : " has one up to " + times.getLast().to()));
+                  ? " is readable and contains no backup yet"
+                  : " can be restored up to " + times.getLast().to()));
     } catch (ProblemException e) {
       return Finding.failed(SUBJECT, e.problem().message(), MANUAL);
     }
   }
 
-  /// @param answer to `GET /v1/backup`
+  /// @param answer the response to `GET /v1/backup`
   static List<Finding> judge(JsonValue answer) {
     List<Finding> findings = new ArrayList<>();
     JsonValue backup = answer.asObject().optional("backup");
@@ -51,8 +51,8 @@ final class BackupCheck {
       findings.add(
           Finding.warning(
               SUBJECT,
-              "no peer unpins anything since a restore",
-              "when the pins are as they should be: pinfold backup release-unpins"));
+              "unpinning is suspended after a restore",
+              "verify the restored pins, then run `pinfold backup release-unpins`"));
     }
     return findings;
   }

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 
-/// Whether a certificate can be read, and is valid for a while yet.
+/// Checks that a certificate is readable, valid and not about to expire.
 final class CertificateCheck {
 
   private static final Duration SOON = Duration.ofDays(14);
@@ -26,24 +26,26 @@ final class CertificateCheck {
       Collection<? extends Certificate> chain =
           CertificateFactory.getInstance("X.509").generateCertificates(pem);
       if (chain.isEmpty() || !(chain.iterator().next() instanceof X509Certificate certificate)) {
-        return Finding.failed(subject, file + " holds no certificate", "name one in PEM");
+        return Finding.failed(
+            subject, file + " contains no certificate", "configure a PEM certificate file");
       }
       Instant begin = certificate.getNotBefore().toInstant();
       Instant end = certificate.getNotAfter().toInstant();
       if (now.isBefore(begin)) {
-        return Finding.failed(subject, file + " is not valid before " + begin, "set the clock");
+        return Finding.failed(
+            subject, file + " is not valid before " + begin, "check the system clock");
       }
       if (now.isAfter(end)) {
-        return Finding.failed(subject, file + " was valid until " + end, "renew it");
+        return Finding.failed(subject, file + " expired at " + end, "renew the certificate");
       }
       return now.plus(SOON).isAfter(end)
-          ? Finding.warning(subject, file + " is valid until " + end + " only", "renew it")
+          ? Finding.warning(subject, file + " expires soon, at " + end, "renew the certificate")
           : Finding.ok(subject, file + " is valid until " + end);
     } catch (IOException | CertificateException e) {
       return Finding.failed(
           subject,
           file + " cannot be read as a certificate (" + e.getMessage() + ")",
-          "name one in PEM");
+          "configure a PEM certificate file");
     }
   }
 }

@@ -9,42 +9,42 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Whether the clock can be believed. Pins expire by it, and requests are listed in its order.
+/// Checks the system clock, which determines pin expiry and the order of requests in lists.
 final class ClockCheck {
 
-  /// No server of this program ran before.
+  /// Any earlier time predates Pinfold and must be wrong.
   private static final Instant EARLIEST = Instant.parse("2025-01-01T00:00:00Z");
 
   private static final Duration LATEST_AHEAD = Duration.ofDays(365L * 100);
   private static final Duration WATCHED = Duration.ofMillis(200);
   private static final Duration STEP_MAX = Duration.ofMillis(100);
 
-  /// Other clocks are told to the second, and the answer takes its time.
+  /// Allows for the one-second resolution of the `Date` header and for network latency.
   private static final Duration SKEW_MAX = Duration.ofSeconds(3);
 
-  private static final String SET_IT = "keep the clock right, as chrony or systemd-timesyncd do";
+  private static final String SET_IT =
+      "synchronize the clock with NTP, for example with chrony or systemd-timesyncd";
 
   private final Clock clock;
   private final LongSupplier nanos;
   private final Pause pause;
 
-  /// Lets time pass.
+  /// Sleeps.
   @FunctionalInterface
   interface Pause {
     void of(Duration time) throws InterruptedException;
   }
 
-  /// @param nanos a clock that only goes forward, at the pace of time
+  /// @param nanos a monotonic clock
   ClockCheck(Clock clock, LongSupplier nanos, Pause pause) {
     this.clock = clock;
     this.nanos = nanos;
     this.pause = pause;
   }
 
-  /// The time of another clock when it was asked.
-  ///
-  /// @param told what it said
-  /// @param asked what this clock said then
+  /// A reading of a remote clock.
+  /// @param told the remote time
+  /// @param asked the local time of the reading
   record OtherClock(String whose, @Nullable Instant told, Instant asked) {}
 
   List<Finding> examine(List<OtherClock> others) {
@@ -53,7 +53,9 @@ final class ClockCheck {
     if (now.isBefore(EARLIEST) || now.isAfter(EARLIEST.plus(LATEST_AHEAD))) {
       findings.add(
           Finding.failed(
-              "clock", "it says " + now.truncatedTo(ChronoUnit.SECONDS), "set the clock"));
+              "clock",
+              "system time " + now.truncatedTo(ChronoUnit.SECONDS) + " is implausible",
+              "set the system clock"));
     }
     Finding steps = steps();
     if (steps != null) {
@@ -67,11 +69,11 @@ final class ClockCheck {
           findings.add(
               Finding.warning(
                   "clock",
-                  "it is "
+                  "system clock is "
                       + skew.abs().toSeconds()
                       + " seconds "
                       + (skew.isNegative() ? "behind" : "ahead of")
-                      + " that of "
+                      + " the clock of "
                       + other.whose(),
                   SET_IT));
         }
@@ -80,12 +82,12 @@ final class ClockCheck {
     if (findings.isEmpty()) {
       findings.add(
           Finding.ok(
-              "clock", "it says " + now.truncatedTo(ChronoUnit.SECONDS) + " and goes evenly"));
+              "clock", "system clock is stable (" + now.truncatedTo(ChronoUnit.SECONDS) + ")"));
     }
     return findings;
   }
 
-  /// Whether the clock is set while time passes.
+  /// Returns a warning if the system clock jumps during a short observation, or null.
   private @Nullable Finding steps() {
     Instant start = clock.instant();
     long startNanos = nanos.getAsLong();
@@ -101,7 +103,11 @@ final class ClockCheck {
     return step.abs().compareTo(STEP_MAX) > 0
         ? Finding.warning(
             "clock",
-            "it went " + shown.toMillis() + " ms while " + passed.toMillis() + " ms passed",
+            "system clock jumped: it advanced "
+                + shown.toMillis()
+                + " ms in "
+                + passed.toMillis()
+                + " ms",
             SET_IT)
         : null;
   }

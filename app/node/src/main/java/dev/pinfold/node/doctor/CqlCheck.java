@@ -13,8 +13,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Whether ScyllaDB or Cassandra can be reached, and is fit for the store: what a server looks at
-/// when it starts.
+/// Runs the server's startup checks against ScyllaDB or Cassandra.
 final class CqlCheck {
 
   private static final String SUBJECT = "database";

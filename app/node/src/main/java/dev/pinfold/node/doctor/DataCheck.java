@@ -12,10 +12,9 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Whether the data directory can be used.
-///
-/// Not to be asked within the process that has the database open: looking at its lock would give
-/// the lock up.
+/// Checks that the data directory is usable.
+/// Never run this in the process that has the database open: probing the lock file would release
+/// the lock.
 final class DataCheck {
 
   private static final String SUBJECT = "data directory";
@@ -24,14 +23,16 @@ final class DataCheck {
 
   private DataCheck() {}
 
-  /// @param running whether a Pinfold serves the listeners of the same configuration
+  /// @param running whether a Pinfold server is running on this configuration's listeners
   static List<Finding> examine(Path data, Path database, boolean running) {
     List<Finding> findings = new ArrayList<>();
     Path existing = existing(data.toAbsolutePath());
     if (existing == null || !Files.isDirectory(existing)) {
       findings.add(
           Finding.failed(
-              SUBJECT, (existing == null ? data : existing) + " is no directory", "set data"));
+              SUBJECT,
+              (existing == null ? data : existing) + " is not a directory",
+              "set the key `data` to a directory"));
       return findings;
     }
     findings.add(writable(data, existing));
@@ -42,7 +43,7 @@ final class DataCheck {
     return findings;
   }
 
-  /// The directory, or the closest one above it that is there.
+  /// Returns the path or its closest existing ancestor.
   private static @Nullable Path existing(Path data) {
     Path place = data;
     while (place != null && !Files.exists(place)) {
@@ -57,14 +58,14 @@ final class DataCheck {
     } catch (IOException | SecurityException _) {
       return Finding.failed(
           SUBJECT,
-          "nothing can be written in " + existing,
-          "give it to the user that runs Pinfold, or set data");
+          existing + " is not writable",
+          "grant write access to the user that runs Pinfold, or change the key `data`");
     }
     return Finding.ok(
         SUBJECT,
         Files.exists(data)
-            ? data + " can be written"
-            : data + " is not there; it can be made in " + existing);
+            ? data + " is writable"
+            : data + " does not exist and can be created in " + existing);
   }
 
   private static Finding lock(Path database, boolean running) {
@@ -73,14 +74,16 @@ final class DataCheck {
       return Finding.ok(SUBJECT, "no process has the database open");
     }
     return running
-        ? Finding.ok(SUBJECT, "the running Pinfold has the database open")
+        ? Finding.ok(SUBJECT, "the running server has the database open")
         : Finding.failed(
             SUBJECT,
-            "a process has the database in " + database + " open",
-            "end it (`fuser " + file + "` tells which it is): one process may have it open");
+            "another process has the database in " + database + " open",
+            "stop that process (find it with `fuser "
+                + file
+                + "`); only one process can open the database");
   }
 
-  /// A shared lock is refused while the engine of a process has its own.
+  /// A shared lock cannot be acquired while the storage engine holds its exclusive lock.
   private static boolean isHeld(Path file) {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);
         FileLock lock = channel.tryLock(0, Long.MAX_VALUE, true)) {
@@ -88,7 +91,7 @@ final class DataCheck {
     } catch (OverlappingFileLockException _) {
       return true;
     } catch (IOException _) {
-      // Whether it can be read was found out otherwise.
+      // Access to the directory is checked separately.
       return false;
     }
   }
@@ -96,16 +99,17 @@ final class DataCheck {
   private static Finding space(Path existing) {
     try {
       long free = Files.getFileStore(existing).getUsableSpace();
-      String found = String.format(Locale.ROOT, "%.1f GiB are free", free / (double) (1L << 30));
+      String found = String.format(Locale.ROOT, "%.1f GiB free", free / (double) (1L << 30));
       if (free < FREE_NEEDED) {
-        return Finding.failed("disk space", found, "free some: writes fail when none is left");
+        return Finding.failed(
+            "disk space", found, "free disk space; writes fail when the disk is full");
       }
       return free < FREE_WANTED
-          ? Finding.warning("disk space", found, "have at least 5 GiB free")
+          ? Finding.warning("disk space", found, "keep at least 5 GiB free")
           : Finding.ok("disk space", found);
     } catch (IOException e) {
       return Finding.warning(
-          "disk space", "it cannot be told: " + e.getMessage(), "look at it yourself");
+          "disk space", "cannot determine free space: " + e.getMessage(), "check it with `df`");
     }
   }
 }

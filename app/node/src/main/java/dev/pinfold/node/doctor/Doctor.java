@@ -12,9 +12,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Examines a configuration and the machine that it is meant for. It takes a few seconds at most.
-///
-/// Not to be used within a server: see [DataCheck].
+/// Checks a configuration and the machine that it will run on, within a few seconds.
+/// Never run this inside a server, see [DataCheck].
 public final class Doctor {
 
   private static final int TIMEOUT_MILLIS = 2_000;
@@ -26,9 +25,8 @@ public final class Doctor {
     this.clock = clock;
   }
 
-  /// Examines everything, or only the configuration if that has mistakes.
-  ///
-  /// @param file null for none
+  /// Runs all checks. If the configuration is invalid, reports only its errors.
+  /// @param file the configuration file; null to use the defaults
   /// @param overrides as for [NodeConfig#read(Path, Map)]
   public List<Finding> examine(@Nullable Path file, Map<String, String> overrides) {
     return examine(file, System.getenv(), overrides);
@@ -54,10 +52,10 @@ public final class Doctor {
     beside.addAll(overrides.keySet());
     String others = String.join(", ", beside);
     if (file == null) {
-      return "there is no file; defaults are used"
+      return "no configuration file; using defaults"
           + (others.isEmpty() ? "" : ", overridden by " + others);
     }
-    return file + " has no mistakes" + (others.isEmpty() ? "" : ", overridden by " + others);
+    return file + " is valid" + (others.isEmpty() ? "" : ", overridden by " + others);
   }
 
   private static List<Finding> mistakes(Problem problem) {
@@ -69,24 +67,26 @@ public final class Doctor {
               (mistake.path().isEmpty() ? "" : mistake.path() + ": ")
                   + mistake.wrong()
                   + (mistake.origin().isEmpty() ? "" : " (" + mistake.origin() + ")"),
-              mistake.allowed().isEmpty() ? "correct it" : "allowed: " + mistake.allowed()));
+              mistake.allowed().isEmpty()
+                  ? "correct the configuration"
+                  : "allowed: " + mistake.allowed()));
     }
     if (findings.isEmpty()) {
       findings.add(
           Finding.failed(
               "configuration",
               String.valueOf(problem.details().getOrDefault("reason", problem.message())),
-              "name a file that can be read"));
+              "specify a readable configuration file"));
     }
     return findings;
   }
 
-  /// Examines what a configuration needs.
+  /// Checks everything that a valid configuration depends on.
   public List<Finding> examine(NodeConfig config) {
     List<Finding> findings = new ArrayList<>(ProcessCheck.examine(config.memory()));
     ListenerCheck.Result listeners = new ListenerCheck(probe).examine(config, clock.instant());
     ClockCheck.OtherClock server =
-        new ClockCheck.OtherClock("the running Pinfold", listeners.date(), clock.instant());
+        new ClockCheck.OtherClock("the running server", listeners.date(), clock.instant());
     findings.addAll(listeners.findings());
     findings.addAll(
         switch (config.store()) {
@@ -97,8 +97,7 @@ public final class Doctor {
         });
     for (PrivateFiles.Open open : PrivateFiles.openToAll(config)) {
       findings.add(
-          Finding.warning(
-              "file rights", "every user of this machine can read " + open.file(), open.advice()));
+          Finding.warning("file permissions", open.file() + " is world-readable", open.advice()));
     }
     if (listeners.served().contains(config.admin().endpoint())) {
       findings.addAll(

@@ -4,13 +4,13 @@ import dev.pinfold.http.json.JsonValue;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Judges what a running server says of its feeds.
+/// Checks the feed status of a running server.
 final class FeedCheck {
   static final String SUBJECT = "feeds";
 
   private FeedCheck() {}
 
-  /// @param answer to `GET /v1/feeds`
+  /// @param answer the response to `GET /v1/feeds`
   static List<Finding> judge(JsonValue answer) {
     List<Finding> findings = new ArrayList<>();
     for (JsonValue feed : answer.asObject().required("feeds").asElements()) {

@@ -1,19 +1,18 @@
 package dev.pinfold.node.doctor;
 
-/// What was found when something was looked at.
-///
-/// @param subject what was looked at
-/// @param found in words
-/// @param advice what to do; empty if nothing
+/// The result of one check.
+/// @param subject the checked component
+/// @param found a description of the result
+/// @param advice the recommended action; empty if no action is needed
 public record Finding(Status status, String subject, String found, String advice) {
 
-  /// How bad it is.
+  /// The severity of a finding.
   public enum Status {
-    /// Nothing is to be done.
+    /// No action is needed.
     OK,
-    /// The server runs, but something should be done.
+    /// The server can run, but needs attention.
     WARNING,
-    /// The server does not start, or does not work.
+    /// The server cannot start or cannot work.
     FAILED
   }
 

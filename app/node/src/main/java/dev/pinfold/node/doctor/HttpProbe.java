@@ -19,14 +19,12 @@ import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// Asks an HTTP service one question, and does not wait long for the answer.
-///
-/// @param timeoutMillis for the connection, and again for the answer
+/// Sends single HTTP requests with a short timeout.
+/// @param timeoutMillis applies separately to connecting and to reading
 record HttpProbe(int timeoutMillis) {
 
-  /// The answer.
-  ///
-  /// @param date the server's clock, to the second; null if it is not given
+  /// An HTTP response.
+  /// @param date the server's time, to the second; null without a `Date` header
   record Answer(int status, @Nullable Instant date, byte[] body) {
 
     boolean isGood() {
@@ -34,10 +32,9 @@ record HttpProbe(int timeoutMillis) {
     }
   }
 
-  /// Asks a listener of this machine.
-  ///
-  /// @param token null for none
-  /// @param bytesMax how much of the answer is read, if it is a good one
+  /// Sends a GET request to a local listener.
+  /// @param token the bearer token; null to send no credentials
+  /// @param bytesMax the maximum number of body bytes to read from a successful response
   Answer ask(Endpoint listener, String path, @Nullable String token, int bytesMax)
       throws IOException {
     TlsConfig tls = listener.tls();
@@ -51,7 +48,7 @@ record HttpProbe(int timeoutMillis) {
         bytesMax);
   }
 
-  /// A host that reaches a listener of this machine.
+  /// Returns a host at which a local listener is reachable.
   private static String reachable(ListenAddress listen) throws UnknownHostException {
     InetAddress address = InetAddress.getByName(listen.host());
     if (!address.isAnyLocalAddress()) {
@@ -60,9 +57,9 @@ record HttpProbe(int timeoutMillis) {
     return address.getAddress().length == 4 ? "127.0.0.1" : "::1";
   }
 
-  /// @param certificate a PEM file with the certificate that the other end must have, whatever its
-  ///     name is; null to trust whom this Java trusts
-  /// @param authorization value of the header `Authorization`; null for none
+  /// @param certificate a PEM file with the certificate to trust, regardless of host name; null to
+  ///     use the JVM's trust store
+  /// @param authorization the `Authorization` header; null to omit it
   Answer ask(
       String method,
       URI uri,
@@ -81,7 +78,7 @@ record HttpProbe(int timeoutMillis) {
     }
     if (connection instanceof HttpsURLConnection secure && certificate != null) {
       secure.setSSLSocketFactory(trusting(certificate).getSocketFactory());
-      // It is reached by an address of this machine, which its certificate need not name.
+      // The listener is reached at a local address that its certificate need not list.
       secure.setHostnameVerifier((_, _) -> true);
     }
     try {
@@ -103,7 +100,7 @@ record HttpProbe(int timeoutMillis) {
     try {
       return PemContext.of(null, null, certificate);
     } catch (ProblemException e) {
-      throw new IOException("the certificate " + certificate + " cannot be read", e);
+      throw new IOException("cannot read the certificate " + certificate, e);
     }
   }
 }

@@ -6,7 +6,7 @@ import java.net.URI;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// Whether the IPFS daemon that the cluster API delegates to answers.
+/// Checks that the IPFS daemon used for adding content responds.
 final class IpfsCheck {
 
   private static final String SUBJECT = "IPFS daemon";
@@ -17,16 +17,15 @@ final class IpfsCheck {
     this.probe = probe;
   }
 
-  /// What was found.
-  ///
-  /// @param date what the daemon takes the time to be; null if it did not tell
+  /// The result of the check.
+  /// @param date the daemon's time; null if it was not reported
   record Result(Finding finding, @Nullable Instant date) {}
 
   Result examine(IpfsConfig config) {
     URI api = config.addApi();
     if (api == null) {
       return new Result(
-          Finding.ok(SUBJECT, "none is configured: content cannot be added through Pinfold"), null);
+          Finding.ok(SUBJECT, "not configured; content cannot be added through Pinfold"), null);
     }
     String base = api.toString();
     URI id =
@@ -35,21 +34,21 @@ final class IpfsCheck {
     try {
       HttpProbe.Answer answer = probe.ask("POST", id, null, config.addAuthorization(), 0);
       return answer.isGood()
-          ? new Result(Finding.ok(SUBJECT, api + " answers"), answer.date())
+          ? new Result(Finding.ok(SUBJECT, api + " is reachable"), answer.date())
           : new Result(
               Finding.warning(
                   SUBJECT,
-                  api + " answers with status " + answer.status(),
-                  "see that ipfs.add-api is the RPC API of an IPFS daemon, and that it lets"
-                      + " Pinfold in"),
+                  api + " responded with status " + answer.status(),
+                  "check that ipfs.add-api is the RPC API of an IPFS daemon that accepts"
+                      + " Pinfold's credentials"),
               answer.date());
     } catch (IOException e) {
       return new Result(
           Finding.warning(
               SUBJECT,
-              api + " does not answer (" + e.getMessage() + ")",
-              "start it, correct ipfs.add-api, or set it to null if no content is to be added"
-                  + " through Pinfold"),
+              api + " is unreachable (" + e.getMessage() + ")",
+              "start the daemon or correct ipfs.add-api; set it to null if you do not add"
+                  + " content through Pinfold"),
           null);
     }
   }

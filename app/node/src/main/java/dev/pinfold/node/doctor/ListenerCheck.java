@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Checks whether each listener can listen, or is served by a Pinfold already.
+/// Checks that each listen address is free or already served by Pinfold.
 final class ListenerCheck {
 
   private final HttpProbe probe;
@@ -21,10 +21,9 @@ final class ListenerCheck {
     this.probe = probe;
   }
 
-  /// What was found.
-  ///
-  /// @param served those at which a Pinfold answered
-  /// @param date what it takes the time to be; null if it did not tell
+  /// The result of the check.
+  /// @param served the listeners at which a Pinfold server responded
+  /// @param date that server's time; null if it was not reported
   record Result(List<Finding> findings, List<Endpoint> served, @Nullable Instant date) {}
 
   private static String subject(Endpoint listener) {
@@ -57,11 +56,10 @@ final class ListenerCheck {
         findings.add(
             Finding.warning(
                 subject(listener),
-                listener.listen() + " can be reached from other machines without TLS",
-                "set "
+                listener.listen() + " is reachable from other machines without TLS",
+                "credentials are sent unencrypted; set "
                     + listener.api()
-                    + ".tls, or put a proxy that speaks TLS before it:"
-                    + " passwords and tokens can be read on the way"));
+                    + ".tls or use a TLS-terminating proxy"));
       }
     }
     if (config.endpoints().isEmpty()) {
@@ -71,13 +69,14 @@ final class ListenerCheck {
     return new Result(findings, served, date);
   }
 
-  /// Null if it can listen; a warning if another program does; else why it cannot.
+  /// Tries to bind the address. Returns null on success, a warning if it is in use, and otherwise a
+  /// failure.
   private static @Nullable Finding bind(Endpoint listener) {
     InetSocketAddress address = listener.listen().socketAddress();
     if (address.isUnresolved()) {
       return Finding.failed(
           subject(listener),
-          "there is no address for the name " + listener.listen().host(),
+          "cannot resolve the host name " + listener.listen().host(),
           "correct " + listener.api() + ".listen, or use an address such as 127.0.0.1");
     }
     try (ServerSocket socket = new ServerSocket()) {
@@ -92,16 +91,16 @@ final class ListenerCheck {
       return message.contains("denied")
           ? Finding.failed(
               subject(listener),
-              "this user may not listen at " + listener.listen(),
-              "take a port of 1024 or more")
+              "permission denied to listen on " + listener.listen(),
+              "use port 1024 or higher")
           : Finding.failed(
               subject(listener),
-              listener.listen() + " is no address of this machine",
+              listener.listen() + " is not an address of this machine",
               "correct " + listener.api() + ".listen");
     } catch (IOException e) {
       return Finding.failed(
           subject(listener),
-          "cannot listen at " + listener.listen() + ": " + e.getMessage(),
+          "cannot listen on " + listener.listen() + ": " + e.getMessage(),
           "correct " + listener.api() + ".listen");
     }
   }
@@ -116,10 +115,10 @@ final class ListenerCheck {
 
   private static Finding inUse(Endpoint listener, boolean live) {
     return live
-        ? Finding.ok(subject(listener), "a Pinfold serves " + listener.listen())
+        ? Finding.ok(subject(listener), "Pinfold is listening on " + listener.listen())
         : Finding.failed(
             subject(listener),
-            "another program uses " + listener.listen(),
-            "end it (`ss -ltnp` tells which it is), or change " + listener.api() + ".listen");
+            "another program is listening on " + listener.listen(),
+            "stop that program (find it with `ss -ltnp`), or change " + listener.api() + ".listen");
   }
 }

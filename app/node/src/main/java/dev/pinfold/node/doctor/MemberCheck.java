@@ -13,14 +13,14 @@ import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.X509TrustManager;
 
-/// Looks at the certificate of a member, and at what a running one says of its cluster.
+/// Checks a member's certificate and the cluster status of a running member.
 final class MemberCheck {
 
   static final String SUBJECT = "cluster";
 
   private static final String MANUAL = "see docs/operations/high-availability.md";
   private static final String CERTIFY =
-      "make another with `pinfold cluster certify`, and restart this member";
+      "issue a new certificate with `pinfold cluster certify` and restart this member";
   private static final Duration SOON = Duration.ofDays(30);
 
   private MemberCheck() {}
@@ -33,10 +33,10 @@ final class MemberCheck {
         config.plaintext()
             ? Finding.warning(
                 SUBJECT,
-                "whoever reaches " + config.listen() + " can read and change everything",
+                "anyone who can reach " + config.listen() + " can read and change all data",
                 "set replicated.tls")
             : Finding.ok(
-                SUBJECT, "this is " + config.self() + ", with all members on this machine"));
+                SUBJECT, "this member is " + config.self() + "; all members are on this machine"));
   }
 
   private static Finding certificate(MutualTls tls, Instant now) {
@@ -49,7 +49,7 @@ final class MemberCheck {
       ((X509TrustManager) PemContext.trusted(tls.authority())[0])
           .checkClientTrusted(chain, "UNKNOWN");
       Instant end = chain[0].getNotAfter().toInstant();
-      String found = "the certificate of this member holds until " + end;
+      String found = "this member's certificate is valid until " + end;
       return end.isBefore(now.plus(SOON))
           ? Finding.warning(SUBJECT, found, CERTIFY)
           : Finding.ok(SUBJECT, found);
@@ -61,12 +61,12 @@ final class MemberCheck {
     } catch (GeneralSecurityException e) {
       return Finding.failed(
           SUBJECT,
-          "the others will not take " + tls.certificate() + ": " + e.getMessage(),
+          "other members will reject " + tls.certificate() + ": " + e.getMessage(),
           CERTIFY);
     }
   }
 
-  /// @param answer to `GET /v1/cluster`
+  /// @param answer the response to `GET /v1/cluster`
   static List<Finding> judge(JsonValue answer) {
     List<Finding> findings = new ArrayList<>();
     answer
@@ -83,16 +83,17 @@ final class MemberCheck {
     if (members < 3) {
       findings.add(
           Finding.warning(
-              SUBJECT, "of fewer than three members none may fail", "pinfold cluster add"));
+              SUBJECT,
+              "a cluster with fewer than three members cannot tolerate a failure",
+              "add members with `pinfold cluster add`"));
     } else if (findings.isEmpty()) {
       findings.add(
           Finding.ok(
               SUBJECT,
               "all "
                   + members
-                  + " members are there, and "
-                  + answer.asObject().required("leader").asText()
-                  + " leads"));
+                  + " members are up; the leader is "
+                  + answer.asObject().required("leader").asText()));
     }
     return findings;
   }

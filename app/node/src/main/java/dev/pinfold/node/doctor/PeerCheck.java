@@ -5,7 +5,7 @@ import dev.pinfold.http.json.JsonValue.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Judges what a running server says of its peers.
+/// Checks the peer status of a running server.
 final class PeerCheck {
 
   static final String SUBJECT = "peers";
@@ -13,15 +13,15 @@ final class PeerCheck {
 
   private PeerCheck() {}
 
-  /// @param answer to `GET /v1/peers`
+  /// @param answer the response to `GET /v1/peers`
   static List<Finding> judge(JsonValue answer) {
     List<JsonValue> peers = answer.asObject().required("peers").asElements();
     if (peers.isEmpty()) {
       return List.of(
           Finding.warning(
               SUBJECT,
-              "there is none, so nothing is pinned",
-              "run `pinfold agent` beside each IPFS daemon"));
+              "no peers are registered, so nothing can be pinned",
+              "run `pinfold agent` next to each IPFS daemon"));
     }
     List<Finding> findings = new ArrayList<>();
     for (JsonValue peer : peers) {
@@ -32,10 +32,10 @@ final class PeerCheck {
     }
     int wrong = findings.size();
     List<Finding> shown = new ArrayList<>(findings.subList(0, Math.min(wrong, SHOWN_MAX)));
-    String summary = peers.size() - wrong + " of " + peers.size() + " are well";
+    String summary = peers.size() - wrong + " of " + peers.size() + " are healthy";
     shown.add(
         wrong > SHOWN_MAX
-            ? Finding.warning(SUBJECT, summary, "`pinfold peer ls` shows the others")
+            ? Finding.warning(SUBJECT, summary, "run `pinfold peer ls` to see the remaining peers")
             : Finding.ok(SUBJECT, summary));
     return shown;
   }
@@ -47,28 +47,30 @@ final class PeerCheck {
     if (!peer.required("alive").asBool()) {
       return Finding.warning(
           subject,
-          "it is down: last heartbeat at " + peer.required("seen").asText(),
-          "see whether its agent runs and reaches this server; if it is gone for good: pinfold"
-              + " peer rm "
+          "down; last heartbeat at " + peer.required("seen").asText(),
+          "check that its agent is running and can reach this server; to remove the peer"
+              + " permanently, run: pinfold peer rm "
               + id);
     }
     JsonObject ipfs = peer.required("ipfs").asObject();
     if (!ipfs.required("up").asBool()) {
       return Finding.warning(
           subject,
-          "its IPFS daemon fails: " + visible(ipfs.required("error").asText()),
-          "see whether the daemon runs, and whether `pinfold agent --ipfs` names its RPC API");
+          "IPFS daemon error: " + visible(ipfs.required("error").asText()),
+          "check that the daemon is running and that `pinfold agent --ipfs` points to its RPC"
+              + " API");
     }
     long failed = peer.required("placements").asObject().required("pin_error").asLong();
     return failed > 0
         ? Finding.warning(
             subject,
             failed + " pins failed",
-            "`pinfold pin status CID` says why; `pinfold pin recover --all` tries all of them again")
-        : Finding.ok(subject, "it is well");
+            "run `pinfold pin status CID` for the cause, and `pinfold pin recover --all` to"
+                + " retry all failed pins")
+        : Finding.ok(subject, "healthy");
   }
 
-  /// Peers choose their names and errors, which must not steer a terminal.
+  /// Removes control characters, because peers supply their own names and error texts.
   private static String visible(String text) {
     return text.replaceAll("\\p{Cntrl}+", " ");
   }

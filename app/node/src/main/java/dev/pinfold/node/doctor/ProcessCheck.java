@@ -7,16 +7,16 @@ import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Checks the version of Java, and its limits on open files and memory.
+/// Checks the Java version, the open file limit and the memory settings.
 final class ProcessCheck {
 
   private static final int JAVA_NEEDED = 25;
   private static final long FILES_WANTED = 8_192;
 
-  /// What the `pinfold` script gives a server.
+  /// The default heap size that the `pinfold` script sets for a server.
   private static final long HEAP_DEFAULT = 512L << 20;
 
-  /// Large tables and how many memory tables each may have.
+  /// The number of large tables times the write buffers that each may have.
   private static final int WRITE_BUFFERS = 2 * 4;
 
   private ProcessCheck() {}
@@ -33,8 +33,8 @@ final class ProcessCheck {
     return findings;
   }
 
-  /// The heap that a server has. This process is another one: it shares the operator's options with
-  /// it, but not the default of the `pinfold` script.
+  /// Returns the heap size that a server would get. This process shares the operator's JVM options
+  /// with the server, but not the default of the `pinfold` script.
   private static long heap() {
     return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
             .anyMatch(option -> option.startsWith("-Xmx") || option.contains("MaxRAM"))
@@ -50,17 +50,19 @@ final class ProcessCheck {
 
   static Finding files(long limit) {
     return limit >= FILES_WANTED
-        ? Finding.ok("open files", limit + " are allowed")
+        ? Finding.ok("open files", "the limit is " + limit)
         : Finding.warning(
             "open files",
-            limit + " are allowed",
-            "allow " + FILES_WANTED + " or more: `ulimit -n`, or LimitNOFILE= of systemd");
+            "the limit is " + limit,
+            "raise the limit to at least "
+                + FILES_WANTED
+                + " with `ulimit -n` or systemd's LimitNOFILE=");
   }
 
   static Finding memory(MemoryConfig memory, long heap, long total) {
     long needed = heap + memory.blockCacheBytes() + WRITE_BUFFERS * memory.writeBufferBytes();
     String found =
-        "up to %d MiB of %d MiB may be used, %d MiB of them by the heap"
+        "may use up to %d MiB of %d MiB, including %d MiB of heap"
             .formatted(needed >> 20, total >> 20, heap >> 20);
     return needed <= total
         ? Finding.ok("memory", found)

@@ -11,15 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/// Asks a running server through its own API.
-///
-/// @param admin at which it listens
+/// Checks a running server through its admin API.
+/// @param admin the configuration of that API
 record RunningServer(HttpProbe probe, AdminConfig admin) {
 
-  /// Enough for as many peers as a server takes.
+  /// Large enough for the maximum number of peers.
   private static final JsonLimits LIMITS = new JsonLimits(64 << 20, 32, 1 << 18);
 
-  /// How its cluster, its peers, its backup and its feeds are.
+  /// Checks the server's cluster, peers, backup and feeds.
   List<Finding> examine(boolean replicated) {
     List<Finding> findings = new ArrayList<>();
     if (replicated) {
@@ -37,9 +36,8 @@ record RunningServer(HttpProbe probe, AdminConfig admin) {
     return findings;
   }
 
-  /// Adds what is found, and says whether the server answered.
-  ///
-  /// @param command that asks the same
+  /// Requests `path` and adds the findings. Returns whether the request succeeded.
+  /// @param command the equivalent command, for the advice
   private boolean ask(
       String path,
       String subject,
@@ -59,8 +57,13 @@ record RunningServer(HttpProbe probe, AdminConfig admin) {
         findings.add(
             Finding.warning(
                 subject,
-                "the running Pinfold does not take the token of admin.token-file",
-                "start it again if the file was changed, else correct admin.token-file"));
+                token == null
+                    ? "the running server requires a token, but admin.token-file is not set"
+                    : "the running server rejected the token in admin.token-file",
+                token == null
+                    ? "pass the server's configuration file with --config"
+                    : "if the file has changed, reload or restart the server; otherwise correct"
+                        + " admin.token-file"));
         return false;
       }
       reason = "status " + answer.status();
@@ -70,8 +73,8 @@ record RunningServer(HttpProbe probe, AdminConfig admin) {
     findings.add(
         Finding.warning(
             subject,
-            "the running Pinfold did not say (" + reason + ")",
-            "try `" + command + "`, and see its log"));
+            "cannot query the running server (" + reason + ")",
+            "run `" + command + "` and check the server log"));
     return false;
   }
 }

@@ -1,6 +1,5 @@
-/// Looks for what would keep a server from running well, before it is started or while it runs.
-///
-/// This package does not print, and does not change anything.
+/// The checks of `pinfold doctor`, which work both before a server starts and while it runs.
+/// This package prints nothing and changes nothing.
 @NullMarked
 package dev.pinfold.node.doctor;
 

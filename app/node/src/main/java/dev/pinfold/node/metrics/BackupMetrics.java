@@ -8,7 +8,7 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// The figures of the backup, as the server knows them: a scrape asks nothing of the archive.
+/// Backup metrics from the server's in-memory state. A scrape does not contact the archive.
 record BackupMetrics(BackupWork work, Archive archive) implements MultiCollector {
 
   @Override
@@ -16,29 +16,30 @@ record BackupMetrics(BackupWork work, Archive archive) implements MultiCollector
     Backups.Status status = work.status();
     Backups.Verified verified = status.verified();
     Archive.Traffic traffic = archive.traffic();
-    Figures figures = new Figures();
-    figures.gauges(
+    ScrapeBuilder scrape = new ScrapeBuilder();
+    scrape.gauges(
         "pinfold_backup_alert",
-        "1 while an alert of the backup is going on.",
+        "1 while the backup alert is firing, otherwise 0.",
         "alert",
         BackupWork.ALERTS.stream()
             .collect(
                 Collectors.toMap(name -> name, name -> status.alerts().containsKey(name) ? 1 : 0)));
-    figures.gauge(
+    scrape.gauge(
         "pinfold_backup_lag_seconds",
-        "For how long the archive may have lacked a change.",
+        "Upper bound on the age of the oldest change that is not yet archived, in seconds.",
         status.lag().toMillis() / 1e3);
-    figures.gauge(
+    scrape.gauge(
         "pinfold_backup_base_timestamp_seconds",
-        "The moment of the base that leads to the newest change; 0 if none does.",
+        "Unix time of the base backup needed to restore the latest change; 0 if no such base"
+            + " backup exists.",
         status.base() == null ? 0 : status.base().getEpochSecond());
-    figures.gauge(
+    scrape.gauge(
         "pinfold_backup_verified_timestamp_seconds",
-        "When a trial restore last passed; 0 if none has.",
+        "Unix time of the last successful test restore; 0 if none has succeeded.",
         verified == null ? 0 : verified.at().getEpochSecond());
-    figures.counters(
+    scrape.counters(
         "pinfold_backup_requests",
-        "Calls of the archive's target.",
+        "Requests to the backup storage, by kind.",
         "kind",
         Map.of(
             "write",
@@ -49,10 +50,10 @@ record BackupMetrics(BackupWork work, Archive archive) implements MultiCollector
             traffic.lists(),
             "delete",
             traffic.deletions()));
-    figures.counter(
+    scrape.counter(
         "pinfold_backup_written_bytes",
-        "Bytes that were sent to the archive.",
+        "Bytes written to the backup archive.",
         traffic.bytesWritten());
-    return figures.build();
+    return scrape.build();
   }
 }

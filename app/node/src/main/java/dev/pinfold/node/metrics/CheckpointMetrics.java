@@ -7,10 +7,8 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.Unit;
 import java.time.Instant;
 
-/// What is counted of checkpoints. What is known of those that there are is as of the last that was
-/// made: a scrape starts no process.
-///
-/// Safe for use by many threads.
+/// Checkpoint metrics. Gauges are updated after each checkpoint, so a scrape starts no process.
+/// Thread-safe.
 public final class CheckpointMetrics {
 
   private static final double[] SECONDS = {
@@ -31,59 +29,64 @@ public final class CheckpointMetrics {
     ended =
         Counter.builder()
             .name("pinfold_checkpoints_total")
-            .help("Checkpoints that were begun, by how that ended.")
+            .help("Checkpoint attempts, by outcome.")
             .labelNames("outcome")
             .withoutExemplars()
             .register(registry);
-    // Counters that are there from the first scrape on can be watched for their first step.
+    // Initialize the counters so that alerts can detect their first increment.
     ended.initLabelValues(MADE);
     ended.initLabelValues(FAILED);
     destroyed =
         Counter.builder()
             .name("pinfold_checkpoints_destroyed_total")
-            .help("Checkpoints that retention has destroyed.")
+            .help("Checkpoints destroyed by the retention policy.")
             .withoutExemplars()
             .register(registry);
     seconds =
         Histogram.builder()
             .name("pinfold_checkpoint_seconds")
-            .help("How long making a checkpoint took. Commits wait for a part of it.")
+            .help("Time to create a checkpoint, in seconds. Commits are blocked for part of it.")
             .unit(Unit.SECONDS)
             .classicOnly()
             .classicUpperBounds(SECONDS)
             .withoutExemplars()
             .register(registry);
     newest =
-        gauge(registry, "pinfold_checkpoint_newest_timestamp_seconds", "When the newest was made.");
+        gauge(
+            registry,
+            "pinfold_checkpoint_newest_timestamp_seconds",
+            "Unix time of the latest checkpoint.");
     sequence =
-        gauge(registry, "pinfold_checkpoint_newest_sequence", "The last commit in the newest.");
-    kept = gauge(registry, "pinfold_checkpoints_kept", "How many there are.");
-    bytes = gauge(registry, "pinfold_snapshot_bytes", "Bytes that only snapshots hold.");
+        gauge(
+            registry,
+            "pinfold_checkpoint_newest_sequence",
+            "Number of the last commit in the latest checkpoint.");
+    kept = gauge(registry, "pinfold_checkpoints_kept", "Number of retained checkpoints.");
+    bytes = gauge(registry, "pinfold_snapshot_bytes", "Bytes used only by snapshots.");
   }
 
   private static Gauge gauge(PrometheusRegistry registry, String name, String help) {
     return Gauge.builder().name(name).help(help).withoutExemplars().register(registry);
   }
 
-  /// One was made.
+  /// Records a successful checkpoint.
   public void made(long nanos) {
     ended.labelValues(MADE).inc();
     seconds.observe(nanos / 1e9);
   }
 
-  /// One was not made.
+  /// Records a failed checkpoint.
   public void failed() {
     ended.labelValues(FAILED).inc();
   }
 
-  /// Retention has destroyed some.
+  /// Records checkpoints destroyed by the retention policy.
   public void destroyed(int count) {
     destroyed.inc(count);
   }
 
-  /// What there is now.
-  ///
-  /// @param heldBytes that only snapshots hold
+  /// Updates the gauges.
+  /// @param heldBytes the bytes used only by snapshots
   public void known(Instant newestTime, long newestSequence, int count, long heldBytes) {
     newest.set((double) newestTime.getEpochSecond());
     sequence.set((double) newestSequence);

@@ -13,9 +13,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/// What is counted of a database that is asked in CQL.
-///
-/// Safe for use by many threads.
+/// Metrics of the ScyllaDB or Cassandra session.
+/// Thread-safe.
 public final class CqlMetrics implements Observer, MultiCollector {
 
   private static final double[] SECONDS = {
@@ -27,13 +26,13 @@ public final class CqlMetrics implements Observer, MultiCollector {
   private final Counter retries;
   private final Counter speculations;
 
-  /// @param health asked at each scrape; it must not block
+  /// @param health called on each scrape; must not block
   CqlMetrics(PrometheusRegistry registry, Supplier<Health> health) {
     this.health = health;
     statements =
         Histogram.builder()
             .name("pinfold_cql_statement_seconds")
-            .help("How long statements took, with all attempts and waits.")
+            .help("CQL statement latency in seconds, including retries and queueing.")
             .unit(Unit.SECONDS)
             .labelNames("operation", "table", "outcome")
             .classicOnly()
@@ -43,18 +42,18 @@ public final class CqlMetrics implements Observer, MultiCollector {
     retries =
         Counter.builder()
             .name("pinfold_cql_retries_total")
-            .help("How often a statement was sent again because it had failed.")
+            .help("CQL statements retried after a failure.")
             .labelNames("operation")
             .withoutExemplars()
             .register(registry);
     speculations =
         Counter.builder()
             .name("pinfold_cql_speculations_total")
-            .help("How often another node was asked because the first was slow.")
+            .help("Speculative executions started because the first CQL node was slow.")
             .labelNames("operation")
             .withoutExemplars()
             .register(registry);
-    // Counters that are there from the first scrape on can be watched for their first step.
+    // Initialize the counters so that alerts can detect their first increment.
     for (Operation operation : Operation.values()) {
       retries.initLabelValues(word(operation));
       speculations.initLabelValues(word(operation));
@@ -82,20 +81,20 @@ public final class CqlMetrics implements Observer, MultiCollector {
   @Override
   public MetricSnapshots collect() {
     Health now = health.get();
-    Figures figures = new Figures();
-    figures.gauge("pinfold_cql_in_flight", "Statements under way.", now.inFlight());
-    figures.gauge(
+    ScrapeBuilder scrape = new ScrapeBuilder();
+    scrape.gauge("pinfold_cql_in_flight", "CQL statements in flight.", now.inFlight());
+    scrape.gauge(
         "pinfold_cql_waiting",
-        "Statements that wait because too many are under way.",
+        "CQL statements queued because the in-flight limit is reached.",
         now.waiting());
-    figures.gauge("pinfold_cql_prepared", "Statements that are prepared.", now.prepared());
-    figures.gauge(
+    scrape.gauge("pinfold_cql_prepared", "Number of prepared CQL statements.", now.prepared());
+    scrape.gauge(
         "pinfold_cql_breaker_open",
-        "Whether nothing is sent because the database did not answer.",
+        "1 while the circuit breaker is open because the CQL database is not responding.",
         now.breakerOpen() ? 1 : 0);
-    figures.untyped(
+    scrape.untyped(
         "pinfold_cql_breaker_openings",
-        "How often that began, since the start.",
+        "Times the CQL circuit breaker has opened since startup.",
         now.breakerOpenings());
     Map<String, Integer> up = new TreeMap<>();
     Map<String, Integer> connections = new TreeMap<>();
@@ -105,9 +104,12 @@ public final class CqlMetrics implements Observer, MultiCollector {
         connections.put(node.address(), node.connections());
       }
     }
-    figures.gauges(
-        "pinfold_cql_node_up", "Whether a node of the local data centre answers.", "node", up);
-    figures.gauges("pinfold_cql_connections", "Open connections to a node.", "node", connections);
-    return figures.build();
+    scrape.gauges(
+        "pinfold_cql_node_up",
+        "1 if the CQL node in the local data centre is up, otherwise 0.",
+        "node",
+        up);
+    scrape.gauges("pinfold_cql_connections", "Open connections per CQL node.", "node", connections);
+    return scrape.build();
   }
 }

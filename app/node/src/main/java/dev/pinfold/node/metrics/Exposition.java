@@ -1,6 +1,6 @@
 package dev.pinfold.node.metrics;
 
-/// All figures at one moment, in a form that was asked for.
+/// The result of one scrape, in the requested exposition format.
 public final class Exposition {
 
   private final String contentType;
@@ -11,12 +11,12 @@ public final class Exposition {
     this.bytes = bytes.clone();
   }
 
-  /// What to say in the `Content-Type` header.
+  /// Returns the value of the `Content-Type` header.
   public String contentType() {
     return contentType;
   }
 
-  /// The body. A copy.
+  /// Returns a copy of the body.
   public byte[] bytes() {
     return bytes.clone();
   }

@@ -13,12 +13,12 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// The figures of the feeds, as the server knows them: a scrape asks no sink.
+/// Feed metrics from the server's in-memory state. A scrape does not contact any sink.
 record FeedMetrics(Feeds feeds, Clock clock) implements MultiCollector {
   @Override
   public MetricSnapshots collect() {
     long now = clock.millis();
-    Figures figures = new Figures();
+    ScrapeBuilder scrape = new ScrapeBuilder();
     Map<List<String>, Integer> alerts = new HashMap<>();
     for (Feed feed : feeds.all()) {
       Set<String> on = feed.status().alerts(feed.plan(), now).keySet();
@@ -26,36 +26,40 @@ record FeedMetrics(Feeds feeds, Clock clock) implements MultiCollector {
           alert -> alerts.put(List.of(feed.plan().name(), alert), on.contains(alert) ? 1 : 0));
     }
     if (alerts.isEmpty()) {
-      return figures.build();
+      return scrape.build();
     }
-    figures.gauges(
+    scrape.gauges(
         "pinfold_feed_alert",
-        "1 while an alert of a feed is going on.",
+        "1 while the feed alert is firing, otherwise 0.",
         List.of("feed", "alert"),
         alerts);
-    figures.gauges(
+    scrape.gauges(
         "pinfold_feed_lag_seconds",
-        "For how long a sink may have lacked a change.",
+        "Upper bound on the age of the oldest change that the sink has not received, in"
+            + " seconds.",
         "feed",
         each(status -> status.lag(now).toSeconds()));
-    figures.gauges(
-        "pinfold_feed_refused_rows", "Rows that are set aside.", "feed", each(FeedStatus::refused));
-    figures.gauges(
+    scrape.gauges(
+        "pinfold_feed_refused_rows",
+        "Rows that the sink rejected and that are dead-lettered.",
+        "feed",
+        each(FeedStatus::refused));
+    scrape.gauges(
         "pinfold_feed_checked_timestamp_seconds",
-        "When all rows were last compared or copied; 0 if never.",
+        "Unix time of the last full comparison or copy of the feed; 0 if never.",
         "feed",
         each(status -> status.checked() / 1_000));
-    figures.counters(
+    scrape.counters(
         "pinfold_feed_rows",
-        "Rows that were written or removed.",
+        "Rows written to or deleted from the sink.",
         "feed",
         each(FeedStatus::carried));
-    figures.counters(
+    scrape.counters(
         "pinfold_feed_failures",
-        "Steps that failed, and are tried again.",
+        "Failed feed steps. Each is retried.",
         "feed",
         each(FeedStatus::failures));
-    return figures.build();
+    return scrape.build();
   }
 
   private Map<String, Long> each(Function<FeedStatus, Long> figure) {

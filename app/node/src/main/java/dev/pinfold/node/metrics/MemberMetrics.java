@@ -8,51 +8,53 @@ import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// The figures of a member of a cluster. A scrape asks no other member.
+/// Metrics of a cluster member. A scrape does not contact other members.
 record MemberMetrics(Supplier<ClusterStatus> cluster) implements MultiCollector {
 
   @Override
   public MetricSnapshots collect() {
     ClusterStatus status = cluster.get();
     Map<String, String> alerts = status.alerts();
-    Figures figures = new Figures();
-    figures.gauges(
+    ScrapeBuilder scrape = new ScrapeBuilder();
+    scrape.gauges(
         "pinfold_member_alert",
-        "1 while an alert of the cluster is going on.",
+        "1 while the cluster alert is firing, otherwise 0.",
         "alert",
         ClusterStatus.ALERTS.stream()
             .collect(Collectors.toMap(name -> name, name -> alerts.containsKey(name) ? 1 : 0)));
-    figures.gauges(
+    scrape.gauges(
         "pinfold_member_up",
-        "1 for each member that leads or follows, as this one sees it.",
+        "1 if this member sees the labelled member as leader or follower, otherwise 0.",
         "member",
         status.members().stream()
             .collect(Collectors.toMap(ClusterStatus.Seen::name, member -> member.isIn() ? 1 : 0)));
-    figures.gauge(
+    scrape.gauge(
         "pinfold_member_leads",
-        "1 while this member leads.",
+        "1 while this member is the leader, otherwise 0.",
         status.self().state() == Report.State.LEADER ? 1 : 0);
-    figures.counter(
+    scrape.counter(
         "pinfold_member_checkpoint_bytes",
-        "Bytes of checkpoints that this member was sent.",
+        "Checkpoint bytes received by this member.",
         status.checkpointBytes());
     Report.Progress progress = status.self().progress();
     if (progress != null) {
-      figures.gauge(
-          "pinfold_member_term", "The term of Raft: it grows with each election.", progress.term());
-      figures.gauge(
+      scrape.gauge(
+          "pinfold_member_term",
+          "Current Raft term. It increases with each election.",
+          progress.term());
+      scrape.gauge(
           "pinfold_member_lag_commits",
-          "Commits that another member has, and this one not yet.",
+          "Replication lag of this member, in commits.",
           status.lag(progress));
-      figures.gauge(
-          "pinfold_member_log_bytes", "What its log takes on the disk.", progress.logBytes());
+      scrape.gauge("pinfold_member_log_bytes", "Raft log size in bytes.", progress.logBytes());
     }
     if (status.staleness() != null) {
-      figures.gauge(
+      scrape.gauge(
           "pinfold_member_staleness_seconds",
-          "How old the oldest change may be that it lacks.",
+          "Upper bound on the age of the oldest change that this member has not applied, in"
+              + " seconds.",
           status.staleness().toMillis() / 1e3);
     }
-    return figures.build();
+    return scrape.build();
   }
 }

@@ -24,10 +24,8 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A pin store that notes how long its operations take, what becomes of them, and whether writes
-/// reach the disk.
-///
-/// As safe for use by many threads as the store that it passes everything on to.
+/// A [PinStore] decorator that records latencies, outcomes and the last write failure.
+/// Thread-safe if the underlying store is.
 public final class MeteredPinStore implements PinStore {
 
   private final PinStore store;
@@ -35,7 +33,7 @@ public final class MeteredPinStore implements PinStore {
   private final SlowOperations slow;
   private volatile @Nullable Problem writeFailure;
 
-  /// @param slowFrom from when on an operation is logged as slow; zero for never
+  /// @param slowFrom the threshold for logging slow operations; zero disables the log
   public MeteredPinStore(PinStore store, StoreMetrics metrics, Duration slowFrom) {
     this.store = store;
     this.metrics = metrics;
@@ -49,7 +47,7 @@ public final class MeteredPinStore implements PinStore {
     slow.operation(operation, outcome, nanos, now);
   }
 
-  /// Why the last write may not have reached the disk; null if it did.
+  /// Returns why the last write may not be durable, or null if it succeeded.
   public @Nullable Problem writeFailure() {
     return writeFailure;
   }
@@ -95,9 +93,8 @@ public final class MeteredPinStore implements PinStore {
     }
   }
 
-  /// Notes what became of each command.
-  ///
-  /// @return what became of all together: the worst
+  /// Records the outcome of each command.
+  /// @return the worst outcome in the batch
   private String note(List<Submission> batch, List<Outcome> outcomes) {
     boolean refused = false;
     boolean unknown = false;
@@ -116,7 +113,7 @@ public final class MeteredPinStore implements PinStore {
       }
     }
     if (!unknown) {
-      // Refusals write nothing, so only what was done shows that writing works again.
+      // Rejected commands write nothing, so only a completed one proves that writes work again.
       if (writeFailure != null && outcomes.stream().anyMatch(Outcome.Done.class::isInstance)) {
         writeFailure = null;
       }
@@ -228,7 +225,7 @@ public final class MeteredPinStore implements PinStore {
     return timed("changes", () -> store.changes(after, max));
   }
 
-  // What follows costs a look-up or two, and the scrape itself asks for it.
+  // These calls are cheap and a scrape makes them, so they are not metered.
 
   @Override
   public long lastChange() {

@@ -36,16 +36,15 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// All figures of this process.
-///
-/// Safe for use by many threads.
+/// The Prometheus registry of this process.
+/// Thread-safe.
 public final class NodeMetrics {
 
   private static final double[] SECONDS = {
     0.001, 0.002_5, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 10, 60
   };
 
-  /// Clients may send any word as a method; each other one would make figures of its own.
+  /// Other methods share one label value, because clients could otherwise create unlimited series.
   private static final Set<String> METHODS =
       Set.of("GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS");
 
@@ -60,7 +59,9 @@ public final class NodeMetrics {
     requests =
         Histogram.builder()
             .name("pinfold_http_request_seconds")
-            .help("How long requests took, from their head to the last byte of their answer.")
+            .help(
+                "HTTP request latency in seconds, from the request headers to the last response"
+                    + " byte.")
             .unit(Unit.SECONDS)
             .labelNames("api", "method", "route", "status")
             .classicOnly()
@@ -70,7 +71,7 @@ public final class NodeMetrics {
     bytesSent =
         Counter.builder()
             .name("pinfold_http_sent_bytes_total")
-            .help("Bytes of answers, without their heads.")
+            .help("HTTP response body bytes sent.")
             .unit(Unit.BYTES)
             .labelNames("api")
             .withoutExemplars()
@@ -78,27 +79,25 @@ public final class NodeMetrics {
     JvmMetrics.builder().register(registry);
   }
 
-  /// Where a [MeteredPinStore] notes what it does.
+  /// Returns the metrics that a [MeteredPinStore] records.
   public StoreMetrics store() {
     return store;
   }
 
-  /// Where a database that is asked in CQL notes what it does.
-  ///
-  /// @param health asked at each scrape; it must not block
+  /// Registers the CQL metrics.
+  /// @param health called on each scrape; must not block
   public CqlMetrics cql(Supplier<Health> health) {
     return new CqlMetrics(registry, health);
   }
 
-  /// Where the making of checkpoints is noted.
+  /// Registers the checkpoint metrics.
   public CheckpointMetrics checkpoints() {
     return new CheckpointMetrics(registry);
   }
 
-  /// Where the figures of volumes and replicas are from now on.
-  ///
-  /// @param found asked at each scrape; null before the first round of watching
-  /// @param replicas asked at each scrape
+  /// Registers the metrics of ZFS volumes and their replicas.
+  /// @param found called on each scrape; returns null before the first measurement
+  /// @param replicas called on each scrape
   public VolumeMetrics volumes(
       Supplier<Watcher.@Nullable Found> found,
       Supplier<List<ReplicaStatus>> replicas,
@@ -106,89 +105,86 @@ public final class NodeMetrics {
     return new VolumeMetrics(registry, found, replicas, clock);
   }
 
-  /// From now on a scrape has the figures of the backup.
-  ///
-  /// @return what ends that
+  /// Registers the backup metrics.
+  /// @return an action that unregisters them
   public Runnable backup(BackupWork work, Archive archive) {
     return offer("backup", new BackupMetrics(work, archive));
   }
 
-  /// From now on a scrape tells which levels answer reads.
-  ///
-  /// @return what ends that
+  /// Registers the cache metrics.
+  /// @return an action that unregisters them
   public Runnable caches(Channel channel, SharedCache owners, SharedCache pins) {
     return offer(
         "caches",
         () -> {
-          Figures figures = new Figures();
+          ScrapeBuilder figures = new ScrapeBuilder();
           figures.gauge(
               "pinfold_cache_usable",
-              "1 while all servers are heard through Redis.",
+              "1 while cache invalidations from all servers arrive through Redis, otherwise"
+                  + " 0.",
               channel.isWhole() ? 1 : 0);
           figures.counters(
               "pinfold_cache_owner_reads",
-              "Reads of owners and tokens, by who answered.",
+              "Reads of owners and tokens, by the cache level that served them.",
               "level",
               owners.reads());
           figures.counters(
               "pinfold_cache_pin_reads",
-              "Reads of pins and requests, by who answered.",
+              "Reads of pins and pin requests, by the cache level that served them.",
               "level",
               pins.reads());
           return figures.build();
         });
   }
 
-  /// From now on a scrape tells of purges.
-  ///
-  /// @return what ends that
+  /// Registers the HTTP cache purge metrics.
+  /// @return an action that unregisters them
   public Runnable purges(Purger purger) {
     return offer(
         "purges",
         () -> {
-          Figures figures = new Figures();
+          ScrapeBuilder figures = new ScrapeBuilder();
           figures.counter(
               "pinfold_cache_purge_failures",
-              "Purges that the HTTP cache did not take.",
+              "Failed purge requests to the HTTP cache.",
               purger.failures());
           return figures.build();
         });
   }
 
-  /// From now on a scrape tells of the feeds.
-  ///
-  /// @return what ends that
+  /// Registers the feed metrics.
+  /// @return an action that unregisters them
   public Runnable feeds(Feeds feeds, Clock clock) {
     return offer("feeds", new FeedMetrics(feeds, clock));
   }
 
-  /// From now on a scrape tells whether unpins are held back.
-  ///
-  /// @return what ends that
+  /// Registers the gauge that shows whether unpinning is suspended.
+  /// @return an action that unregisters it
   public Runnable restores(RestoreMark mark) {
     return offer(
         "restores",
         () -> {
-          Figures figures = new Figures();
+          ScrapeBuilder figures = new ScrapeBuilder();
           figures.gauge(
               "pinfold_unpins_held",
-              "1 while no peer unpins anything, after a restore.",
+              "1 while unpinning is suspended after a restore, otherwise 0.",
               mark.holdsUnpins() ? 1 : 0);
           return figures.build();
         });
   }
 
-  /// From now on a scrape has the figures of the shards.
+  /// Registers the shard metrics.
   public void shards(Supplier<ShardNode.Status> status) {
     registry.register(new ShardMetrics(status));
   }
 
-  /// From now on a scrape has the figures of the cluster.
+  /// Registers the cluster member metrics.
   public void members(Supplier<ClusterStatus> status) {
     registry.register(new MemberMetrics(status));
   }
 
-  /// Puts figures in the place of those of an earlier tenure, which may end later.
+  /// Registers a collector and replaces that of an earlier leader term, which may still be shutting
+  /// down.
   private synchronized Runnable offer(String subject, MultiCollector figures) {
     withdraw(subject, offered.get(subject));
     offered.put(subject, figures);
@@ -202,25 +198,22 @@ public final class NodeMetrics {
     }
   }
 
-  /// A request is over.
-  ///
-  /// @param route the pattern that it matched, one of few; empty if it matched none
+  /// Records a completed request.
+  /// @param route the matched route pattern; empty if no route matched
   public void request(String api, String method, String route, int status, long nanos, long bytes) {
     String known = METHODS.contains(method) ? method : "other";
     requests.labelValues(api, known, route, Integer.toString(status)).observe(nanos / 1e9);
     bytesSent.labelValues(api).inc(bytes);
   }
 
-  /// From now on a scrape asks these, too.
-  ///
-  /// @return what ends that, before they are closed
+  /// Registers the metrics of pins, peers, owners and store migration.
+  /// @return an action that unregisters them; run it before closing the arguments
   public Runnable watch(PinStore pins, Peers peers, Owners owners, Mover mover) {
-    return offer("pins", new PinFigures(pins, peers, owners, mover, store));
+    return offer("pins", new PinMetrics(pins, peers, owners, mover, store));
   }
 
-  /// All figures as they are now.
-  ///
-  /// @param accept the value of the `Accept` header; null if there was none
+  /// Collects and encodes all metrics.
+  /// @param accept the value of the `Accept` header; null if absent
   public synchronized Exposition scrape(@Nullable String accept) {
     ExpositionFormatWriter writer = formats.findWriter(accept);
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();

@@ -10,32 +10,40 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// The figures of a node of shards. A scrape asks no other node.
+/// Metrics of a shard node. A scrape does not contact other nodes.
 record ShardMetrics(Supplier<ShardNode.Status> node) implements MultiCollector {
   @Override
   public MetricSnapshots collect() {
     ShardNode.Status status = node.get();
-    Figures figures = new Figures();
-    figures.gauges(
+    ScrapeBuilder scrape = new ScrapeBuilder();
+    scrape.gauges(
         "pinfold_shards_alert",
-        "1 while an alert of the shards is going on.",
+        "1 while the shard alert is firing, otherwise 0.",
         "alert",
         Overview.ALERTS.stream()
             .collect(
                 Collectors.toMap(name -> name, name -> status.alerts().containsKey(name) ? 1 : 0)));
-    figures.gauge("pinfold_shards_epoch", "Of this node's map.", status.epoch());
-    figures.gauge("pinfold_shards_shards", "That have slots.", status.shards());
-    figures.gauge("pinfold_shards_transfers", "Splits and merges under way.", status.transfers());
-    figures.gauge("pinfold_shards_copies", "On this node.", status.copies());
-    figures.gauge("pinfold_shards_used_bytes", "What those take on the disk.", status.bytes());
-    figures.gauge("pinfold_shards_capacity_bytes", "What they may take.", status.capacity());
-    figures.gauge(
+    scrape.gauge("pinfold_shards_epoch", "Epoch of the shard map on this node.", status.epoch());
+    scrape.gauge("pinfold_shards_shards", "Number of shards that own slots.", status.shards());
+    scrape.gauge(
+        "pinfold_shards_transfers", "Shard splits and merges in progress.", status.transfers());
+    scrape.gauge(
+        "pinfold_shards_copies", "Number of shard replicas on this node.", status.copies());
+    scrape.gauge(
+        "pinfold_shards_used_bytes",
+        "Disk space used by the shard replicas on this node, in bytes.",
+        status.bytes());
+    scrape.gauge(
+        "pinfold_shards_capacity_bytes",
+        "Disk space that shard replicas may use on this node, in bytes.",
+        status.capacity());
+    scrape.gauge(
         "pinfold_shards_pressure",
-        "From 0 while this node has room to 1 when it is full.",
+        "Disk pressure on this node, from 0 (enough free space) to 1 (full).",
         status.pressure());
-    figures.counters(
+    scrape.counters(
         "pinfold_shards_transactions",
-        "Transactions on the shards that this node has led, by how they ended.",
+        "Transactions on the shards that this node has led, by outcome.",
         "end",
         Map.of(
             "alone",
@@ -46,20 +54,26 @@ record ShardMetrics(Supplier<ShardNode.Status> node) implements MultiCollector {
             status.tally().orphaned.sum(),
             "gave_way",
             status.tally().gaveWay.sum()));
-    figures.counter(
+    scrape.counter(
         "pinfold_shards_slowed_writes",
-        "Writes that have waited, as a node is nearly full.",
+        "Writes that were throttled because a node is nearly full.",
         status.tally().slowed.sum());
-    figures.gauges(
+    scrape.gauges(
         "pinfold_shard_bytes",
-        "Of each shard that this node leads.",
+        "Size of each shard that this node leads, in bytes.",
         "shard",
         byShard(status, Load::allBytes));
-    figures.gauges(
-        "pinfold_shard_requests_per_second", "Likewise.", "shard", byShard(status, Load::rate));
-    figures.gauges(
-        "pinfold_shard_growth_bytes_per_day", "Likewise.", "shard", byShard(status, Load::growth));
-    return figures.build();
+    scrape.gauges(
+        "pinfold_shard_requests_per_second",
+        "Requests per second for each shard that this node leads.",
+        "shard",
+        byShard(status, Load::rate));
+    scrape.gauges(
+        "pinfold_shard_growth_bytes_per_day",
+        "Growth of each shard that this node leads, in bytes per day.",
+        "shard",
+        byShard(status, Load::growth));
+    return scrape.build();
   }
 
   private static Map<String, Number> byShard(

@@ -6,10 +6,9 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Logs operations of the pin store that take long, whichever store it is: of each kind at most a
-/// line in ten seconds, which tells of all since the one before.
-///
-/// Safe for use by many threads.
+/// Logs slow operations of any pin store. For each kind of operation it writes at most one line
+/// every ten seconds, which summarizes all slow calls since the previous line.
+/// Thread-safe.
 final class SlowOperations {
 
   private static final Logger LOG = LoggerFactory.getLogger(SlowOperations.class);
@@ -18,7 +17,7 @@ final class SlowOperations {
   private final long thresholdNanos;
   private final Map<String, Kind> kinds = new HashMap<>();
 
-  /// What was slow since the last line.
+  /// The slow calls of one operation since its last log line.
   private static final class Kind {
     private boolean told;
     private long toldAt;
@@ -26,15 +25,14 @@ final class SlowOperations {
     private long longest;
   }
 
-  /// @param threshold from when on an operation is slow; none is if it is zero
+  /// @param threshold the latency at which an operation counts as slow; zero disables the log
   SlowOperations(Duration threshold) {
     this.thresholdNanos = threshold.isZero() ? Long.MAX_VALUE : threshold.toNanos();
   }
 
-  /// An operation is over.
-  ///
-  /// @param nanos how long it took
-  /// @param now of a clock in nanoseconds
+  /// Records a completed operation.
+  /// @param nanos its latency
+  /// @param now the value of a monotonic clock, in nanoseconds
   void operation(String operation, String outcome, long nanos, long now) {
     if (nanos >= thresholdNanos) {
       slow(operation, outcome, nanos, now);
@@ -51,7 +49,7 @@ final class SlowOperations {
           .addKeyValue("outcome", outcome)
           .addKeyValue("count", kind.count)
           .addKeyValue("longest_millis", kind.longest / 1_000_000)
-          .log("the pin store is slow");
+          .log("slow pin store operation");
       kind.told = true;
       kind.toldAt = now;
       kind.count = 0;

@@ -8,9 +8,8 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.Unit;
 import java.util.concurrent.atomic.LongAdder;
 
-/// What is counted of a pin store as it is used.
-///
-/// Safe for use by many threads.
+/// Latency and outcome metrics of a pin store.
+/// Thread-safe.
 public final class StoreMetrics {
 
   private static final double[] SECONDS = {
@@ -26,7 +25,7 @@ public final class StoreMetrics {
     operations =
         Histogram.builder()
             .name("pinfold_store_operation_seconds")
-            .help("How long operations of the pin store took.")
+            .help("Pin store operation latency in seconds.")
             .unit(Unit.SECONDS)
             .labelNames("operation", "outcome")
             .classicOnly()
@@ -36,18 +35,18 @@ public final class StoreMetrics {
     commands =
         Counter.builder()
             .name("pinfold_commands_total")
-            .help("Commands that the pin store was given, by what became of them.")
+            .help("Commands submitted to the pin store, by outcome.")
             .labelNames("command", "outcome")
             .withoutExemplars()
             .register(registry);
   }
 
-  /// An operation is over.
+  /// Records a completed operation.
   void operation(String operation, String outcome, long nanos) {
     operations.labelValues(operation, outcome).observe(nanos / 1e9);
   }
 
-  /// A command is over.
+  /// Records the outcome of a command.
   void command(Command command, Outcome outcome) {
     commands.labelValues(word(command), word(outcome)).inc();
     if (command instanceof Command.Acknowledge acknowledge
@@ -61,17 +60,17 @@ public final class StoreMetrics {
     }
   }
 
-  /// How often a peer has begun to pin something.
+  /// Returns the number of pin attempts that peers have started.
   long pinsBegun() {
     return pinsBegun.sum();
   }
 
-  /// How often a peer has failed to pin something.
+  /// Returns the number of pin attempts that have failed.
   long pinsFailed() {
     return pinsFailed.sum();
   }
 
-  /// The name of a kind of command.
+  /// Returns the label value for a command.
   static String word(Command command) {
     return switch (command) {
       case Command.Want _ -> "want";

@@ -27,10 +27,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The figures of pools, datasets and replicas. Those of pools and datasets are as of the last
-/// round of watching, whose time is one of them: a scrape starts no process.
-///
-/// Safe for use by many threads.
+/// Metrics of ZFS pools, datasets and replicas. Pool and dataset values come from the last periodic
+/// measurement, whose time is also exported, so a scrape starts no process.
+/// Thread-safe.
 public final class VolumeMetrics implements MultiCollector {
 
   private static final String POOL = "pool";
@@ -42,8 +41,8 @@ public final class VolumeMetrics implements MultiCollector {
   private final Supplier<List<ReplicaStatus>> replicas;
   private final InstantSource clock;
 
-  /// @param found asked at each scrape; null before the first round
-  /// @param replicas asked at each scrape
+  /// @param found called on each scrape; returns null before the first measurement
+  /// @param replicas called on each scrape
   VolumeMetrics(
       PrometheusRegistry registry,
       Supplier<Watcher.@Nullable Found> found,
@@ -57,136 +56,149 @@ public final class VolumeMetrics implements MultiCollector {
 
   @Override
   public MetricSnapshots collect() {
-    Figures figures = new Figures();
-    replicas(figures);
+    ScrapeBuilder scrape = new ScrapeBuilder();
+    replicas(scrape);
     Watcher.Found last = found.get();
     if (last != null) {
       Measurement measured = last.measurement();
-      figures.gauge(
+      scrape.gauge(
           "pinfold_volumes_measured_timestamp_seconds",
-          "When the figures of volumes were measured.",
+          "Unix time of the last volume measurement.",
           measured.at().getEpochSecond());
-      figures.gauge(
+      scrape.gauge(
           "pinfold_volumes_measuring_seconds",
-          "How long that took.",
+          "Duration of the last volume measurement, in seconds.",
           measured.took().toMillis() / MILLIS);
-      pools(measured.pools(), figures);
-      datasets(measured, figures);
-      calls(measured.io(), figures);
-      cache(measured.arc(), figures);
-      alerts(last.alerts(), figures);
+      pools(measured.pools(), scrape);
+      datasets(measured, scrape);
+      calls(measured.io(), scrape);
+      cache(measured.arc(), scrape);
+      alerts(last.alerts(), scrape);
     }
-    return figures.build();
+    return scrape.build();
   }
 
-  private static void pools(Map<String, PoolMeasure> pools, Figures figures) {
+  private static void pools(Map<String, PoolMeasure> pools, ScrapeBuilder scrape) {
     part(
-        pools, "size_bytes", "Bytes of all devices.", PoolMeasure::space, PoolSpace::size, figures);
+        pools,
+        "size_bytes",
+        "Total size of the pool's devices, in bytes.",
+        PoolMeasure::space,
+        PoolSpace::size,
+        scrape);
     part(
         pools,
         "allocated_bytes",
-        "Bytes of them in use.",
+        "Allocated space on the pool's devices, in bytes.",
         PoolMeasure::space,
         PoolSpace::allocated,
-        figures);
+        scrape);
     part(
         pools,
         "used_bytes",
-        "Bytes that datasets use.",
+        "Pool space used by datasets, in bytes.",
         PoolMeasure::space,
         PoolSpace::used,
-        figures);
+        scrape);
     part(
         pools,
         "available_bytes",
-        "Bytes that datasets can still take.",
+        "Pool space available to datasets, in bytes.",
         PoolMeasure::space,
         PoolSpace::available,
-        figures);
+        scrape);
     part(
         pools,
         "fragmentation_ratio",
-        "How fragmented the free space is, 0 to 1.",
+        "Fragmentation of the pool's free space, from 0 to 1.",
         PoolMeasure::space,
         one -> one.fragmentation().isPresent() ? one.fragmentation().getAsDouble() : null,
-        figures);
+        scrape);
     part(
         pools,
         "dedup_ratio",
-        "1 if no block is shared.",
+        "Deduplication ratio of the pool; 1 if no block is shared.",
         PoolMeasure::space,
         PoolSpace::dedupRatio,
-        figures);
+        scrape);
     pools(
         pools,
         "health",
-        "0 for ONLINE, 1 for DEGRADED, 2 for what is worse.",
+        "Pool health: 0 for ONLINE, 1 for DEGRADED, 2 for any worse state.",
         one ->
             switch (one.status().health()) {
               case "ONLINE" -> 0;
               case "DEGRADED" -> 1;
               default -> 2;
             },
-        figures);
+        scrape);
     pools(
         pools,
         "suspended",
-        "Whether it waits for its devices.",
+        "1 if the pool has suspended I/O and is waiting for its devices, otherwise 0.",
         one -> one.status().isSuspended() ? 1 : 0,
-        figures);
+        scrape);
     pools(
         pools,
         "errors",
-        "Errors of its devices since they were cleared.",
+        "Device errors in the pool since they were last cleared.",
         one -> one.status().errors(),
-        figures);
+        scrape);
     pools(
         pools,
         "damaged_files",
-        "Files that cannot be read.",
+        "Files in the pool with permanent data errors.",
         one -> one.space() == null ? null : one.status().dataErrors(),
-        figures);
+        scrape);
     pools(
         pools,
         "scan_timestamp_seconds",
-        "When the last scrub or resilvering ended, or began if it has not ended.",
+        "Unix time at which the last scrub or resilver ended, or started if it is still"
+            + " running.",
         one -> {
           Instant at = one.status().scan().at();
           return at == null ? null : at.getEpochSecond();
         },
-        figures);
+        scrape);
     part(
         pools,
         "reads",
-        "Reads a second, when it was measured.",
+        "Pool read operations per second at the last measurement.",
         PoolMeasure::io,
         PoolIo::reads,
-        figures);
+        scrape);
     part(
         pools,
         "writes",
-        "Writes a second, when it was measured.",
+        "Pool write operations per second at the last measurement.",
         PoolMeasure::io,
         PoolIo::writes,
-        figures);
-    latency(pools, "read", Latencies::reads, figures);
-    latency(pools, "write", Latencies::writes, figures);
-    part(pools, "read_bytes", "Bytes read a second.", PoolMeasure::io, PoolIo::bytesRead, figures);
+        scrape);
+    latency(pools, "read", Latencies::reads, scrape);
+    latency(pools, "write", Latencies::writes, scrape);
+    part(
+        pools,
+        "read_bytes",
+        "Bytes read from the pool per second at the last measurement.",
+        PoolMeasure::io,
+        PoolIo::bytesRead,
+        scrape);
     part(
         pools,
         "written_bytes",
-        "Bytes written a second.",
+        "Bytes written to the pool per second at the last measurement.",
         PoolMeasure::io,
         PoolIo::bytesWritten,
-        figures);
+        scrape);
   }
 
-  /// How long most requests to a pool's devices took since it was imported, at most twice too long.
+  /// Adds device latency quantiles since the pool was imported. They may be up to twice the true
+  /// value.
   private static void latency(
       Map<String, PoolMeasure> pools,
       String kind,
       BiFunction<Latencies, Double, OptionalLong> within,
-      Figures figures) {
+      ScrapeBuilder scrape) {
     Map<List<String>, Number> values = new HashMap<>();
     for (double part : new double[] {0.5, 0.99}) {
       pools.forEach(
@@ -198,21 +210,21 @@ public final class VolumeMetrics implements MultiCollector {
                           values.put(
                               List.of(pool, Double.toString(part)), nanos / (double) NANOS)));
     }
-    figures.gauges(
+    scrape.gauges(
         "pinfold_zfs_pool_" + kind + "_latency_seconds",
-        "Within which time so many of the requests to its devices ended, since it was imported.",
+        "Quantiles of device latency since the pool was imported, in seconds.",
         List.of(POOL, "quantile"),
         values);
   }
 
-  /// A figure of a part that is missing where it could not be measured.
+  /// Adds a pool gauge, omitting pools for which that part could not be measured.
   private static <T> void part(
       Map<String, PoolMeasure> pools,
       String name,
       String help,
       Function<PoolMeasure, @Nullable T> part,
       Function<T, @Nullable Number> figure,
-      Figures figures) {
+      ScrapeBuilder scrape) {
     pools(
         pools,
         name,
@@ -221,7 +233,7 @@ public final class VolumeMetrics implements MultiCollector {
           T there = part.apply(one);
           return there == null ? null : figure.apply(there);
         },
-        figures);
+        scrape);
   }
 
   private static void pools(
@@ -229,7 +241,7 @@ public final class VolumeMetrics implements MultiCollector {
       String name,
       String help,
       Function<PoolMeasure, @Nullable Number> figure,
-      Figures figures) {
+      ScrapeBuilder scrape) {
     Map<String, Number> values = new TreeMap<>();
     pools.forEach(
         (pool, measured) -> {
@@ -238,35 +250,40 @@ public final class VolumeMetrics implements MultiCollector {
             values.put(pool, value);
           }
         });
-    figures.gauges("pinfold_zfs_pool_" + name, help, POOL, values);
+    scrape.gauges("pinfold_zfs_pool_" + name, help, POOL, values);
   }
 
-  private static void datasets(Measurement measured, Figures figures) {
+  private static void datasets(Measurement measured, ScrapeBuilder scrape) {
     datasets(
         measured,
         "used_bytes",
-        "Bytes with snapshots and children.",
+        "Space used by the dataset, including snapshots and children, in bytes.",
         DatasetMeasure::used,
-        figures);
+        scrape);
     datasets(
         measured,
         "available_bytes",
-        "Bytes that it can still take.",
+        "Space available to the dataset, in bytes.",
         DatasetMeasure::available,
-        figures);
-    datasets(measured, "quota_bytes", "0 for none.", DatasetMeasure::quota, figures);
+        scrape);
+    datasets(
+        measured,
+        "quota_bytes",
+        "Dataset quota in bytes; 0 if no quota is set.",
+        DatasetMeasure::quota,
+        scrape);
     datasets(
         measured,
         "compression_ratio",
-        "How many times smaller it is stored.",
+        "Compression ratio of the dataset.",
         DatasetMeasure::compressRatio,
-        figures);
+        scrape);
     datasets(
         measured,
         "snapshot_bytes",
-        "Bytes that only its snapshots hold.",
+        "Space used only by the dataset's snapshots, in bytes.",
         DatasetMeasure::usedBySnapshots,
-        figures);
+        scrape);
   }
 
   private static void datasets(
@@ -274,14 +291,14 @@ public final class VolumeMetrics implements MultiCollector {
       String name,
       String help,
       Function<DatasetMeasure, Number> figure,
-      Figures figures) {
+      ScrapeBuilder scrape) {
     Map<String, Number> values = new TreeMap<>();
     measured.datasets().forEach((dataset, one) -> values.put(dataset.text(), figure.apply(one)));
-    figures.gauges("pinfold_zfs_dataset_" + name, help, DATASET, values);
+    scrape.gauges("pinfold_zfs_dataset_" + name, help, DATASET, values);
   }
 
-  /// Calls of programs on a dataset, as counts since it was mounted.
-  private static void calls(Map<DatasetName, DatasetIo> calls, Figures figures) {
+  /// Adds each dataset's I/O counts since it was mounted.
+  private static void calls(Map<DatasetName, DatasetIo> calls, ScrapeBuilder scrape) {
     Map<List<String>, Number> count = new HashMap<>();
     Map<List<String>, Number> bytes = new HashMap<>();
     calls.forEach(
@@ -292,43 +309,44 @@ public final class VolumeMetrics implements MultiCollector {
           bytes.put(List.of(dataset.text(), "write"), io.bytesWritten());
         });
     List<String> labels = List.of(DATASET, "kind");
-    figures.gauges(
+    scrape.gauges(
         "pinfold_zfs_dataset_calls",
-        "Reads and writes of programs since it was mounted.",
+        "Read and write calls on the dataset since it was mounted.",
         labels,
         count);
-    figures.gauges(
+    scrape.gauges(
         "pinfold_zfs_dataset_call_bytes",
-        "Bytes that programs read and wrote since it was mounted.",
+        "Bytes read from and written to the dataset since it was mounted.",
         labels,
         bytes);
   }
 
-  /// As two counts: a ratio of them since the kernel started would say nothing of now.
-  private static void cache(@Nullable ArcStats arc, Figures figures) {
+  /// Exports ARC hits and misses separately, because a ratio since boot would hide current
+  /// behaviour.
+  private static void cache(@Nullable ArcStats arc, ScrapeBuilder scrape) {
     if (arc == null) {
       return;
     }
-    figures.untyped(
+    scrape.untyped(
         "pinfold_zfs_cache_reads",
-        "Reads that the cache answered, and those that it did not, since the kernel started.",
+        "ZFS ARC hits and misses since boot.",
         "outcome",
         new TreeMap<>(Map.of("hit", arc.hits(), "miss", arc.misses())));
-    figures.gauge("pinfold_zfs_cache_bytes", "Bytes of the cache.", arc.size());
+    scrape.gauge("pinfold_zfs_cache_bytes", "ZFS ARC size in bytes.", arc.size());
   }
 
-  private static void alerts(List<Alert> alerts, Figures figures) {
-    figures.gauge("pinfold_volumes_alerts_firing", "Alerts that are going on.", alerts.size());
+  private static void alerts(List<Alert> alerts, ScrapeBuilder scrape) {
+    scrape.gauge("pinfold_volumes_alerts_firing", "Number of firing volume alerts.", alerts.size());
     Map<List<String>, Number> firing = new HashMap<>();
     alerts.forEach(alert -> firing.put(List.of(alert.rule(), alert.subject()), 1));
-    figures.gauges(
+    scrape.gauges(
         "pinfold_volumes_alert",
-        "1 for each alert that is going on.",
+        "1 for each firing volume alert.",
         List.of("rule", "subject"),
         firing);
   }
 
-  private void replicas(Figures figures) {
+  private void replicas(ScrapeBuilder scrape) {
     Instant now = clock.instant();
     Map<List<String>, Number> lags = new HashMap<>();
     Map<List<String>, Number> failures = new HashMap<>();
@@ -338,12 +356,16 @@ public final class VolumeMetrics implements MultiCollector {
       failures.put(labels, one.failures());
     }
     List<String> names = List.of("replica", "shard");
-    figures.gauges(
+    scrape.gauges(
         "pinfold_replication_lag_seconds",
-        "Since when commits would be lost if the source were; missing while nothing was sent.",
+        "Age of the data on the ZFS replica, in seconds. Newer commits would be lost with the"
+            + " source. Absent until the first send.",
         names,
         lags);
-    figures.gauges(
-        "pinfold_replication_failures", "How often in a row sending failed.", names, failures);
+    scrape.gauges(
+        "pinfold_replication_failures",
+        "Consecutive failed sends to the ZFS replica.",
+        names,
+        failures);
   }
 }

@@ -1,6 +1,5 @@
-/// Figures for Prometheus: what is counted as it happens, and what is asked for at a scrape.
-///
-/// This package does not listen: whoever serves the figures asks for them as bytes.
+/// Prometheus metrics, either recorded as events happen or collected on each scrape.
+/// This package only encodes the metrics. The admin API serves them.
 @NullMarked
 package dev.pinfold.node.metrics;
 

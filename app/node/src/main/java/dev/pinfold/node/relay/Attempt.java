@@ -13,22 +13,23 @@ import java.util.List;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// One try of a request in a tenure of this member. Nothing of its answer leaves before it is known
-/// to be valid; one that is not is withheld, so that the request can go elsewhere.
+/// One attempt to serve a request locally, in this member's current role. The response is sent only
+/// once it is known to be valid. Otherwise it is withheld so that the request can be retried
+/// elsewhere.
 final class Attempt implements Transport {
 
   private final Transport client;
-  private final KeptBody.Reader body;
+  private final ReplayableBody.Reader body;
   private final @Nullable String operation;
   private final Tenure tenure;
   private final IntPredicate valid;
   private final List<Runnable> headers = new ArrayList<>();
   private volatile boolean withheld;
 
-  /// @param valid says by the status whether an answer may leave
+  /// @param valid decides from the status whether the response may be sent
   Attempt(
       Transport client,
-      KeptBody.Reader body,
+      ReplayableBody.Reader body,
       @Nullable String operation,
       Tenure tenure,
       IntPredicate valid) {
@@ -39,22 +40,22 @@ final class Attempt implements Transport {
     this.valid = valid;
   }
 
-  Fate run(Api api) {
+  AttemptResult run(Api api) {
     if (!tenure.enter()) {
-      return Fate.UNTOUCHED;
+      return AttemptResult.UNTOUCHED;
     }
     try {
       api.handle(this);
     } finally {
       tenure.leave();
     }
-    return withheld ? Fate.UNKNOWN : Fate.ANSWERED;
+    return withheld ? AttemptResult.UNKNOWN : AttemptResult.ANSWERED;
   }
 
-  /// What ends a handler without a word in the log.
+  /// Returns the exception that ends a handler without logging.
   static ProblemException gone() {
     return new ProblemException(
-        Problem.of(Problem.Kind.CANCELLED, CLIENT_GONE, "The client has gone."));
+        Problem.of(Problem.Kind.CANCELLED, CLIENT_GONE, "The client disconnected."));
   }
 
   private void release(int status) {
@@ -124,7 +125,7 @@ final class Attempt implements Transport {
     return operation;
   }
 
-  // ---- as the client's
+  // ---- delegated to the client's transport
 
   @Override
   public String method() {

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// A request that another member has taken, as the leader sees it.
+/// The leader's view of a request that another member forwarded.
 final class ForwardedRequest implements Transport {
 
   private final Link link;

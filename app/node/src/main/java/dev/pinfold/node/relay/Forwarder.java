@@ -15,21 +15,21 @@ import java.util.List;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import org.jspecify.annotations.Nullable;
 
-/// Gives requests to another member that leads, and its answers to their clients.
-///
-/// Safe for use by many threads.
+/// Forwards requests to a remote leader and copies its responses to the clients.
+/// Thread-safe.
 final class Forwarder {
 
-  /// For so long the leader keeps a link that carries nothing. It is used for half of that.
+  /// The leader closes a link after this idle time. A link is reused only within half of it.
   static final Duration IDLE = Duration.ofSeconds(10);
 
-  /// A body of up to so many bytes goes with its request. A longer one is not read before the
-  /// leader asks for it.
+  /// A body up to this size is sent with its request. A larger one is read only when the leader
+  /// asks for it.
   private static final int SHORT_BODY = 16 << 10;
 
   private static final Duration LOOK = Duration.ofMillis(100);
 
-  /// Looks for which an answer is awaited when another member leads, and when none does.
+  /// How many polls to keep waiting for a response after the leader has changed, and while there is
+  /// no leader.
   private static final int LOOKS_SUCCEEDED = 3;
 
   private static final int LOOKS_LEADERLESS = 30;
@@ -49,13 +49,13 @@ final class Forwarder {
     stoppedAt = System.nanoTime();
   }
 
-  /// Whether the time is over that requests have when their member stops.
+  /// Returns whether the shutdown grace period for requests has elapsed.
   boolean hasStopped() {
     Long at = stoppedAt;
     return at != null && System.nanoTime() - at > LOOK.toNanos() * LOOKS_LEADERLESS;
   }
 
-  Fate forward(Call call, Member.Leader leader) {
+  AttemptResult forward(Call call, Member.Leader leader) {
     Transport client = call.client();
     boolean whole =
         client.header("Transfer-Encoding") == null && client.contentLength() <= SHORT_BODY;
@@ -68,7 +68,7 @@ final class Forwarder {
       if (client.begun() || !e.problem().code().equals(Link.BROKEN)) {
         throw e;
       }
-      return link.wasNeverConnected() ? Fate.UNTOUCHED : Fate.UNKNOWN;
+      return link.wasNeverConnected() ? AttemptResult.UNTOUCHED : AttemptResult.UNKNOWN;
     } finally {
       if (whole && client.ended()) {
         idle.addFirst(new Idle(link, leader, System.nanoTime()));
@@ -94,7 +94,7 @@ final class Forwarder {
     Transport client = call.client();
     ByteBuffer body = ByteBuffer.allocate(whole ? (int) Math.max(0, client.contentLength()) : 0);
     if (whole) {
-      KeptBody.Reader reader = call.body().reader();
+      ReplayableBody.Reader reader = call.body().reader();
       long deadline = deadline(client);
       for (ByteBuffer part = reader.read(deadline); part != null; part = reader.read(deadline)) {
         body.put(part);
@@ -128,14 +128,14 @@ final class Forwarder {
     return System.nanoTime() + client.readTimeout().toNanos();
   }
 
-  private Fate passAnswer(Call call, Link link, Member.Leader leader) {
+  private AttemptResult passAnswer(Call call, Link link, Member.Leader leader) {
     Transport client = call.client();
     while (!client.ended()) {
       Frame frame = next(call, link, leader);
       byte[] content = frame.content();
       switch (frame.kind()) {
         case Frame.UNTOUCHED -> {
-          return Fate.UNTOUCHED;
+          return AttemptResult.UNTOUCHED;
         }
         case Frame.FAILED -> throw frame.json(Failure.class).raise();
         case Frame.SEND_BODY -> Thread.startVirtualThread(() -> sendBody(call, link));
@@ -146,13 +146,14 @@ final class Forwarder {
         }
         case Frame.DATA -> client.write(content, 0, content.length);
         case Frame.END -> client.end(content, 0, content.length, frame.json(String.class));
-        default -> throw new IllegalStateException("there is no frame of kind " + frame.kind());
+        default -> throw new IllegalStateException("unknown frame kind " + frame.kind());
       }
     }
-    return Fate.ANSWERED;
+    return AttemptResult.ANSWERED;
   }
 
-  /// Waits for as long as that member leads: one that stands still or is cut off closes nothing.
+  /// Waits for the next frame while `leader` remains the leader. A stalled or partitioned leader
+  /// never closes the link.
   private Frame next(Call call, Link link, Member.Leader leader) {
     for (int doubts = 0; ; ) {
       byte[] frame = link.poll(LOOK);
@@ -182,7 +183,7 @@ final class Forwarder {
   }
 
   private static void sendBody(Call call, Link link) {
-    KeptBody.Reader reader = call.body().reader();
+    ReplayableBody.Reader reader = call.body().reader();
     try {
       byte[] frame;
       do {
@@ -190,12 +191,12 @@ final class Forwarder {
         link.send(frame);
       } while (frame[0] == Frame.DATA);
     } catch (ProblemException _) {
-      // The client has gone, or the link has ended: the thread of the request learns of it so.
+      // The client disconnected or the link broke. Closing the link notifies the request thread.
       link.close();
     }
   }
 
-  private static byte[] nextOfBody(KeptBody.Reader reader, long deadline) {
+  private static byte[] nextOfBody(ReplayableBody.Reader reader, long deadline) {
     try {
       ByteBuffer part = reader.read(deadline);
       return part == null ? Frame.of(Frame.BODY_END, null) : Frame.of(Frame.DATA, null, part);

@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A frame of a request that is forwarded. After a whole answer to a request whose body came with
-/// it, the link may carry the next.
+/// A wire frame of a forwarded request. A link can be reused after a complete response to a request
+/// whose body fit in the first frame.
 ///
 /// ```
 /// kind:1 length:4 JSON content
 /// ```
 record Frame(byte[] bytes) {
 
-  // To the leader. The letters are on the wire.
+  // Sent to the leader. The letters are part of the wire format.
 
   /// A [Request], and its body if that is short.
   static final byte REQUEST = 'Q';
@@ -25,38 +25,37 @@ record Frame(byte[] bytes) {
 
   // In both directions.
 
-  /// The body cannot be read, or the request not be taken: a [dev.pinfold.http.Failure].
+  /// A [dev.pinfold.http.Failure]: the body cannot be read or the request is rejected.
   static final byte FAILED = 'F';
 
-  /// A part of the body, or of the answer.
+  /// A chunk of the request or response body.
   static final byte DATA = 'D';
 
-  // From it.
+  // Sent by the leader.
 
   static final byte UNTOUCHED = 'U';
   static final byte SEND_BODY = 'S';
 
-  /// A [Head], and all of the answer.
+  /// A [Head] and the complete response body.
   static final byte ANSWER = 'A';
 
-  /// A [Head]; parts follow.
+  /// A [Head], followed by data frames.
   static final byte BEGIN = 'B';
 
-  /// The end of the parts, with the value of the trailer.
+  /// The last chunk, with the trailer value.
   static final byte END = 'E';
 
-  /// A few frames wait in memory for each client that reads slowly.
+  /// Kept small because a few frames are buffered for each slow client.
   static final int CONTENT_MAX = 16 << 10;
 
   private static final int HEAD = 1 + Integer.BYTES;
   private static final byte[] NOTHING = {};
 
   /// The head of a request.
-  ///
-  /// @param term in which alone it may be done: a leader that stood still finds it much later
-  /// @param open whether the API that took it asks for no credentials
-  /// @param headers names and values in turn
-  /// @param whole whether all of its body is in the frame
+  /// @param term the only term in which it may run, because a stalled leader may read it much later
+  /// @param open whether the receiving API needs no authentication
+  /// @param headers alternating names and values
+  /// @param whole whether the frame contains the complete body
   record Request(
       String api,
       long term,
@@ -72,7 +71,7 @@ record Frame(byte[] bytes) {
       long length,
       boolean whole) {}
 
-  /// The head of an answer.
+  /// The head of a response.
   record Head(int status, Map<String, List<String>> headers, @Nullable String trailer) {}
 
   static byte[] of(byte kind, @Nullable Object json) {

@@ -19,23 +19,22 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// Finds who answers a request: the leader, here or elsewhere, or this follower where the client
-/// allows that.
-///
-/// Safe for use by many threads.
+/// Routes each request to the leader, local or remote, or serves it on this follower if the client
+/// allows stale reads.
+/// Thread-safe.
 public final class Relay {
 
-  /// The header by which a client allows an answer that lacks the changes of so long a time.
+  /// The header that allows a follower read and sets its maximum staleness.
   private static final String MAX_STALENESS = "Max-Staleness";
 
   private static final Duration STALENESS_MAX = Duration.ofDays(1);
 
-  /// For so long a request waits for a leader.
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  /// The maximum time that a request waits for a leader.
+  private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration PAUSE = Duration.ofMillis(40);
 
-  /// The APIs of a tenure, by name.
+  /// The APIs of one member role, by name.
   public record Desk<T extends Tenure>(T tenure, Map<String, Api> apis) {}
 
   private final String name;
@@ -47,7 +46,7 @@ public final class Relay {
   private volatile @Nullable Desk<Leadership> leading;
   private volatile @Nullable Desk<Readership> reading;
 
-  /// @param name of this member
+  /// @param name this member's name
   public Relay(String name, Member member) {
     this.name = name;
     this.member = member;
@@ -62,27 +61,26 @@ public final class Relay {
     reading = desk;
   }
 
-  /// From now on no request waits long for the leader: agents ask for work for a minute.
+  /// Starts the shutdown grace period, so that agents' one-minute long polls do not delay shutdown.
   public void stop() {
     forwarder.stop();
   }
 
-  /// Has a request answered that an API of this member has taken.
-  ///
-  /// @throws FailureException 503 `no_leader` if nothing of it was done, `outcome_unknown` if that
-  ///     is not known
+  /// Serves or forwards a request that this member received.
+  /// @throws FailureException 503 with `no_leader` if the request had no effect, or with
+  ///     `outcome_unknown` if it may have had one
   public void relay(Api api, Transport client) {
-    Manner manner = Manner.of(api.name(), client.method(), client.rawPath());
+    ForwardingPolicy policy = ForwardingPolicy.of(api.name(), client.method(), client.rawPath());
     String operation =
-        manner == Manner.OPERATION
+        policy == ForwardingPolicy.OPERATION
             ? operationPrefix + Long.toString(operations.incrementAndGet(), 36)
             : null;
-    Call call = new Call(api, client, new KeptBody(client), operation);
+    Call call = new Call(api, client, new ReplayableBody(client), operation);
     Duration staleness = staleness(client);
-    if (manner != Manner.FOLLOWER
+    if (policy != ForwardingPolicy.FOLLOWER
         || staleness == null
-        || follow(call, staleness) != Fate.ANSWERED) {
-      persist(call, manner);
+        || follow(call, staleness) != AttemptResult.ANSWERED) {
+      persist(call, policy);
     }
   }
 
@@ -91,19 +89,21 @@ public final class Relay {
     Duration staleness = text == null ? null : DurationText.parse(text);
     if (text != null && (staleness == null || staleness.compareTo(STALENESS_MAX) > 0)) {
       throw Failure.of(
-              400, "invalid_staleness", MAX_STALENESS + " is a time such as 5s or 2m, up to a day.")
+              400,
+              "invalid_staleness",
+              MAX_STALENESS + " must be a duration such as 5s or 2m, and at most one day.")
           .with("found", text)
           .raise();
     }
     return staleness;
   }
 
-  private Fate follow(Call call, Duration staleness) {
+  private AttemptResult follow(Call call, Duration staleness) {
     Desk<Readership> desk = reading;
     if (desk == null || !desk.tenure().isCurrent(System.nanoTime() - staleness.toNanos())) {
-      return Fate.UNTOUCHED;
+      return AttemptResult.UNTOUCHED;
     }
-    // The leader may know a token that is new, and may read what is damaged here.
+    // Fall back to the leader on 401 and 5xx: it may know a new token or have undamaged data.
     return new Attempt(
             call.client(),
             call.body().reader(),
@@ -113,20 +113,23 @@ public final class Relay {
         .run(Objects.requireNonNull(desk.apis().get(call.api().name())));
   }
 
-  private void persist(Call call, Manner manner) {
+  private void persist(Call call, ForwardingPolicy policy) {
     long start = System.nanoTime();
-    Fate fate = attempt(call, manner);
-    if (fate == Fate.ANSWERED) {
+    AttemptResult result = attempt(call, policy);
+    if (result == AttemptResult.ANSWERED) {
       return;
     }
-    long deadline = System.nanoTime() + patience(call.client()).toNanos();
+    long deadline = System.nanoTime() + leaderTimeout(call.client()).toNanos();
     boolean changed = false;
-    while (fate != Fate.ANSWERED) {
-      changed |= fate == Fate.UNKNOWN && (manner == Manner.ONCE || manner == Manner.OPERATION);
+    while (result != AttemptResult.ANSWERED) {
+      changed |=
+          result == AttemptResult.UNKNOWN
+              && (policy == ForwardingPolicy.ONCE || policy == ForwardingPolicy.OPERATION);
       LockSupport.parkNanos(PAUSE.toNanos());
       long now = System.nanoTime();
       boolean findable =
-          manner == Manner.OPERATION && now - start < Operation.RELAYED_KEPT.toNanos() / 2;
+          policy == ForwardingPolicy.OPERATION
+              && now - start < Operation.RELAYED_KEPT.toNanos() / 2;
       if (now - deadline > 0
           || forwarder.hasStopped()
           || !call.body().isWhole()
@@ -135,55 +138,57 @@ public final class Relay {
             ? unknown()
             : unavailable(
                 "no_leader",
-                "No member of the cluster leads that this one reaches. Nothing was changed.");
+                "This member cannot reach a cluster leader. Nothing was changed; retry later.");
       }
-      fate = attempt(call, manner);
+      result = attempt(call, policy);
     }
   }
 
-  private static Duration patience(Transport client) {
+  private static Duration leaderTimeout(Transport client) {
     Duration given = Api.timeGiven(client);
-    return given != null && given.compareTo(PATIENCE) < 0 ? given : PATIENCE;
+    return given != null && given.compareTo(LEADER_TIMEOUT) < 0 ? given : LEADER_TIMEOUT;
   }
 
   static FailureException unknown() {
     return unavailable(
         "outcome_unknown",
-        "The leader of the cluster went before it had answered. A change may have been made, or not.");
+        "The cluster leader was lost before it responded. The change may or may not have been"
+            + " applied.");
   }
 
   private static FailureException unavailable(String code, String message) {
     return Failure.of(503, code, message).header("Retry-After", "1").raise();
   }
 
-  /// What can be tried only once is not spent on a leader that has gone already.
-  private Fate attempt(Call call, Manner manner) {
+  /// Runs one attempt. For a request that cannot be retried, first confirms that the leader is
+  /// current.
+  private AttemptResult attempt(Call call, ForwardingPolicy policy) {
     Desk<Leadership> desk = leading;
     if (desk != null && !desk.tenure().hasEnded()) {
-      return manner == Manner.ONCE && !desk.tenure().isCurrent(System.nanoTime())
-          ? Fate.UNTOUCHED
+      return policy == ForwardingPolicy.ONCE && !desk.tenure().isCurrent(System.nanoTime())
+          ? AttemptResult.UNTOUCHED
           : lead(desk, call.api().name(), call.client(), call.body().reader(), call.operation());
     }
     Member.Leader leader = member.leader();
     return leader == null
             || leader.name().equals(name)
-            || (manner == Manner.ONCE && !member.stillLeads(leader))
-        ? Fate.UNTOUCHED
+            || (policy == ForwardingPolicy.ONCE && !member.stillLeads(leader))
+        ? AttemptResult.UNTOUCHED
         : forwarder.forward(call, leader);
   }
 
-  private static Fate lead(
+  private static AttemptResult lead(
       Desk<Leadership> desk,
       String api,
       Transport client,
-      KeptBody.Reader body,
+      ReplayableBody.Reader body,
       @Nullable String operation) {
     long start = System.nanoTime();
     return new Attempt(client, body, operation, desk.tenure(), _ -> desk.tenure().isCurrent(start))
         .run(Objects.requireNonNull(desk.apis().get(api)));
   }
 
-  /// Answers the requests that another member forwards on a link.
+  /// Serves the requests that another member forwards over a link.
   public void answer(Link link) {
     ForwardedRequest request;
     do {
@@ -197,9 +202,9 @@ public final class Relay {
         link.send(
             Frame.of(
                 Frame.FAILED,
-                unlike(api == null ? "does not offer" : "asks for no credentials on")));
+                unlike(api == null ? "does not serve" : "requires no authentication on")));
       } else if (lead(desk, head.api(), request, request::read, head.operation())
-          == Fate.UNTOUCHED) {
+          == AttemptResult.UNTOUCHED) {
         link.send(Frame.of(Frame.UNTOUCHED, null));
       }
     } while (request.ended() && request.head().whole());
@@ -213,6 +218,6 @@ public final class Relay {
             + name
             + " "
             + how
-            + " this API: all members need the same APIs and credentials.");
+            + " this API. Configure the same APIs and credentials on all members.");
   }
 }

@@ -1,5 +1,5 @@
-/// Brings a request from the member that took it to the one that answers it, and again where a
-/// leader went before it had answered.
+/// Forwards requests from the member that received them to the leader, and retries them after a
+/// failover.
 @NullMarked
 package dev.pinfold.node.relay;
 

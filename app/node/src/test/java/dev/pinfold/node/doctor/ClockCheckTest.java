@@ -59,7 +59,7 @@ class ClockCheckTest {
   @Test
   void believesAClockThatGoesEvenly() {
     assertEquals(
-        List.of("OK it says " + NOW + " and goes evenly"),
+        List.of("OK system clock is stable (" + NOW + ")"),
         examine(
             NOW,
             Duration.ofMillis(20),
@@ -70,17 +70,18 @@ class ClockCheckTest {
   @Test
   void findsClocksThatAreWrong() {
     assertEquals(
-        List.of("FAILED it says 1970-01-01T00:00:00Z"), examine(Instant.EPOCH, Duration.ZERO));
+        List.of("FAILED system time 1970-01-01T00:00:00Z is implausible"),
+        examine(Instant.EPOCH, Duration.ZERO));
     assertEquals(
-        List.of("WARNING it went 700 ms while 200 ms passed"),
+        List.of("WARNING system clock jumped: it advanced 700 ms in 200 ms"),
         examine(NOW, Duration.ofMillis(500)));
     assertEquals(
-        List.of("WARNING it went -800 ms while 200 ms passed"),
+        List.of("WARNING system clock jumped: it advanced -800 ms in 200 ms"),
         examine(NOW, Duration.ofSeconds(-1)));
     assertEquals(
         List.of(
-            "WARNING it is 10 seconds ahead of that of one",
-            "WARNING it is 10 seconds behind that of another"),
+            "WARNING system clock is 10 seconds ahead of the clock of one",
+            "WARNING system clock is 10 seconds behind the clock of another"),
         examine(
             NOW,
             Duration.ZERO,

@@ -114,13 +114,13 @@ class DoctorTest {
     assertFound(
         Status.OK,
         "configuration",
-        "there is no file; defaults are used, overridden by PINFOLD_DATA, lease",
+        "no configuration file; using defaults, overridden by PINFOLD_DATA, lease",
         doctor.examine(null, environment, Map.of("lease", "1m")));
     Path file = Files.writeString(directory.resolve("pinfold.yaml"), "lease: 1m\n");
     assertFound(
         Status.OK,
         "configuration",
-        "has no mistakes, overridden by PINFOLD_DATA",
+        "is valid, overridden by PINFOLD_DATA",
         doctor.examine(file, environment, Map.of()));
   }
 
@@ -128,9 +128,9 @@ class DoctorTest {
   void findsNothingToDoWhereAllIsWell() {
     List<Finding> findings = examine(Map.of());
     assertFound(Status.OK, "listener cluster", "is free", findings);
-    assertFound(Status.OK, "data directory", "is not there; it can be made in", findings);
-    assertFound(Status.OK, "IPFS daemon", "none is configured", findings);
-    assertFound(Status.OK, "clock", "goes evenly", findings);
+    assertFound(Status.OK, "data directory", "does not exist and can be created in", findings);
+    assertFound(Status.OK, "IPFS daemon", "not configured", findings);
+    assertFound(Status.OK, "clock", "is stable", findings);
     assertFound(Status.OK, "Java", "25", findings);
     assertTrue(findings.stream().noneMatch(f -> f.status() == Status.FAILED), findings::toString);
   }
@@ -139,14 +139,17 @@ class DoctorTest {
   void tellsAPinfoldFromAnotherProgram() throws IOException {
     Map<String, String> taken = Map.of("admin.listen", served());
     assertFound(
-        Status.FAILED, "listener admin", "another program uses " + served(), examine(taken));
+        Status.FAILED,
+        "listener admin",
+        "another program is listening on " + served(),
+        examine(taken));
     answer("GET", "/health/live", 200);
-    assertFound(Status.OK, "listener admin", "a Pinfold serves " + served(), examine(taken));
+    assertFound(Status.OK, "listener admin", "Pinfold is listening on " + served(), examine(taken));
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       assertFound(
           Status.FAILED,
           "listener admin",
-          "another program uses",
+          "another program is listening on",
           examine(Map.of("admin.listen", "127.0.0.1:" + silent.getLocalPort())));
     }
   }
@@ -156,12 +159,12 @@ class DoctorTest {
     assertFound(
         Status.FAILED,
         "listener pinning",
-        "is no address of this machine",
+        "is not an address of this machine",
         examine(Map.of("pinning.listen", "192.0.2.1:9097")));
     assertFound(
         Status.FAILED,
         "listener pinning",
-        "there is no address for the name pins.invalid",
+        "cannot resolve the host name pins.invalid",
         examine(Map.of("pinning.listen", "pins.invalid:9097")));
     assertFound(
         Status.WARNING,
@@ -175,13 +178,9 @@ class DoctorTest {
     Path token = Files.writeString(directory.resolve("token"), "secret");
     Map<String, String> named = Map.of("admin.token-file", token.toString());
     Files.setPosixFilePermissions(token, PosixFilePermissions.fromString("rw-r--r--"));
-    assertFound(
-        Status.WARNING,
-        "file rights",
-        "every user of this machine can read " + token,
-        examine(named));
+    assertFound(Status.WARNING, "file permissions", token + " is world-readable", examine(named));
     Files.setPosixFilePermissions(token, PosixFilePermissions.fromString("rw-r-----"));
-    assertTrue(examine(named).stream().noneMatch(f -> f.subject().equals("file rights")));
+    assertTrue(examine(named).stream().noneMatch(f -> f.subject().equals("file permissions")));
   }
 
   @Test
@@ -190,7 +189,7 @@ class DoctorTest {
     assertFound(
         Status.FAILED,
         "data directory",
-        "is no directory",
+        "is not a directory",
         examine(Map.of("data", file.resolve("data").toString())));
   }
 
@@ -217,7 +216,7 @@ class DoctorTest {
       assertFound(
           Status.OK,
           "data directory",
-          "the running Pinfold has the database open",
+          "the running server has the database open",
           DataCheck.examine(config.data(), config.databaseDirectory(), true));
     } finally {
       holder.destroy();
@@ -256,17 +255,17 @@ class DoctorTest {
             "admin.listen", served(),
             "admin.tls.certificate-file", certificate.toString(),
             "admin.tls.key-file", certificate.toString());
-    assertFound(Status.OK, "listener admin", "a Pinfold serves", examine(tls));
+    assertFound(Status.OK, "listener admin", "Pinfold is listening on", examine(tls));
     assertFound(Status.OK, "certificate admin", "is valid until", examine(tls));
     Clock later = Clock.offset(Clock.systemUTC(), Duration.ofDays(20));
     assertFound(
-        Status.WARNING, "certificate admin", " only", new Doctor(later).examine(config(tls)));
+        Status.WARNING,
+        "certificate admin",
+        "expires soon",
+        new Doctor(later).examine(config(tls)));
     Clock tooLate = Clock.offset(Clock.systemUTC(), Duration.ofDays(31));
     assertFound(
-        Status.FAILED,
-        "certificate admin",
-        "was valid until",
-        new Doctor(tooLate).examine(config(tls)));
+        Status.FAILED, "certificate admin", "expired at", new Doctor(tooLate).examine(config(tls)));
     Files.writeString(certificate, "nonsense");
     assertFound(Status.FAILED, "certificate admin", certificate.toString(), examine(tls));
   }
@@ -297,9 +296,9 @@ class DoctorTest {
   @Test
   void asksTheIpfsDaemon() throws IOException {
     Map<String, String> api = Map.of("ipfs.add-api", "http://" + served());
-    assertFound(Status.WARNING, "IPFS daemon", "answers with status 404", examine(api));
+    assertFound(Status.WARNING, "IPFS daemon", "responded with status 404", examine(api));
     answer("POST", "/api/v0/id", 200);
-    assertFound(Status.OK, "IPFS daemon", "answers", examine(api));
+    assertFound(Status.OK, "IPFS daemon", "is reachable", examine(api));
     server.removeContext("/api/v0/id");
     server.createContext(
         "/api/v0/id",
@@ -308,12 +307,12 @@ class DoctorTest {
           exchange.sendResponseHeaders("Bearer open-sesame".equals(secret) ? 200 : 403, -1);
           exchange.close();
         });
-    assertFound(Status.WARNING, "IPFS daemon", "answers with status 403", examine(api));
+    assertFound(Status.WARNING, "IPFS daemon", "responded with status 403", examine(api));
     Path secret = Files.writeString(directory.resolve("secret"), "bearer:open-sesame");
     assertFound(
         Status.OK,
         "IPFS daemon",
-        "answers",
+        "is reachable",
         examine(
             Map.of(
                 "ipfs.add-api",
@@ -321,7 +320,7 @@ class DoctorTest {
                 "ipfs.add-authorization-file",
                 secret.toString())));
     server.stop(0);
-    assertFound(Status.WARNING, "IPFS daemon", "does not answer", examine(api));
+    assertFound(Status.WARNING, "IPFS daemon", "is unreachable", examine(api));
   }
 
   @Test

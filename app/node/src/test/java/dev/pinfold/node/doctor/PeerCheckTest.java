@@ -45,10 +45,10 @@ class PeerCheckTest {
   void saysWhatIsWrongWithEachPeer() {
     assertEquals(
         List.of(
-            "WARNING peer two: it is down: last heartbeat at 2026-01-02T03:04:05Z",
-            "WARNING peer 12D3: its IPFS daemon fails: no route [31mto it",
+            "WARNING peer two: down; last heartbeat at 2026-01-02T03:04:05Z",
+            "WARNING peer 12D3: IPFS daemon error: no route [31mto it",
             "WARNING peer four: 7 pins failed",
-            "OK peers: 1 of 4 are well"),
+            "OK peers: 1 of 4 are healthy"),
         judge(
             peer("one", true, "", 0),
             peer("two", false, "", 0),
@@ -62,7 +62,7 @@ class PeerCheckTest {
     Arrays.fill(peers, peer("one", false, "", 0));
     List<String> lines = judge(peers);
     assertEquals(21, lines.size());
-    assertEquals("WARNING peers: 0 of 100 are well", lines.getLast());
+    assertEquals("WARNING peers: 0 of 100 are healthy", lines.getLast());
   }
 
   @Test
@@ -83,18 +83,24 @@ class PeerCheckTest {
       ListenAddress listen = new ListenAddress("127.0.0.1", server.adminUri().getPort());
       Endpoint endpoint = new Endpoint("admin", true, listen, null);
       assertEquals(
-          List.of("WARNING peers: there is none, so nothing is pinned"),
+          List.of("WARNING peers: no peers are registered, so nothing can be pinned"),
           lines(
               new RunningServer(
                       probe,
                       new AdminConfig(endpoint, new Secret("a-token"), Duration.ofDays(1), null))
                   .examine(false)));
       assertEquals(
-          List.of("WARNING peers: the running Pinfold does not take the token of admin.token-file"),
+          List.of("WARNING peers: the running server rejected the token in admin.token-file"),
           lines(
               new RunningServer(
                       probe,
                       new AdminConfig(endpoint, new Secret("another"), Duration.ofDays(1), null))
+                  .examine(false)));
+      assertEquals(
+          List.of(
+              "WARNING peers: the running server requires a token, but admin.token-file is not set"),
+          lines(
+              new RunningServer(probe, new AdminConfig(endpoint, null, Duration.ofDays(1), null))
                   .examine(false)));
     }
   }

@@ -7,15 +7,14 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// The body of a request, of which the beginning is kept for further tries.
-///
-/// Safe for use by many threads: the reader of an earlier try may still wait.
-final class KeptBody {
+/// Buffers the start of a request body so that a retry can read it again.
+/// Thread-safe, because the reader of an earlier attempt may still be blocked.
+final class ReplayableBody {
 
-  /// That of any single pin.
+  /// Large enough for the body of any single pin.
   private static final int BYTES_MAX = 256 << 10;
 
-  /// Gives the next bytes as [Transport#read] does.
+  /// Returns the next bytes, like [Transport#read].
   interface Reader {
     @Nullable ByteBuffer read(long deadlineNanos);
   }
@@ -27,11 +26,11 @@ final class KeptBody {
   private volatile boolean ended;
   private volatile boolean broken;
 
-  KeptBody(Transport client) {
+  ReplayableBody(Transport client) {
     this.client = client;
   }
 
-  /// Whether all that was read can be read again.
+  /// Returns whether everything read so far can be replayed.
   boolean isWhole() {
     return bytes <= BYTES_MAX && !broken;
   }
@@ -40,7 +39,7 @@ final class KeptBody {
     return ended;
   }
 
-  /// Reads it from its beginning.
+  /// Returns a reader positioned at the start of the body.
   Reader reader() {
     AtomicLong next = new AtomicLong();
     return deadline -> {

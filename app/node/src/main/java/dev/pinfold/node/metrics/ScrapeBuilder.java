@@ -12,12 +12,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Gathers the figures of one scrape. Used by one thread.
-final class Figures {
+/// Builds the metric snapshots of one scrape. Not thread-safe.
+final class ScrapeBuilder {
 
   private final MetricSnapshots.Builder snapshots = MetricSnapshots.builder();
 
-  /// A figure that goes up and down.
+  /// Adds a gauge.
   void gauge(String name, String help, Number value) {
     snapshots.metricSnapshot(
         GaugeSnapshot.builder()
@@ -27,16 +27,15 @@ final class Figures {
             .build());
   }
 
-  /// Figures that go up and down, one for each value of a label; nothing if there is none.
+  /// Adds a gauge with one series per label value. Adds nothing if `values` is empty.
   void gauges(String name, String help, String label, Map<String, ? extends Number> values) {
     Map<List<String>, Number> labelled = new HashMap<>();
     values.forEach((value, figure) -> labelled.put(List.of(value), figure));
     gauges(name, help, List.of(label), labelled);
   }
 
-  /// As the one for a single label, for several.
-  ///
-  /// @param values by the values of the labels
+  /// Adds a gauge with several labels.
+  /// @param values the series, keyed by their label values
   void gauges(
       String name, String help, List<String> labels, Map<List<String>, ? extends Number> values) {
     if (values.isEmpty()) {
@@ -53,8 +52,7 @@ final class Figures {
     snapshots.metricSnapshot(gauge.build());
   }
 
-  /// A figure under exactly this name, also if it only grows: a counter's name would end in
-  /// `_total`.
+  /// Adds an untyped metric. Unlike a counter, it keeps its exact name, without `_total`.
   void untyped(String name, String help, Number value) {
     snapshots.metricSnapshot(
         UnknownSnapshot.builder()
@@ -64,7 +62,7 @@ final class Figures {
             .build());
   }
 
-  /// As [#untyped], one for each value of a label.
+  /// Adds an untyped metric with one series per label value.
   void untyped(String name, String help, String label, Map<String, Long> values) {
     UnknownSnapshot.Builder figure = UnknownSnapshot.builder().name(name).help(help);
     values.forEach(
@@ -77,7 +75,7 @@ final class Figures {
     snapshots.metricSnapshot(figure.build());
   }
 
-  /// A figure that only grows; its name gets `_total`.
+  /// Adds a counter. Its name gets the suffix `_total`.
   void counter(String name, String help, long value) {
     snapshots.metricSnapshot(
         CounterSnapshot.builder()
@@ -87,7 +85,7 @@ final class Figures {
             .build());
   }
 
-  /// As [#counter], one for each value of a label.
+  /// Adds a counter with one series per label value.
   void counters(String name, String help, String label, Map<String, Long> values) {
     CounterSnapshot.Builder counter = CounterSnapshot.builder().name(name).help(help);
     values.forEach(

@@ -12,16 +12,16 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Makes the database of a member that is stopped that of a single server.
-public final class Secession {
+/// Converts the database of a stopped cluster member into that of a standalone server.
+public final class StandaloneConversion {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Secession.class);
+  private static final Logger LOG = LoggerFactory.getLogger(StandaloneConversion.class);
 
-  private Secession() {}
+  private StandaloneConversion() {}
 
-  /// Does it if the member is the last of its cluster; nothing if the database is no member's.
-  ///
-  /// @throws ProblemException `database_replicated` if there are others
+  /// Converts the database if its member is the last of the cluster. Does nothing if the database
+  /// is not a replica.
+  /// @throws ProblemException `database_replicated` if other members remain
   static void ofLastMember(NodeConfig config) {
     if (!Replica.isIn(config.databaseDirectory())) {
       return;
@@ -34,19 +34,21 @@ public final class Secession {
                     Problem.Kind.CONFLICT,
                     "database_replicated",
                     config.data()
-                        + " belongs to a cluster: start it with the store \"replicated\". It becomes a single server after `pinfold cluster remove` of all others, or `pinfold cluster recover` if they are gone")
+                        + " belongs to a cluster: start it with the store \"replicated\". To"
+                        + " convert it to a standalone server, first remove all other members with"
+                        + " `pinfold cluster remove`, or run `pinfold cluster recover` if they are"
+                        + " lost")
                 .with("others", List.copyOf(found.others().keySet())));
       }
       survivor.secede(_ -> {});
-      LOG.info("the last member of its cluster goes on as a single server");
+      LOG.info("converted the last cluster member to a standalone server");
     }
   }
 
-  /// Does it although there are other members. As changes may be lost with them, unpins are held
-  /// back as after a restore.
-  ///
-  /// @param consent learns what the member has, and says whether to go on
-  /// @return whether it was done
+  /// Converts the database even though other members remain. Their latest changes may be lost, so
+  /// unpinning is suspended as after a restore.
+  /// @param consent receives the member's state and decides whether to proceed
+  /// @return whether the database was converted
   /// @throws ProblemException `no_member`, `directory_in_use`
   public static boolean ofSurvivor(NodeConfig config, Predicate<Survivor.Findings> consent) {
     try (Survivor survivor = survivor(config)) {

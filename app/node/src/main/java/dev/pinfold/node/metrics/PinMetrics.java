@@ -20,15 +20,15 @@ import java.util.TreeMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What is asked for at each scrape: counts that are kept anyway, never a scan of the pins.
-///
-/// Names that begin with `ipfscluster` are those of IPFS Cluster, so that its dashboards work; they
-/// are sums over all peers.
-final class PinFigures implements MultiCollector {
+/// Collects pin, peer and owner metrics on each scrape. It reads maintained counters and never
+/// scans the pins.
+/// Metrics named `ipfscluster_*` match those of IPFS Cluster so that its dashboards work. They are
+/// sums over all peers.
+final class PinMetrics implements MultiCollector {
 
-  private static final Logger LOG = LoggerFactory.getLogger(PinFigures.class);
+  private static final Logger LOG = LoggerFactory.getLogger(PinMetrics.class);
 
-  /// More peers than this have no figures of their own.
+  /// The maximum number of peers that get their own series.
   private static final int PEERS_MAX = 1_000;
 
   private static final int OWNERS_PAGE = 1_000;
@@ -43,7 +43,7 @@ final class PinFigures implements MultiCollector {
   private long ownersCountedNanos;
   private long ownersEveryNanos = OWNERS_EVERY_NANOS;
 
-  PinFigures(PinStore store, Peers peers, Owners owners, Mover mover, StoreMetrics counted) {
+  PinMetrics(PinStore store, Peers peers, Owners owners, Mover mover, StoreMetrics counted) {
     this.store = store;
     this.peers = peers;
     this.owners = owners;
@@ -54,52 +54,55 @@ final class PinFigures implements MultiCollector {
 
   @Override
   public MetricSnapshots collect() {
-    Figures figures = new Figures();
+    ScrapeBuilder scrape = new ScrapeBuilder();
     int complete = 1;
     try {
-      peers(figures);
-      pins(figures);
-      figures.gauge("pinfold_owners", "Owners there are; counted once a minute.", owners());
-      figures.untyped(
-          "pinfold_last_change", "The number of the last change of a pin.", store.lastChange());
-      move(figures);
-      internals(figures);
+      peers(scrape);
+      pins(scrape);
+      scrape.gauge(
+          "pinfold_owners", "Number of owners, counted at most once per minute.", owners());
+      scrape.untyped(
+          "pinfold_last_change", "Sequence number of the latest pin change.", store.lastChange());
+      move(scrape);
+      internals(scrape);
     } catch (ProblemException e) {
-      // The other figures are needed most when the store does not answer.
-      LOG.warn("the store was asked for its figures in vain", e);
+      // Keep the other metrics: they matter most when the store is failing.
+      LOG.warn("cannot read metrics from the store", e);
       complete = 0;
     }
-    figures.gauge(
-        "pinfold_scrape_complete", "Whether the store gave all of its figures.", complete);
-    return figures.build();
+    scrape.gauge(
+        "pinfold_scrape_complete",
+        "1 if this scrape includes all store metrics, otherwise 0.",
+        complete);
+    return scrape.build();
   }
 
-  private void pins(Figures figures) {
+  private void pins(ScrapeBuilder scrape) {
     Map<PlacementStatus, Long> placements = store.placementCounts(null);
-    figures.gauge("ipfscluster_pins", "Pins there are.", store.pinCount());
-    figures.gauge(
+    scrape.gauge("ipfscluster_pins", "Number of pins.", store.pinCount());
+    scrape.gauge(
         "ipfscluster_pins_pin_queued",
-        "Placements that wait for their peer.",
+        "Placements queued for their peer.",
         placements.getOrDefault(PlacementStatus.QUEUED, 0L));
-    figures.gauge(
+    scrape.gauge(
         "ipfscluster_pins_pinning",
-        "Placements that their peer is at.",
+        "Placements that their peer is currently pinning.",
         placements.getOrDefault(PlacementStatus.PINNING, 0L));
-    figures.gauge(
+    scrape.gauge(
         "ipfscluster_pins_pin_error",
-        "Placements that have failed.",
+        "Failed placements.",
         placements.getOrDefault(PlacementStatus.FAILED, 0L));
-    figures.gauge(
+    scrape.gauge(
         "ipfscluster_pins_ipfs_pins",
-        "Placements that are pinned.",
+        "Pinned placements.",
         placements.getOrDefault(PlacementStatus.PINNED, 0L));
-    figures.untyped(
+    scrape.untyped(
         "ipfscluster_pins_pin_add",
-        "How often a peer has begun to pin something, since the start.",
+        "Pin attempts started by peers since server startup.",
         counted.pinsBegun());
-    figures.untyped(
+    scrape.untyped(
         "ipfscluster_pins_pin_add_errors",
-        "How often a peer has failed to pin something, since the start.",
+        "Failed pin attempts by peers since server startup.",
         counted.pinsFailed());
     Map<String, Long> byStatus = new LinkedHashMap<>();
     long all = 0;
@@ -110,14 +113,14 @@ final class PinFigures implements MultiCollector {
       all += count;
       unsettled += status.isSettled() ? 0 : count;
     }
-    figures.gauges("pinfold_placements", "Placements by status.", "status", byStatus);
-    figures.gauge(
+    scrape.gauges("pinfold_placements", "Placements by status.", "status", byStatus);
+    scrape.gauge(
         "pinfold_drift_ratio",
-        "The part of all placements that are not yet what is wanted.",
+        "Fraction of placements that have not reached their desired state.",
         all == 0 ? 0.0 : (double) unsettled / all);
   }
 
-  private void peers(Figures figures) {
+  private void peers(ScrapeBuilder scrape) {
     List<Peer> all = peers.all();
     Map<String, Long> byState = new LinkedHashMap<>(Map.of("alive", 0L, "down", 0L));
     Map<String, Long> free = new TreeMap<>();
@@ -127,12 +130,15 @@ final class PinFigures implements MultiCollector {
         free.put(peer.id(), peer.freeBytes());
       }
     }
-    figures.gauges("pinfold_peers", "Peers by whether they live.", "state", byState);
-    figures.gauges(
-        "ipfscluster_informer_disk", "Free space that a peer last told, in bytes.", "peer", free);
+    scrape.gauges("pinfold_peers", "Number of peers, by state (alive or down).", "state", byState);
+    scrape.gauges(
+        "ipfscluster_informer_disk",
+        "Free disk space last reported by the peer, in bytes.",
+        "peer",
+        free);
   }
 
-  private void move(Figures figures) {
+  private void move(ScrapeBuilder scrape) {
     MoveStatus status = mover.status();
     if (status == null) {
       return;
@@ -142,24 +148,32 @@ final class PinFigures implements MultiCollector {
     for (Phase phase : Phase.values()) {
       phases.put(phase.word(), phase == state.phase() ? 1L : 0L);
     }
-    figures.gauges("pinfold_move_phase", "How far a move of all pins has come.", "phase", phases);
-    figures.gauge("pinfold_move_copied_pins", "Pins that the move has copied.", state.copied());
-    figures.gauge("pinfold_move_compared_pins", "Pins compared in this pass.", state.compared());
-    figures.gauge(
+    scrape.gauges(
+        "pinfold_move_phase",
+        "1 for the current phase of the store migration, otherwise 0.",
+        "phase",
+        phases);
+    scrape.gauge("pinfold_move_copied_pins", "Pins copied by the store migration.", state.copied());
+    scrape.gauge(
+        "pinfold_move_compared_pins",
+        "Pins compared in the current pass of the store migration.",
+        state.compared());
+    scrape.gauge(
         "pinfold_move_differing_pins",
-        "Pins of this pass that differed at rest.",
+        "Pins in the current pass that differed between the stores although they were not"
+            + " being changed.",
         state.differing());
-    figures.gauge(
+    scrape.gauge(
         "pinfold_move_pins_per_second",
-        "Pins copied or compared a second, lately.",
+        "Recent rate of the store migration, in pins copied or compared per second.",
         status.perSecond());
-    figures.gauge(
+    scrape.gauge(
         "pinfold_move_current",
-        "Whether all that has changed was brought over.",
+        "1 if the store migration has caught up with all changes, otherwise 0.",
         status.atEnd() ? 1 : 0);
-    figures.gauge(
+    scrape.gauge(
         "pinfold_move_failing",
-        "Whether the last step of the move failed.",
+        "1 if the last step of the store migration failed, otherwise 0.",
         status.failure() == null ? 0 : 1);
   }
 
@@ -175,15 +189,15 @@ final class PinFigures implements MultiCollector {
         after = page.isEmpty() ? after : page.getLast().name();
       } while (page.size() == OWNERS_PAGE);
       ownerCount = count;
-      // Counting takes a hundredth of the time at most, however many there are.
+      // Spend at most 1% of the time counting, however many owners exist.
       ownersEveryNanos =
           Math.max(OWNERS_EVERY_NANOS, 100 * (System.nanoTime() - ownersCountedNanos));
     }
     return ownerCount;
   }
 
-  /// Each figure of the engine, with the part of it that it belongs to.
-  private void internals(Figures figures) {
+  /// Adds the storage engine's internal statistics, labelled by component.
+  private void internals(ScrapeBuilder scrape) {
     Map<String, Map<String, Long>> byName = new TreeMap<>();
     store
         .figures()
@@ -194,6 +208,10 @@ final class PinFigures implements MultiCollector {
                         byName.computeIfAbsent(name, _ -> new TreeMap<>()).put(part, value)));
     byName.forEach(
         (name, values) ->
-            figures.untyped("pinfold_store_" + name, "A figure of the engine.", "part", values));
+            scrape.untyped(
+                "pinfold_store_" + name,
+                "Internal statistic of the storage engine, by component.",
+                "part",
+                values));
   }
 }

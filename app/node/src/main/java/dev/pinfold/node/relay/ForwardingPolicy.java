@@ -2,15 +2,15 @@ package dev.pinfold.node.relay;
 
 import java.util.regex.Pattern;
 
-/// What a member may do with a request beside giving it to the leader once.
-enum Manner {
-  /// A read that a follower can answer.
+/// Classifies a request by whether a follower may serve it and whether it may be retried.
+enum ForwardingPolicy {
+  /// A read that a follower can serve.
   FOLLOWER,
-  /// It may be asked again as it is.
+  /// The request is idempotent and may be retried as is.
   AGAIN,
-  /// It may be asked again under an operation id, by which its first outcome is found.
+  /// The request may be retried under an operation ID, which identifies its first outcome.
   OPERATION,
-  /// Nothing.
+  /// The request is never retried once it may have taken effect.
   ONCE;
 
   private static final Pattern OF_FOLLOWERS =
@@ -50,7 +50,7 @@ enum Manner {
     return Pattern.compile(String.join("|", lines.lines().toList()));
   }
 
-  static Manner of(String api, String method, String rawPath) {
+  static ForwardingPolicy of(String api, String method, String rawPath) {
     String request = api + " " + method + " " + rawPath;
     if (WITH_OPERATIONS.matcher(request).matches()) {
       return OPERATION;
