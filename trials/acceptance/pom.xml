@@ -27,11 +27,9 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- An IPFS daemon for tests. -->
+      <!-- For simulated peers. -->
       <groupId>dev.pinfold</groupId>
       <artifactId>pinfold-agent</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -4,10 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
-import java.io.InputStream;
 import java.math.BigInteger;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -232,34 +230,9 @@ public final class KuboClient implements AutoCloseable {
     }
   }
 
-  /// Adds what a multipart body holds, and hands over the daemon's answers, JSON objects, as they
-  /// come. Fails with the daemon's reason if it breaks off, whatever was answered before.
-  ///
-  /// @param query of the request, encoded
-  /// @param contentType of the body, with its boundary
-  public void add(String query, String contentType, InputStream body, Consumer<byte[]> added) {
-    upload(RpcCall.once("add").query(query), contentType, body, added);
-  }
-
-  /// Imports the CAR files that a multipart body holds. Otherwise like [#add].
-  public void dagImport(
-      String query, String contentType, InputStream body, Consumer<byte[]> imported) {
-    upload(RpcCall.once("dag/import").query(query), contentType, body, imported);
-  }
-
-  private void upload(
-      RpcCall call, String contentType, InputStream body, Consumer<byte[]> consumer) {
-    Deadline deadline = Deadline.in(timeouts.call());
-    try (UploadBody upload = new UploadBody(body, deadline)) {
-      rpc.lines(
-          call,
-          new DaemonHttp.Upload(contentType, upload),
-          deadline,
-          line -> {
-            deadline.putOff();
-            consumer.accept(line.toString().getBytes(StandardCharsets.UTF_8));
-          });
-    }
+  /// Returns the commands for uploads and paths. They share this client's connections.
+  public KuboContent content() {
+    return new KuboContent(rpc, timeouts);
   }
 
   /// Removes all blocks that no pin covers, and hands over their CIDs as they go. What could not be
@@ -294,21 +267,6 @@ public final class KuboClient implements AutoCloseable {
               .with("command", call.command())
               .with("said", errors.getFirst()));
     }
-  }
-
-  /// The CID at the end of a path such as `/ipns/example.org/docs`; of a path that ends within a
-  /// dag node, that node's.
-  public String resolve(String path) {
-    JsonNode answer = call(RpcCall.of("resolve").arg(path).with("recursive", "true"));
-    String[] parts = answer.path("Path").asText().split("/", -1);
-    // The path begins with a slash: "", "ipfs", the CID.
-    if (parts.length < 3) {
-      throw new ProblemException(
-          Problem.of(Kind.INVALID, DaemonProblem.FAILED, "The path does not lead to a CID.")
-              .with("command", "resolve")
-              .with("said", answer.path("Path").asText()));
-    }
-    return CidText.canonical(parts[2]);
   }
 
   /// The bytes of a file or directory that the daemon holds, links included, as its root says;

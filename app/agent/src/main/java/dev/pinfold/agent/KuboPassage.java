@@ -13,17 +13,17 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Hands requests of others on to an IPFS daemon, and its answers back, as they are and while they
-/// come. Safe for use by several threads; an interrupt ends a call.
+/// Forwards clients' requests to an IPFS daemon and streams its responses back unchanged.
+/// Thread-safe; an interrupt cancels a call.
 public final class KuboPassage implements AutoCloseable {
 
-  /// How often it is asked whether an answer is still wanted while nothing comes.
-  private static final Duration LOOK = Duration.ofSeconds(1);
+  /// The interval at which an idle call checks whether its client is still waiting.
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-  /// A line of a head.
+  /// An HTTP header.
   public record Field(String name, String value) {}
 
-  /// A body on its way to the daemon.
+  /// A request body.
   ///
   /// @param length -1 if it is not known
   public record Body(InputStream content, long length) {}
@@ -34,22 +34,22 @@ public final class KuboPassage implements AutoCloseable {
   /// @param api for example `http://127.0.0.1:5001`, or `/unix/run/ipfs.sock` for a Unix socket
   public KuboPassage(URI api, Duration connect) {
     this.api = api;
-    // Whoever asks brings an authorization of their own.
+    // Clients send their own credentials.
     this.http = new DaemonHttp(api, null, connect);
   }
 
-  /// Sends a request, and waits for the head of its answer for as long as it is wanted.
+  /// Sends a request and waits for the response headers.
   ///
-  /// @param target path and query, encoded
-  /// @throws ProblemException `daemon_unreachable`, `daemon_call_cancelled` if it is not wanted any
-  ///     more, or `invalid_target`
+  /// @param target the encoded path and query
+  /// @param wanted polled while the daemon sends nothing; `false` cancels the call
+  /// @throws ProblemException `daemon_unreachable`, `daemon_call_cancelled` or `invalid_target`
   public Answer send(
       String method,
       String target,
       List<Field> fields,
       @Nullable Body body,
       BooleanSupplier wanted) {
-    Deadline deadline = Deadline.in(LOOK);
+    Deadline deadline = Deadline.in(POLL_INTERVAL);
     try {
       return new Answer(
           http.pass(method, target, fields, body, deadline, wanted), deadline, wanted);
@@ -66,7 +66,8 @@ public final class KuboPassage implements AutoCloseable {
   private ProblemException failed(IOException failure) {
     if (failure instanceof InterruptedIOException || failure instanceof HttpTimeoutException) {
       return new ProblemException(
-          Problem.of(Kind.CANCELLED, "daemon_call_cancelled", "The call was given up."), failure);
+          Problem.of(Kind.CANCELLED, "daemon_call_cancelled", "The IPFS call was cancelled."),
+          failure);
     }
     String cause = failure.getMessage();
     return new ProblemException(
@@ -79,7 +80,7 @@ public final class KuboPassage implements AutoCloseable {
         failure);
   }
 
-  /// An answer whose body is still to come. Used by one thread.
+  /// A response whose body has not been read yet. Not thread-safe.
   public final class Answer implements AutoCloseable {
 
     private final DaemonAnswer answer;
@@ -97,15 +98,15 @@ public final class KuboPassage implements AutoCloseable {
       return answer.status();
     }
 
-    /// The head, in the daemon's order.
+    /// Returns the headers in the order in which the daemon sent them.
     public List<Field> fields() {
       return answer.fields();
     }
 
-    /// Takes what has come of the body; waits for as long as it is wanted if nothing has.
+    /// Reads part of the body, and blocks until there is some or the call is cancelled.
     ///
-    /// @return how many bytes, or -1 at the end
-    /// @throws ProblemException if it breaks off
+    /// @return the number of bytes read, or -1 at the end
+    /// @throws ProblemException if the connection fails or the call is cancelled
     public int read(byte[] into) {
       while (true) {
         deadline.putOff();
@@ -124,12 +125,12 @@ public final class KuboPassage implements AutoCloseable {
       }
     }
 
-    /// What the daemon said behind its body, in its trailer; empty if nothing went wrong.
+    /// Returns the error in the response trailer, or an empty string.
     public String streamError() {
       return streamError;
     }
 
-    /// Ends what is still being sent in either direction.
+    /// Aborts any transfer that is still in progress.
     @Override
     public void close() {
       answer.close();

@@ -13,17 +13,19 @@ import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Carries [RpcCall]s to a daemon and turns what goes wrong into problems.
+/// Sends [RpcCall]s to a daemon and converts failures into problems.
 ///
-/// A daemon that fails in the middle of a stream says so in an HTTP trailer, which fails the call
-/// here, after the items that came before it were handed over.
+/// A daemon reports a failure in the middle of a stream in an HTTP trailer. The call then fails
+/// after the earlier items have been delivered.
 final class KuboRpc implements AutoCloseable {
 
   private static final int ANSWER_BYTES_MAX = 1 << 20;
   private static final int LINE_BYTES_MAX = 1 << 16;
   private static final int ERROR_BYTES_MAX = 4096;
+  private static final Pattern QUOTATION = Pattern.compile("\"(?:[^\"\\\\]++|\\\\.)*+\"");
 
   private interface Reader<T> {
     T read(InputStream body) throws IOException;
@@ -37,17 +39,17 @@ final class KuboRpc implements AutoCloseable {
     this.http = new DaemonHttp(api, authorization, timeouts.connect());
   }
 
-  /// The answer of a call that gives one object.
+  /// Runs a call whose response is one JSON object.
   JsonNode object(RpcCall call, Deadline deadline) {
     return send(call, null, deadline, body -> JsonLines.object(body, ANSWER_BYTES_MAX));
   }
 
-  /// Hands over the objects of a call that streams them, as they come.
+  /// Runs a streaming call and delivers each JSON object as it arrives.
   void lines(RpcCall call, Deadline deadline, Consumer<JsonNode> consumer) {
     lines(call, null, deadline, consumer);
   }
 
-  /// The same for a call with a body.
+  /// Runs a streaming call that may have a request body.
   void lines(
       RpcCall call,
       DaemonHttp.@Nullable Upload upload,
@@ -80,7 +82,8 @@ final class KuboRpc implements AutoCloseable {
       throw new ProblemException(timedOut(call), e);
     } catch (InterruptedIOException e) {
       throw new ProblemException(
-          problem(call, Kind.CANCELLED, "daemon_call_cancelled", "The call was given up."), e);
+          problem(call, Kind.CANCELLED, "daemon_call_cancelled", "The IPFS call was cancelled."),
+          e);
     } catch (DaemonAnswer.StreamErrorException e) {
       throw failed(call, HttpStatus.SERVER_ERROR, String.valueOf(e.getMessage()));
     } catch (JsonLines.BadAnswerException e) {
@@ -115,22 +118,18 @@ final class KuboRpc implements AutoCloseable {
   }
 
   private static ProblemException failed(RpcCall call, int status, String message) {
-    String lower = message.toLowerCase(Locale.ROOT);
+    String lower = withoutQuotations(message).toLowerCase(Locale.ROOT);
     if (status == HttpStatus.NOT_FOUND) {
       return new ProblemException(
           problem(
               call,
               Kind.INVALID,
               DaemonProblem.NO_SUCH_COMMAND,
-              "The IPFS daemon does not know the command."));
+              "The IPFS daemon does not support the command."));
     }
     if (status == HttpStatus.FORBIDDEN) {
       return new ProblemException(
-          problem(
-                  call,
-                  Kind.INVALID,
-                  DaemonProblem.FORBIDDEN,
-                  "The IPFS daemon does not let this client in.")
+          problem(call, Kind.INVALID, DaemonProblem.FORBIDDEN, "The IPFS daemon denied access.")
               .with("said", message)
               .with("next", DaemonProblem.LET_IN));
     }
@@ -145,13 +144,19 @@ final class KuboRpc implements AutoCloseable {
     return new ProblemException(daemonFailed(call, kind, message).with("status", status));
   }
 
+  /// Removes quoted strings from an error message. Kubo quotes the client's input, which must not
+  /// affect how the error is classified.
+  static String withoutQuotations(String message) {
+    return QUOTATION.matcher(message).replaceAll("");
+  }
+
   private static Problem timedOut(RpcCall call) {
     return problem(
         call, Kind.CANCELLED, DaemonProblem.TIMEOUT, "The IPFS daemon did not answer in time.");
   }
 
   private static Problem daemonFailed(RpcCall call, Kind kind, @Nullable String said) {
-    return problem(call, kind, DaemonProblem.FAILED, "The IPFS daemon could not do it.")
+    return problem(call, kind, DaemonProblem.FAILED, "The IPFS daemon returned an error.")
         .with("said", said == null ? "" : said);
   }
 

@@ -1,41 +1,71 @@
 package dev.pinfold.agent;
 
-import java.io.FilterInputStream;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
 import java.io.IOException;
 import java.io.InputStream;
+import org.jspecify.annotations.Nullable;
 
-/// The body of an upload on its way to the daemon: each piece that is taken puts the deadline off,
-/// and once the call has ended nothing more is taken.
-final class UploadBody extends FilterInputStream {
+/// A client's request body while it is forwarded to the daemon. Each read extends the deadline.
+/// Reads fail after the call has ended.
+final class UploadBody extends InputStream {
 
+  private final InputStream body;
   private final Deadline deadline;
   private volatile boolean ended;
+  private volatile @Nullable RuntimeException failure;
 
   UploadBody(InputStream body, Deadline deadline) {
-    super(body);
+    this.body = body;
     this.deadline = deadline;
   }
 
   @Override
   public int read() throws IOException {
-    begin();
-    return super.read();
+    byte[] one = new byte[1];
+    return readNBytes(one, 0, 1) == 0 ? -1 : one[0] & 0xff;
   }
 
   @Override
   public int read(byte[] bytes, int offset, int length) throws IOException {
-    begin();
-    return super.read(bytes, offset, length);
-  }
-
-  private void begin() throws IOException {
     if (ended) {
       throw new IOException("the upload has ended");
     }
     deadline.putOff();
+    try {
+      return body.read(bytes, offset, length);
+    } catch (IOException e) {
+      remember(
+          new ProblemException(
+              Problem.of(
+                      Problem.Kind.INVALID,
+                      "upload_incomplete",
+                      "The request body could not be read to its end.")
+                  .with("cause", String.valueOf(e.getMessage())),
+              e));
+      throw e;
+    } catch (RuntimeException e) {
+      remember(e);
+      throw e;
+    }
   }
 
-  /// Leaves the body open, which is the caller's.
+  private void remember(RuntimeException cause) {
+    if (!ended) {
+      failure = cause;
+    }
+  }
+
+  /// Throws the failure of the client's stream, if there was one, so that it is not reported as a
+  /// failure of the daemon.
+  void throwIfFailed() {
+    RuntimeException cause = failure;
+    if (cause != null) {
+      throw cause;
+    }
+  }
+
+  /// Ends the forwarding. The caller owns the underlying stream, which stays open.
   @Override
   public void close() {
     ended = true;

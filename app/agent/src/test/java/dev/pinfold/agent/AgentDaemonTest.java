@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.pinfold.agent.AgentOptions.Limits;
 import dev.pinfold.agent.KuboClient.PinKind;
 import dev.pinfold.agent.Placement.Status;
+import dev.pinfold.systems.Kubo;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -32,7 +33,7 @@ final class AgentDaemonTest {
       KuboTimeouts.DEFAULT.withPinStall(Duration.ofSeconds(2));
 
   @TempDir static Path directory;
-  static IpfsDaemon daemon;
+  static Kubo daemon;
   static KuboClient client;
 
   private MemoryCoordinator server;
@@ -40,8 +41,8 @@ final class AgentDaemonTest {
 
   @BeforeAll
   static void startDaemon() throws Exception {
-    daemon = IpfsDaemon.start(directory);
-    client = daemon.client(TIMEOUTS);
+    daemon = Kubo.start();
+    client = new KuboClient(daemon.api(), TIMEOUTS);
   }
 
   @AfterAll
@@ -81,7 +82,7 @@ final class AgentDaemonTest {
   private static List<String> add(String prefix, int count) throws Exception {
     List<String> cids = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      cids.add(daemon.add(content(prefix + i)));
+      cids.add(daemon.add(content(prefix + i), "--cid-version=1"));
     }
     return cids;
   }
@@ -113,14 +114,14 @@ final class AgentDaemonTest {
 
   @Test
   void absentContentFailsAndIsPinnedWhenItIsThere() throws Exception {
-    String cid = daemon.cidOf(content("comes later"));
+    String cid = daemon.add(content("comes later"), "--cid-version=1", "-n");
     server.want(WorkItem.pin(cid, 1));
     agent.start();
     Await.until("it has failed", () -> server.status(cid) == Status.FAILED);
     assertEquals("The IPFS daemon did not answer in time.", server.last(cid).error());
     assertTrue(agent.figures().daemonUp());
 
-    assertEquals(cid, daemon.add(content("comes later")));
+    assertEquals(cid, daemon.add(content("comes later"), "--cid-version=1"));
     server.retry(cid);
     Await.until("it is pinned", () -> server.status(cid) == Status.PINNED);
     assertTrue(held(cid));
@@ -128,8 +129,9 @@ final class AgentDaemonTest {
 
   @Test
   void absentContentThatIsNotWantedAnyMoreIsGivenUp() throws Exception {
-    String cid = daemon.cidOf(content("never comes"));
-    KuboClient patient = daemon.client(TIMEOUTS.withPinStall(Duration.ofMinutes(30)));
+    String cid = daemon.add(content("never comes"), "--cid-version=1", "-n");
+    KuboClient patient =
+        new KuboClient(daemon.api(), TIMEOUTS.withPinStall(Duration.ofMinutes(30)));
     try (patient;
         Agent waiting =
             new Agent(
@@ -163,7 +165,7 @@ final class AgentDaemonTest {
     assertNotNull(server.heartbeat().daemon().error());
     assertTrue(server.heartbeat().daemon().ipfsPeerId().startsWith("12D3"));
 
-    daemon.start();
+    daemon.restart();
     Await.until("all are pinned", () -> server.all(Status.PINNED));
     during.forEach(cid -> assertTrue(held(cid), cid));
     assertTrue(server.heartbeat().daemon().up());
@@ -174,7 +176,7 @@ final class AgentDaemonTest {
   @Test
   void verificationPinsAgainWhatWasUnpinnedBehindItsBack() throws Exception {
     List<String> cids = add("watched", 30);
-    cids.add(daemon.addVersion0(content("watched, version 0")));
+    cids.add(daemon.add(content("watched, version 0")));
     cids.forEach(cid -> server.want(WorkItem.pin(cid, 1)));
     agent.start();
     Await.until("all are pinned", () -> server.all(Status.PINNED));

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.pinfold.agent.KuboClient.PinKind;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.systems.Kubo;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -36,13 +37,13 @@ final class KuboClientTest {
       KuboTimeouts.DEFAULT.withPinStall(Duration.ofSeconds(60));
 
   @TempDir static Path directory;
-  static IpfsDaemon daemon;
+  static Kubo daemon;
   static KuboClient client;
 
   @BeforeAll
   static void start() throws Exception {
-    daemon = IpfsDaemon.start(directory);
-    client = daemon.client(TIMEOUTS);
+    daemon = Kubo.start();
+    client = new KuboClient(daemon.api(), TIMEOUTS);
   }
 
   @AfterAll
@@ -67,8 +68,8 @@ final class KuboClientTest {
   void daemonTellsWhoItIs() {
     KuboClient.Id id = client.id();
     assertTrue(id.peerId().startsWith("12D3KooW"), id.toString());
-    assertTrue(id.agentVersion().startsWith("js-ipfs/"), id.toString());
-    assertEquals(id.agentVersion(), "js-ipfs/" + client.version());
+    assertTrue(id.agentVersion().startsWith("kubo/"), id.toString());
+    assertEquals(id.agentVersion(), "kubo/" + client.version());
   }
 
   @Test
@@ -79,7 +80,7 @@ final class KuboClientTest {
 
   @Test
   void pinIsAddedListedAndRemoved() throws Exception {
-    String cid = daemon.add(content("listed"));
+    String cid = daemon.add(content("listed"), "--cid-version=1");
     assertTrue(cid.startsWith("bafkrei"), cid);
     assertEquals(Optional.empty(), client.pinLs(cid));
 
@@ -97,7 +98,7 @@ final class KuboClientTest {
 
   @Test
   void directPinIsToldFromARecursiveOne() throws Exception {
-    String cid = daemon.add(content("direct"));
+    String cid = daemon.add(content("direct"), "--cid-version=1");
     client.pinAdd(cid, false, _ -> {});
     assertEquals(Optional.of(PinKind.DIRECT), client.pinLs(cid));
     assertTrue(held(PinKind.DIRECT).contains(cid));
@@ -106,8 +107,8 @@ final class KuboClientTest {
 
   @Test
   void cidsOfBothVersionsAreListedInCanonicalText() throws Exception {
-    String version0 = daemon.addVersion0(content("old"));
-    String version1 = daemon.add(content("new"));
+    String version0 = daemon.add(content("old"));
+    String version1 = daemon.add(content("new"), "--cid-version=1");
     assertTrue(version0.startsWith("Qm"), version0);
     client.pinAdd(version0, true, _ -> {});
     client.pinAdd(version1, true, _ -> {});
@@ -118,7 +119,7 @@ final class KuboClientTest {
   void blocksBelowARecursivePinArePinnedIndirectly() throws Exception {
     byte[] bytes = new byte[600_000];
     new SplittableRandom(7).nextBytes(bytes);
-    String cid = daemon.add(bytes);
+    String cid = daemon.add(bytes, "--cid-version=1");
     assertTrue(cid.startsWith("bafybei"), cid);
     client.pinAdd(cid, true, _ -> {});
     Set<String> below = held(PinKind.INDIRECT);
@@ -129,8 +130,9 @@ final class KuboClientTest {
 
   @Test
   void absentContentIsATimeOut() throws Exception {
-    String cid = daemon.cidOf(content("nobody has this"));
-    try (KuboClient hasty = daemon.client(TIMEOUTS.withPinStall(Duration.ofSeconds(1)))) {
+    String cid = daemon.add(content("nobody has this"), "--cid-version=1", "-n");
+    try (KuboClient hasty =
+        new KuboClient(daemon.api(), TIMEOUTS.withPinStall(Duration.ofSeconds(1)))) {
       ProblemException failure =
           assertThrows(ProblemException.class, () -> hasty.pinAdd(cid, true, _ -> {}));
       assertEquals(DaemonProblem.TIMEOUT, failure.problem().code());
@@ -141,8 +143,8 @@ final class KuboClientTest {
 
   @Test
   void updatePinsTheNewAndKeepsTheOld() throws Exception {
-    String from = daemon.add(content("first edition"));
-    String to = daemon.add(content("second edition"));
+    String from = daemon.add(content("first edition"), "--cid-version=1");
+    String to = daemon.add(content("second edition"), "--cid-version=1");
     client.pinAdd(from, true, _ -> {});
     client.pinUpdate(from, to);
     assertEquals(Optional.of(PinKind.RECURSIVE), client.pinLs(to));
@@ -151,8 +153,8 @@ final class KuboClientTest {
 
   @Test
   void collectionRemovesWhatNoPinCovers() throws Exception {
-    String loose = daemon.add(content("loose"));
-    String kept = daemon.add(content("kept"));
+    String loose = daemon.add(content("loose"), "--cid-version=1");
+    String kept = daemon.add(content("kept"), "--cid-version=1");
     client.pinAdd(kept, true, _ -> {});
     List<String> removed = new ArrayList<>();
     client.repoGc(removed::add);
@@ -162,10 +164,10 @@ final class KuboClientTest {
 
   @Test
   void pathsResolveToTheirCid() throws Exception {
-    String version0 = daemon.addVersion0(content("a path"));
-    String version1 = daemon.add(content("a path"));
-    assertEquals(version0, client.resolve("/ipfs/" + version0));
-    assertEquals(version1, client.resolve("/ipfs/" + version1));
+    String version0 = daemon.add(content("a path"));
+    String version1 = daemon.add(content("a path"), "--cid-version=1");
+    assertEquals(version0, client.content().resolve("/ipfs/" + version0));
+    assertEquals(version1, client.content().resolve("/ipfs/" + version1));
   }
 
   /// A port that is the test's own, at which nobody listens: connections to it are refused.

@@ -1,44 +1,49 @@
 package dev.pinfold.agent;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.agent.KuboPassage.Answer;
 import dev.pinfold.agent.KuboPassage.Body;
 import dev.pinfold.agent.KuboPassage.Field;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.systems.Kubo;
+import dev.pinfold.systems.Ports;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
-/// Requests and answers that are handed on as they are.
+/// Requests and responses that are forwarded to and from Kubo unchanged.
+@Timeout(180)
 final class KuboPassageTest {
 
-  private static final long LENGTH = 64L << 20;
+  private static final Duration CONNECT = Duration.ofSeconds(5);
 
-  private FakeKubo kubo;
-  private KuboPassage passage;
+  private static Kubo kubo;
+  private static KuboPassage passage;
 
-  @BeforeEach
-  void start() throws IOException {
-    kubo = new FakeKubo();
-    passage = new KuboPassage(kubo.api(), Duration.ofSeconds(5));
+  @BeforeAll
+  static void start() throws IOException {
+    kubo = Kubo.start();
+    passage = new KuboPassage(kubo.api(), CONNECT);
   }
 
-  @AfterEach
-  void stop() throws IOException {
-    passage.close();
-    kubo.close();
+  @AfterAll
+  static void stop() throws IOException {
+    if (kubo != null) {
+      passage.close();
+      kubo.close();
+    }
   }
 
   private static String rest(Answer answer) {
@@ -47,112 +52,70 @@ final class KuboPassageTest {
     for (int length = answer.read(part); length >= 0; length = answer.read(part)) {
       body.write(part, 0, length);
     }
-    return body.toString(StandardCharsets.UTF_8);
-  }
-
-  /// As many bytes as a test wants, made when they are read.
-  private static InputStream bytes(long count) {
-    AtomicLong left = new AtomicLong(count);
-    return new InputStream() {
-      @Override
-      public int read() {
-        return left.getAndDecrement() > 0 ? 'x' : -1;
-      }
-
-      @Override
-      public int read(byte[] into, int offset, int length) {
-        int given = (int) Math.min(length, left.get());
-        left.addAndGet(-given);
-        return given == 0 ? -1 : given;
-      }
-    };
+    return body.toString(UTF_8);
   }
 
   @Test
-  void bothBodiesFlowAndTheTrailerIsKept() {
-    AtomicLong arrived = new AtomicLong();
-    kubo.script(
-        "files/write",
-        exchange -> {
-          exchange.line(exchange.header("x-own") + " " + exchange.arg());
-          byte[] part = new byte[1 << 16];
-          for (int n = exchange.body().read(part); n >= 0; n = exchange.body().read(part)) {
-            arrived.addAndGet(n);
-          }
-          exchange.line("taken");
-          exchange.fail("réseau");
-        });
+  void bothBodiesAreForwardedAndTheTrailerIsKept() throws IOException {
+    String content = "x".repeat(16 << 20);
+    String form =
+        "--b\r\nContent-Disposition: form-data; name=\"file\"; filename=\"a\"\r\n\r\n"
+            + content
+            + "\r\n--b--\r\n";
     try (Answer answer =
         passage.send(
             "POST",
-            "/api/v0/files/write?arg=%2Fa",
-            List.of(new Field("X-Own", "1"), new Field("X-Own", "2")),
-            new Body(bytes(LENGTH), -1),
+            "/api/v0/add?to-files=%2Fr%C3%A9seau%2Fa",
+            List.of(new Field("Content-Type", "multipart/form-data; boundary=b")),
+            new Body(new ByteArrayInputStream(form.getBytes(UTF_8)), -1),
             () -> true)) {
       assertEquals(200, answer.status());
-      assertEquals("2 /a\ntaken\n", rest(answer));
-      assertEquals("réseau", answer.streamError());
+      assertTrue(rest(answer).contains(kubo.add(content.getBytes(UTF_8), "--only-hash")));
+      assertTrue(answer.streamError().contains("\"/réseau\" does not exist"), answer::streamError);
     }
-    assertEquals(LENGTH, arrived.get());
   }
 
   @Test
-  void anErrorIsAnAnswer() {
+  void errorStatusIsAnOrdinaryResponse() {
     try (Answer answer = passage.send("POST", "/api/v0/nothing", List.of(), null, () -> true)) {
       assertEquals(404, answer.status());
-      assertEquals("404 page not found", rest(answer));
+      assertEquals("404 page not found", rest(answer).strip());
     }
   }
 
   @Test
-  void aCallThatNobodyWantsAnyMoreEnds() throws Exception {
-    CountDownLatch asked = new CountDownLatch(2);
-    CountDownLatch ended = new CountDownLatch(2);
-    AtomicBoolean wanted = new AtomicBoolean(true);
-    kubo.script("silent", exchange -> waitForTheEnd(exchange, asked, ended));
-    kubo.script(
-        "stuck",
-        exchange -> {
-          exchange.line("begun");
-          waitForTheEnd(exchange, asked, ended);
-        });
-    CompletableFuture<Void> silent =
-        CompletableFuture.runAsync(
-            () ->
-                assertThrows(
-                    ProblemException.class,
-                    () -> passage.send("POST", "/api/v0/silent", List.of(), null, wanted::get)),
-            Thread::startVirtualThread);
-    CompletableFuture<Void> stuck =
-        CompletableFuture.runAsync(
-            () -> {
-              try (Answer answer =
-                  passage.send("POST", "/api/v0/stuck", List.of(), null, wanted::get)) {
-                assertThrows(ProblemException.class, () -> rest(answer));
-              }
-            },
-            Thread::startVirtualThread);
-    asked.await();
-    wanted.set(false);
-    silent.get();
-    stuck.get();
-    ended.await();
-  }
+  void callIsCancelledAtTheDaemonWhenTheClientLeaves() throws Exception {
+    String missing = kubo.add("missing".getBytes(UTF_8), "--only-hash");
+    ProblemException beforeHeaders =
+        assertThrows(
+            ProblemException.class,
+            () -> passage.send("POST", "/api/v0/cat?arg=" + missing, List.of(), null, () -> false));
+    assertEquals("daemon_call_cancelled", beforeHeaders.problem().code());
+    while (!kubo.run("bitswap", "wantlist").isEmpty()) {
+      Thread.sleep(50);
+    }
 
-  private static void waitForTheEnd(
-      KuboExchange exchange, CountDownLatch asked, CountDownLatch ended) throws IOException {
-    asked.countDown();
-    exchange.awaitClient();
-    ended.countDown();
+    AtomicBoolean wanted = new AtomicBoolean(true);
+    String pin = "/api/v0/pin/add?progress=true&arg=" + missing;
+    try (Answer answer = passage.send("POST", pin, List.of(), null, wanted::get)) {
+      wanted.set(false);
+      kubo.freeze(true);
+      ProblemException inBody = assertThrows(ProblemException.class, () -> rest(answer));
+      assertEquals("daemon_call_cancelled", inBody.problem().code());
+    } finally {
+      kubo.freeze(false);
+    }
   }
 
   @Test
-  void aDaemonThatIsAwayIsAProblem() throws IOException {
-    kubo.close();
-    ProblemException problem =
-        assertThrows(
-            ProblemException.class,
-            () -> passage.send("POST", "/api/v0/id", List.of(), null, () -> true));
-    assertEquals("daemon_unreachable", problem.problem().code());
+  void daemonThatIsDownIsUnreachable() throws IOException {
+    try (KuboPassage nowhere =
+        new KuboPassage(URI.create("http://127.0.0.1:" + Ports.free()), CONNECT)) {
+      ProblemException problem =
+          assertThrows(
+              ProblemException.class,
+              () -> nowhere.send("POST", "/api/v0/id", List.of(), null, () -> true));
+      assertEquals("daemon_unreachable", problem.problem().code());
+    }
   }
 }

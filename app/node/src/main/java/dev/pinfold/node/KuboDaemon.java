@@ -35,20 +35,20 @@ final class KuboDaemon implements IpfsDaemon, AutoCloseable {
 
   @Override
   public Cid resolve(String path) {
-    String resolved = kubo.resolve(path);
+    String resolved = kubo.content().resolve(path);
     return Cid.parse(resolved.substring(resolved.lastIndexOf('/') + 1));
   }
 
   /// Fails with the daemon's reason where it breaks the upload off, also behind answers.
   @Override
   public void add(String query, String contentType, InputStream body, Consumer<byte[]> added) {
-    kubo.add(query, contentType, body, added);
+    kubo.content().add(query, contentType, body, added);
   }
 
   @Override
   public void importCar(
       String query, String contentType, InputStream body, Consumer<byte[]> imported) {
-    kubo.dagImport(query, contentType, body, imported);
+    kubo.content().dagImport(query, contentType, body, imported);
   }
 
   @Override

@@ -3,7 +3,7 @@ package dev.pinfold.acceptance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.pinfold.agent.IpfsDaemon;
+import dev.pinfold.systems.Kubo;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ class AgentCrashTest {
   @Test
   void theDaemonHoldsWhatIsWanted() throws Exception {
     Random random = new Random(1);
-    try (IpfsDaemon daemon = IpfsDaemon.start(directory);
+    try (Kubo daemon = Kubo.start();
         ServerProcess server = ServerProcess.start("agent-server", directory.resolve("data"));
         AgentProcess agent =
             AgentProcess.start("agent", server.admin().base(), daemon.api(), "--stall", "10")) {
@@ -64,7 +64,7 @@ class AgentCrashTest {
         && peers.lines().stream().anyMatch(peer -> peer.path("peername").asText().equals("agent"));
   }
 
-  private static void awaitHeld(Http api, IpfsDaemon daemon, Set<String> wanted) throws Exception {
+  private static void awaitHeld(Http api, Kubo daemon, Set<String> wanted) throws Exception {
     Await.until("the daemon holds what is wanted", () -> held(daemon), held -> held.equals(wanted));
     Await.until(
         "no work is left",
@@ -78,8 +78,8 @@ class AgentCrashTest {
   }
 
   /// What the daemon itself says.
-  private static Set<String> held(IpfsDaemon daemon) throws Exception {
-    String query = "/api/v0/pin/ls?type=recursive&cid-base=base32";
+  private static Set<String> held(Kubo daemon) throws Exception {
+    String query = "/api/v0/pin/ls?type=recursive";
     Set<String> held = new TreeSet<>();
     Http.at(daemon.api())
         .post(query)

@@ -35,7 +35,7 @@ class DaemonCrashTest {
 
   @Test
   void whatIsAcknowledgedIsHeldInTheEnd() throws Exception {
-    try (IpfsHost host = IpfsHost.start("crash-host", directory);
+    try (IpfsHost host = IpfsHost.start("crash-host");
         ServerProcess server =
             ServerProcess.start(
                 "crash-daemon", directory.resolve("data"), "--set", "heartbeat=1s")) {
@@ -56,7 +56,7 @@ class DaemonCrashTest {
               },
               () -> {
                 host.daemon().kill();
-                host.daemon().start();
+                host.daemon().restart();
               },
               () -> {
                 host.daemon().kill();
@@ -64,7 +64,7 @@ class DaemonCrashTest {
                 host.agent().kill();
                 host.agent().restart();
                 server.restart();
-                host.daemon().start();
+                host.daemon().restart();
               });
       try (ExecutorService client = Executors.newVirtualThreadPerTaskExecutor()) {
         Future<?> pinning =

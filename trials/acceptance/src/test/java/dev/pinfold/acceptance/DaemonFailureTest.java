@@ -23,7 +23,7 @@ class DaemonFailureTest {
 
   @BeforeAll
   static void startDaemon() throws Exception {
-    host = IpfsHost.start("failure-host", directory);
+    host = IpfsHost.start("failure-host");
   }
 
   @AfterAll
@@ -74,7 +74,7 @@ class DaemonFailureTest {
       Pinset pinset = Pinset.of(server);
       host.join(server, "--stall", "2");
       Http requests = server.pinning(server.newOwner("alice"));
-      String cid = host.daemon().cidOf(content("added later"));
+      String cid = host.cidOf(content("added later"));
       pinset.pin(cid);
       String id =
           requests
@@ -116,7 +116,7 @@ class DaemonFailureTest {
             "retry.longest=2s")) {
       Pinset pinset = Pinset.of(server);
       host.join(server, "--stall", "1");
-      String cid = host.daemon().cidOf(content("added later still"));
+      String cid = host.cidOf(content("added later still"));
       String damaged = host.putNode("no dag node at all");
       pinset.pin(damaged);
       pinset.pin(cid);

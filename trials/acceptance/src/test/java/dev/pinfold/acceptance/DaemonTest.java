@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.pinfold.agent.IpfsDaemon;
+import dev.pinfold.systems.Kubo;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,13 +22,13 @@ import org.junit.jupiter.api.io.TempDir;
 class DaemonTest {
 
   @TempDir static Path directory;
-  private static IpfsDaemon daemon;
+  private static Kubo daemon;
   private static ServerProcess server;
   private static AgentProcess agent;
 
   @BeforeAll
   static void start() throws Exception {
-    daemon = IpfsDaemon.start(directory);
+    daemon = Kubo.start();
     server =
         ServerProcess.start(
             "daemon-server",
@@ -73,7 +73,7 @@ class DaemonTest {
   @Test
   void whatCannotBeFoundFailsUntilItCan() throws Exception {
     byte[] content = "found only later".getBytes(StandardCharsets.UTF_8);
-    String cid = daemon.cidOf(content);
+    String cid = daemon.add(content, "--only-hash");
     Http pinning = server.pinning(server.newOwner("alice"));
     JsonNode made = pinning.post("/pins", "{\"cid\":\"" + cid + "\"}").expect(202).json();
     String path = "/pins/" + made.path("requestid").asText();
@@ -105,7 +105,8 @@ class DaemonTest {
 
   @Test
   void garbageIsCollected() throws Exception {
-    String garbage = daemon.add("nobody wants this".getBytes(StandardCharsets.UTF_8));
+    String garbage =
+        daemon.add("nobody wants this".getBytes(StandardCharsets.UTF_8), "--raw-leaves");
     JsonNode answer = server.cluster().post("/ipfs/gc").expect(200).json();
     JsonNode peer = answer.path("peer_map").elements().next();
     assertEquals(

@@ -35,7 +35,7 @@ class ImportedContentTest {
 
   @Test
   void whatTheDaemonHoldsIsNotPinnedAgain() throws Exception {
-    try (IpfsHost host = IpfsHost.start("import-host", directory);
+    try (IpfsHost host = IpfsHost.start("import-host");
         RpcRecorder recorder = RpcRecorder.before(host.daemon().api());
         ServerProcess server = ServerProcess.start("import-content", directory.resolve("data"))) {
       Set<String> cids = new TreeSet<>();

@@ -3,36 +3,32 @@ package dev.pinfold.acceptance;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.pinfold.agent.IpfsDaemon;
+import dev.pinfold.systems.Kubo;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Path;
+import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// A host of a cluster: an IPFS daemon, and an agent beside it once it has joined.
+/// A Kubo daemon and, once it has joined a server, its agent.
 final class IpfsHost implements AutoCloseable {
 
   private final String name;
-  private final IpfsDaemon daemon;
-  private final String id;
+  private final Kubo daemon;
   private @Nullable AgentProcess agent;
 
-  private IpfsHost(String name, IpfsDaemon daemon, String id) {
+  private IpfsHost(String name, Kubo daemon) {
     this.name = name;
     this.daemon = daemon;
-    this.id = id;
   }
 
-  /// Starts a daemon, without an agent.
+  /// Starts a daemon without an agent.
   ///
-  /// @param name of its agent's log, and of its peer for people
-  static IpfsHost start(String name, Path directory) throws IOException, InterruptedException {
-    IpfsDaemon daemon = IpfsDaemon.start(directory);
-    String id = Http.at(daemon.api()).post("/api/v0/id").expect(200).json().path("ID").asText();
-    return new IpfsHost(name, daemon, id);
+  /// @param name the peer's name, also used for the agent's log
+  static IpfsHost start(String name) throws IOException {
+    return new IpfsHost(name, Kubo.start());
   }
 
   /// Starts the agent; returns when the server knows its peer.
@@ -40,7 +36,7 @@ final class IpfsHost implements AutoCloseable {
     return join(server, daemon.api(), options);
   }
 
-  /// Likewise, with an agent that reaches the daemon by another address.
+  /// Starts an agent that reaches the daemon at another address.
   IpfsHost join(ServerProcess server, URI ipfs, String... options) throws Exception {
     agent = AgentProcess.start(name, server.admin().base(), ipfs, options);
     Await.until(
@@ -53,12 +49,12 @@ final class IpfsHost implements AutoCloseable {
     return this;
   }
 
-  /// The daemon's id, which is its peer's, too, unless the agent was told another.
+  /// Returns the daemon's ID, which is also the peer ID unless the agent has `--peer`.
   String id() {
-    return id;
+    return daemon.id();
   }
 
-  IpfsDaemon daemon() {
+  Kubo daemon() {
     return daemon;
   }
 
@@ -71,14 +67,14 @@ final class IpfsHost implements AutoCloseable {
     return Http.at(daemon.api());
   }
 
-  // ---- what the daemon itself says
+  // ---- state of the daemon
 
-  /// What it holds with all that is below.
+  /// Returns the recursive pins.
   Set<String> held() throws IOException, InterruptedException {
     return pins("recursive");
   }
 
-  /// What it holds alone.
+  /// Returns the direct pins.
   Set<String> heldDirectly() throws IOException, InterruptedException {
     return pins("direct");
   }
@@ -86,7 +82,7 @@ final class IpfsHost implements AutoCloseable {
   private Set<String> pins(String type) throws IOException, InterruptedException {
     Set<String> held = new TreeSet<>();
     rpc()
-        .post("/api/v0/pin/ls" + Http.query("type", type, "cid-base", "base32"))
+        .post("/api/v0/pin/ls" + Http.query("type", type))
         .expect(200)
         .json()
         .path("Keys")
@@ -99,18 +95,36 @@ final class IpfsHost implements AutoCloseable {
     return held().contains(cid);
   }
 
-  /// How many letters a file has that it holds in full.
+  /// Reads a text file and returns its length.
   int length(String cid) throws IOException, InterruptedException {
     return rpc().post("/api/v0/cat" + Http.query("arg", cid)).expect(200).body().length();
   }
 
-  // ---- what is done to it behind the server's back
+  // ---- changes that bypass the server
 
-  /// Adds a file, and does not pin it.
+  /// Adds a text file without pinning it.
   ///
   /// @return its CID
   String add(byte[] content) throws IOException, InterruptedException {
-    return daemon.add(content);
+    return add(content, false);
+  }
+
+  /// Returns the CID that `add` would return, without storing the file.
+  String cidOf(byte[] text) throws IOException, InterruptedException {
+    return add(text, true);
+  }
+
+  /// Uses the RPC API because some tests add hundreds of files, and a process for each is slow.
+  private String add(byte[] text, boolean onlyHash) throws IOException, InterruptedException {
+    return formTo(rpc())
+        .send(
+            "POST",
+            "/api/v0/add?pin=false&cid-version=1&only-hash=" + onlyHash,
+            form(new String(text, StandardCharsets.UTF_8)))
+        .expect(200)
+        .json()
+        .path("Hash")
+        .asText();
   }
 
   void pin(String cid) throws IOException, InterruptedException {
@@ -121,18 +135,14 @@ final class IpfsHost implements AutoCloseable {
     rpc().post("/api/v0/pin/rm" + Http.query("arg", cid)).expect(200);
   }
 
-  /// Stores bytes as a dag node, which they need not be.
+  /// Stores bytes as a dag-pb block without validating them.
   ///
   /// @return its CID
   String putNode(String bytes) throws IOException, InterruptedException {
     JsonNode answer =
         rpc()
             .with("Content-Type", "multipart/form-data; boundary=" + BOUNDARY)
-            .send(
-                "POST",
-                "/api/v0/block/put"
-                    + Http.query("format", "dag-pb", "version", "1", "cid-base", "base32"),
-                form(bytes))
+            .send("POST", "/api/v0/block/put" + Http.query("cid-codec", "dag-pb"), form(bytes))
             .expect(200)
             .json();
     return answer.path("Key").asText();
@@ -140,13 +150,13 @@ final class IpfsHost implements AutoCloseable {
 
   private static final String BOUNDARY = "a-boundary-of-parts";
 
-  /// A file as an HTML form sends it.
+  /// Returns a client that sends multipart bodies.
   static Http formTo(Http api) {
     return new Http(
         api.base(), Map.of("Content-Type", "multipart/form-data; boundary=" + BOUNDARY));
   }
 
-  /// The body that goes with [#formTo(Http)].
+  /// Returns a multipart body with one file, for [#formTo(Http)].
   static String form(String content) {
     return "--"
         + BOUNDARY
@@ -158,7 +168,7 @@ final class IpfsHost implements AutoCloseable {
         + "--\r\n";
   }
 
-  /// Kills both.
+  /// Kills the agent and the daemon.
   @Override
   public void close() throws IOException, InterruptedException {
     try {

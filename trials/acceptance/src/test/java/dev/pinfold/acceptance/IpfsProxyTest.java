@@ -13,7 +13,7 @@ class IpfsProxyTest {
 
   @Test
   void aProgramPinsInTheClusterWithoutKnowing() throws Exception {
-    try (IpfsHost host = IpfsHost.start("proxied", directory);
+    try (IpfsHost host = IpfsHost.start("proxied");
         ServerProcess server =
             ServerProcess.start(
                 "proxied",

@@ -1,6 +1,5 @@
 package dev.pinfold.acceptance;
 
-import dev.pinfold.agent.NpmPackages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

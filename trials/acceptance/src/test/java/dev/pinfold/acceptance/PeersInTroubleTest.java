@@ -54,7 +54,7 @@ class PeersInTroubleTest {
             "--set",
             "retry.longest=5s")) {
       for (int i = 0; i < PEERS; i++) {
-        hosts.add(IpfsHost.start("trouble-" + i, directory));
+        hosts.add(IpfsHost.start("trouble-" + i));
       }
       List<String> cids = new ArrayList<>();
       for (int i = 0; i < CIDS; i++) {
@@ -131,7 +131,7 @@ class PeersInTroubleTest {
           note("daemon killed");
           host.daemon().kill();
           Thread.sleep(away);
-          host.daemon().start();
+          host.daemon().restart();
         }
         case 2 -> {
           note("host killed");
@@ -139,7 +139,7 @@ class PeersInTroubleTest {
           host.agent().kill();
           Thread.sleep(away);
           host.agent().restart();
-          host.daemon().start();
+          host.daemon().restart();
         }
         case 3 -> {
           note("two hosts killed");
@@ -148,10 +148,10 @@ class PeersInTroubleTest {
             each.agent().kill();
           }
           Thread.sleep(away);
-          host.daemon().start();
+          host.daemon().restart();
           host.agent().restart();
           if (other != host) {
-            other.daemon().start();
+            other.daemon().restart();
             other.agent().restart();
           }
         }

@@ -28,7 +28,7 @@ class PinnedContentTest {
 
   @BeforeAll
   static void start() throws Exception {
-    host = IpfsHost.start("content-host", directory);
+    host = IpfsHost.start("content-host");
     server =
         ServerProcess.start(
             "content", directory.resolve("data"), "--set", "ipfs.add-api=" + host.daemon().api());
@@ -107,7 +107,7 @@ class PinnedContentTest {
             .lines()
             .getLast();
     String cid = added.path("cid").asText();
-    assertEquals(cid, host.daemon().cidOf(small("through the server")));
+    assertEquals(cid, host.cidOf(small("through the server")));
     assertPinnedAndThenGone(cid);
   }
 

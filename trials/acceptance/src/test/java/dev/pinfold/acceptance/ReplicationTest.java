@@ -25,8 +25,8 @@ class ReplicationTest {
 
   @BeforeEach
   void start() throws Exception {
-    one = IpfsHost.start("replication-one", directory);
-    two = IpfsHost.start("replication-two", directory);
+    one = IpfsHost.start("replication-one");
+    two = IpfsHost.start("replication-two");
     server = ServerProcess.start("replication", directory.resolve("data"), "--set", "heartbeat=1s");
     pinset = Pinset.of(server);
     one.join(server);
@@ -95,7 +95,7 @@ class ReplicationTest {
     pinset.awaitStatus(otherThan(keeper).id(), left, "remote");
     assertTrue(keeper.holds(left));
 
-    try (IpfsHost three = IpfsHost.start("replication-three", directory)) {
+    try (IpfsHost three = IpfsHost.start("replication-three")) {
       for (String text : new String[] {"on all", "on one", "on one to two"}) {
         add(text, three);
       }

@@ -20,7 +20,7 @@ class RestoredPeerTest {
   @Test
   void theDaemonGetsBackWhatItLacksAndLosesNothingUntilTheOperatorSaysSo() throws Exception {
     String archive = directory.resolve("archive").toString();
-    try (IpfsHost host = IpfsHost.start("restored-host", directory);
+    try (IpfsHost host = IpfsHost.start("restored-host");
         ServerProcess server =
             ServerProcess.start(
                 "restored-peer",

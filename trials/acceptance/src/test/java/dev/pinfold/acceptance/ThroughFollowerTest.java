@@ -87,7 +87,7 @@ class ThroughFollowerTest {
 
   @Test
   void aProgramForADaemonWithARealAgent() throws Exception {
-    try (IpfsHost host = IpfsHost.start("through", directory)) {
+    try (IpfsHost host = IpfsHost.start("through")) {
       String[] proxy = {
         "--set",
         "ipfs.add-api=" + host.daemon().api(),

@@ -26,7 +26,7 @@ class UploadTest {
 
   @Test
   void whatIsUploadedIsPinnedThereUntilAPeerHasIt() throws Exception {
-    try (IpfsHost host = IpfsHost.start("uploads", directory);
+    try (IpfsHost host = IpfsHost.start("uploads");
         ServerProcess server =
             ServerProcess.start(
                 "uploads",

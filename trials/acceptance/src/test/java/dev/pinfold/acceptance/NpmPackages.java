@@ -1,4 +1,4 @@
-package dev.pinfold.agent;
+package dev.pinfold.acceptance;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -19,7 +19,7 @@ import org.opentest4j.TestAbortedException;
 /// Packages from npm that tests need. They are installed once for each lock file, in `pinfold/npm`
 /// of the user's cache, and all checkouts share them: nobody writes to them. The first time takes
 /// up to a minute.
-public final class NpmPackages {
+final class NpmPackages {
 
   /// What npm goes by.
   private static final List<String> FILES = List.of("package.json", "package-lock.json", ".npmrc");
@@ -36,7 +36,7 @@ public final class NpmPackages {
   /// @param source has the lock file
   /// @param project gets a link `node_modules`
   /// @throws TestAbortedException if there is no Node.js
-  public static void link(Path source, Path project) throws IOException, InterruptedException {
+  static void link(Path source, Path project) throws IOException, InterruptedException {
     NodeJs.assumeThere();
     List<Path> files = new ArrayList<>();
     for (String name : FILES) {

@@ -1,4 +1,4 @@
-package dev.pinfold.agent;
+package dev.pinfold.acceptance;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -7,9 +7,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.opentest4j.TestAbortedException;
 
-/// What clients and IPFS daemons from npm run on. Tests that need it are left out where it is
-/// missing; `./dev` says so in its last line, and CI fails.
-public final class NodeJs {
+/// Checks for Node.js, which the clients from npm need. Without it their tests are skipped, `./dev`
+/// reports that, and CI fails.
+final class NodeJs {
 
   private static final int REQUIRED = 20;
 
@@ -20,7 +20,7 @@ public final class NodeJs {
   /// Leaves the test out where there is no Node.js, or none that is new enough.
   ///
   /// @throws TestAbortedException what is missing
-  public static void assumeThere() throws IOException, InterruptedException {
+  static void assumeThere() throws IOException, InterruptedException {
     String found = version("node");
     Matcher node = VERSION.matcher(found);
     version("npm");
