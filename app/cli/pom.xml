@@ -11,12 +11,12 @@
   </parent>
 
   <artifactId>pinfold-cli</artifactId>
-  <name>Pinfold cli</name>
-  <description>The pinfold command.</description>
+  <name>Pinfold CLI</name>
+  <description>The pinfold command-line tool.</description>
 
   <properties>
     <skipTests>false</skipTests>
-    <!-- For packages: -Dpinfold.commit=$(git rev-parse HEAD). In a checkout the program finds it by itself. -->
+    <!-- For packages: -Dpinfold.commit=$(git rev-parse HEAD). In a checkout the program reads it from .git. -->
     <pinfold.commit />
   </properties>
 
@@ -72,7 +72,7 @@
         <artifactId>maven-enforcer-plugin</artifactId>
         <executions>
           <execution>
-            <!-- What is shipped. An entry goes when nothing can ask for such a version any more. -->
+            <!-- Applies to shipped dependencies. Remove an entry once no dependency can pull in such a version. -->
             <id>known-holes</id>
             <goals>
               <goal>enforce</goal>
@@ -81,7 +81,7 @@
             <configuration>
               <rules>
                 <bannedDependencies>
-                  <message>These versions have known holes: netty before 4.1.136 CVE-2026-56821 and CVE-2026-56822, logback before 1.5.37 CVE-2026-13006, jackson before 2.22 CVE-2026-54513.</message>
+                  <message>These versions have known vulnerabilities: netty before 4.1.136 CVE-2026-56821 and CVE-2026-56822, logback before 1.5.37 CVE-2026-13006, jackson before 2.22 CVE-2026-54513.</message>
                   <excludes>
                     <exclude>io.netty:*:(,4.1.136.Final):*:compile</exclude>
                     <exclude>io.netty:*:(,4.1.136.Final):*:runtime</exclude>

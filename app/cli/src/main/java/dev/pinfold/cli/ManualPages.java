@@ -18,13 +18,13 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/// Writes what packages have beside the program: a manual page for each command, in the language of
-/// `man(7)`, and the completion of a shell. Both are made from the commands themselves.
+/// Generates the man pages (`man(7)` format) and the Bash completion script for the packages from
+/// the picocli command model.
 public final class ManualPages {
 
   private static final String SECTION = ".SH ";
 
-  /// What a line begins with that is shown as it is, such as an example.
+  /// The prefix of a line that is shown verbatim, such as an example.
   private static final String VERBATIM = "  ";
 
   private ManualPages() {}
@@ -53,7 +53,7 @@ public final class ManualPages {
     return command.getCommandSpec().qualifiedName("-");
   }
 
-  /// The page of a command.
+  /// Renders the man page of a command.
   static String text(CommandLine command) {
     CommandSpec spec = command.getCommandSpec();
     UsageMessageSpec usage = spec.usageMessage();
@@ -120,7 +120,7 @@ public final class ManualPages {
     lines.add(escape(about));
   }
 
-  /// What stands below a help: headings that end with a colon, examples, sentences.
+  /// Renders the help footer: headings, examples and paragraphs.
   private static void footer(String[] footer, List<String> lines) {
     if (footer.length > 0) {
       lines.add(SECTION + "NOTES");
@@ -141,7 +141,7 @@ public final class ManualPages {
     return end < 0 ? text.replaceFirst("[.]$", "") : text.substring(0, end);
   }
 
-  /// A text in which nothing is a command of `man(7)`.
+  /// Escapes text so that `man(7)` interprets none of it as a macro.
   private static String escape(String text) {
     return text.lines()
         .map(line -> line.replace("\\", "\\e").replace("-", "\\-"))

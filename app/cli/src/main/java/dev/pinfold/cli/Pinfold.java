@@ -4,7 +4,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.backup.BackupCommand;
 import dev.pinfold.cli.backup.RestoreCommand;
-import dev.pinfold.cli.client.ClusterWords;
+import dev.pinfold.cli.client.ClusterCtlCommands;
 import dev.pinfold.cli.client.EventsCommand;
 import dev.pinfold.cli.client.ExportCommand;
 import dev.pinfold.cli.client.ImportCommand;
@@ -55,16 +55,18 @@ import picocli.CommandLine.Spec;
 /// The entry point of the `pinfold` command.
 @Command(
     name = "pinfold",
-    description = "Keeps what an IPFS pinning service has pinned: for whom, where, until when.",
+    description =
+        "Pinfold manages the pins of an IPFS pinning service: what is pinned, for which"
+            + " owner, on which peers, and until when.",
     mixinStandardHelpOptions = true,
     versionProvider = Version.Provider.class,
     footer = {
       "",
-      "Begin with:",
-      "  pinfold demo                  a server over real pins, and what to try with it",
-      "  pinfold serve                 a server of your own",
-      "  pinfold import state.json     what IPFS Cluster exported",
-      "  pinfold pin add CID"
+      "Getting started:",
+      "  pinfold demo                  start a server with sample pins",
+      "  pinfold serve                 start a server",
+      "  pinfold import state.json     import an IPFS Cluster export",
+      "  pinfold pin add CID           pin a CID"
     })
 public final class Pinfold implements RootCommand, Runnable {
 
@@ -80,9 +82,10 @@ public final class Pinfold implements RootCommand, Runnable {
     this.interruption = interruption;
   }
 
-  /// Runs one command and ends the process with its exit code.
+  /// Runs one command and exits with its exit code.
   public static void main(String[] arguments) {
-    // Else picocli opens every jar in search of Groovy, and loads converters that no option needs.
+    // Otherwise picocli opens every jar to look for Groovy and loads converters that no option
+    // uses.
     System.setProperty("picocli.disable.closures", "true");
     System.setProperty("picocli.converters.excludes", "java.sql.*,java.time.*");
     int code;
@@ -101,8 +104,8 @@ public final class Pinfold implements RootCommand, Runnable {
     if (isEnding) {
       System.exit(code);
     }
-    // To exit, Java would load the whole log, to note there that it does: a quarter of the time
-    // that a short command takes. All that is to be done at the end is done.
+    // System.exit would initialise logging just to log the exit, which takes a quarter of the run
+    // time of a short command. All cleanup is already done.
     Runtime.getRuntime().halt(code);
   }
 
@@ -133,14 +136,14 @@ public final class Pinfold implements RootCommand, Runnable {
         out.check();
       }
       return code;
-      // The last place that can say anything: an Error, too, deserves a sentence and a code.
+      // Last-resort handler: even an Error gets a message and an exit code.
     } catch (Throwable e) {
       return failures.tell(e, err).number();
     }
   }
 
-  /// Refuses arguments that Java could not read: under a locale without letters beyond ASCII it
-  /// puts a mark in their place, which must not be stored as if it was meant.
+  /// Rejects arguments that Java could not decode. Under an ASCII locale it substitutes U+FFFD for
+  /// other characters, and those must not be stored.
   private static void requireReadable(List<String> arguments) {
     String encoding = System.getProperty("sun.jnu.encoding", "UTF-8");
     boolean isMarked = arguments.stream().anyMatch(argument -> argument.indexOf('\uFFFD') >= 0);
@@ -149,43 +152,49 @@ public final class Pinfold implements RootCommand, Runnable {
           Problem.of(
                   Problem.Kind.INVALID,
                   "unreadable_argument",
-                  "an argument has letters that cannot be read under the locale's encoding "
+                  "an argument contains characters that are invalid in the locale's encoding "
                       + encoding)
-              .with(NextStep.DETAIL, "run it with LC_ALL=C.UTF-8"));
+              .with(NextStep.DETAIL, "run the command with LC_ALL=C.UTF-8"));
     }
   }
 
-  /// All commands, or the one that the arguments name.
+  /// Builds the command line with the command that the arguments name, or with all commands.
   static CommandLine commandLine(Pinfold pinfold, List<String> arguments) {
     Subcommands commands =
         new Subcommands()
+            .heading("Run a server")
             .with("demo", DemoCommand::new)
             .with("init", InitCommand::new)
             .with("serve", ServeCommand::new)
-            .with("wait", WaitCommand::new)
             .with("agent", AgentCommand::new)
+            .with("wait", WaitCommand::new)
             .with("doctor", DoctorCommand::new)
-            .withGroup(CqlCommand.NAME, CqlCommand::commandLine)
-            .with("plan", PlanCommand::new)
-            .with("migrate", MigrateCommand::new)
-            .withGroup(ZfsGroup.NAME, ZfsGroup::commandLine)
+            .with("version", VersionCommand::new)
+            .heading("Manage pins")
             .withGroup(PinCommand.NAME, PinCommand::commandLine)
+            .with("search", SearchCommand::new)
             .with("import", ImportCommand::new)
             .with("load", LoadCommand::new)
             .with("export", ExportCommand::new)
-            .with("search", SearchCommand::new)
-            .with("report", ReportCommand::new)
-            .withGroup(FeedCommand.NAME, FeedCommand::commandLine)
-            .withGroup(BackupCommand.NAME, BackupCommand::commandLine)
-            .with("restore", RestoreCommand::new)
-            .withGroup(ClusterCommand.NAME, ClusterCommand::commandLine)
+            .heading("Manage owners, tokens and peers")
             .withGroup(OwnerCommand.NAME, OwnerCommand::commandLine)
             .withGroup(TokenCommand.NAME, TokenCommand::commandLine)
-            .with("events", EventsCommand::new)
             .withGroup(PeerCommand.NAME, PeerCommand::commandLine)
-            .withGroup(DatabaseCommand.NAME, DatabaseCommand::commandLine)
-            .with("version", VersionCommand::new);
-    return ClusterWords.addTo(commands).of(pinfold, arguments);
+            .with("events", EventsCommand::new)
+            .heading("Storage, high availability and backup")
+            .withGroup(ClusterCommand.NAME, ClusterCommand::commandLine)
+            .withGroup(BackupCommand.NAME, BackupCommand::commandLine)
+            .with("restore", RestoreCommand::new)
+            .withGroup(ZfsGroup.NAME, ZfsGroup::commandLine)
+            .withGroup(CqlCommand.NAME, CqlCommand::commandLine)
+            .with("migrate", MigrateCommand::new)
+            .with("plan", PlanCommand::new)
+            .heading("Change feeds and reports")
+            .withGroup(FeedCommand.NAME, FeedCommand::commandLine)
+            .with("report", ReportCommand::new)
+            .heading("Document database")
+            .withGroup(DatabaseCommand.NAME, DatabaseCommand::commandLine);
+    return ClusterCtlCommands.addTo(commands).of(pinfold, arguments);
   }
 
   @Override

@@ -1,4 +1,4 @@
-/// The entry point of the `pinfold` command. Groups of commands have packages of their own.
+/// The entry point of the `pinfold` command. Each command group has its own subpackage.
 @NullMarked
 package dev.pinfold.cli;
 

@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import picocli.CommandLine;
 
 /// A run of the `pinfold` command in this process: what it printed, and how it ended.
 ///
@@ -21,6 +22,12 @@ public record CommandRun(int code, String out, String err) {
 
   /// None of those that somebody has set for a server of their own.
   private static final Map<String, String> ENVIRONMENT = Map.of("XDG_CONFIG_HOME", "/nowhere");
+
+  /// Builds the picocli model of all commands.
+  public static CommandLine model() {
+    return Pinfold.commandLine(
+        new Pinfold(InputStream.nullInputStream(), Map.of(), new Interruption()), List.of());
+  }
 
   /// Runs a command with nothing on standard input.
   public static CommandRun of(String... arguments) {

@@ -4,9 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.pinfold.cli.command.Interruption;
 import dev.pinfold.cli.db.DatabaseCommand;
-import java.io.InputStream;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,11 +25,7 @@ class HelpTest {
 
   private static Map<String, CommandLine> all() {
     Map<String, CommandLine> all = new LinkedHashMap<>();
-    add(
-        "pinfold",
-        Pinfold.commandLine(
-            new Pinfold(InputStream.nullInputStream(), Map.of(), new Interruption()), List.of()),
-        all);
+    add("pinfold", CommandRun.model(), all);
     return all;
   }
 
@@ -55,7 +49,7 @@ class HelpTest {
         each(
             (name, command) -> {
               String help = command.getUsageMessage();
-              int examples = Math.max(help.indexOf("Example"), help.indexOf("Begin with"));
+              int examples = Math.max(help.indexOf("Example"), help.indexOf("Getting started"));
               examples = Math.max(examples, help.indexOf("In this order"));
               assertTrue(examples > 0 && help.indexOf("  " + name, examples) > 0, name);
               for (ArgSpec argument : command.getCommandSpec().args()) {
@@ -117,6 +111,16 @@ class HelpTest {
     }
     assertEquals(CommandRun.of("pin", "add", "--help"), CommandRun.of("help", "pin", "add"));
     assertEquals(CommandRun.of("--help"), CommandRun.of("help"));
+  }
+
+  @Test
+  void commandsAreListedUnderHeadings() {
+    String help = CommandRun.of("--help").out();
+    assertTrue(help.contains("\n\nRun a server:\n  demo "), help);
+    assertTrue(help.contains("\n\nManage pins:\n  pin "), help);
+    assertTrue(help.contains("\n\nCompatibility with ipfs-cluster-ctl:\n  status "), help);
+    String withoutHeadings = CommandRun.of("token", "--help").out();
+    assertTrue(withoutHeadings.contains("\nCommands:\n  create "), withoutHeadings);
   }
 
   @Test

@@ -30,7 +30,8 @@ class PinfoldTest {
     CommandRun run = CommandRun.of("db", "fimd");
     assertEquals(ExitCode.USAGE.number(), run.code());
     assertTrue(
-        run.err().startsWith("pinfold: usage: there is no fimd here; similar: find"), run.err());
-    assertTrue(run.err().contains("\n  next: pinfold db --help"), run.err());
+        run.err().startsWith("pinfold: usage: unknown command fimd; did you mean find?"),
+        run.err());
+    assertTrue(run.err().contains("\n  next: see pinfold db --help"), run.err());
   }
 }

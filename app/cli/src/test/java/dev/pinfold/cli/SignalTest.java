@@ -100,6 +100,6 @@ class SignalTest {
         process.destroyForcibly();
       }
     }
-    assertTrue(Files.readString(err).contains("go on with --skip 2"), Files.readString(err));
+    assertTrue(Files.readString(err).contains("resume with --skip 2"), Files.readString(err));
   }
 }

@@ -399,7 +399,7 @@ class ImportExportTest {
       all.addAll(options);
       Programs.Ended dry = importing(server, all.toArray(String[]::new));
       assertEquals(3, dry.status(), dry::toString);
-      assertTrue(dry.output().contains("2 pins would be imported, 1 refused"), dry::toString);
+      assertTrue(dry.output().contains("2 pins would be imported, 1 rejected"), dry::toString);
       assertTrue(dry.output().contains("  2 table"), dry::toString);
       assertTrue(dry.errors().contains("pins.csv: line 3: " + cid("two").substring(1)));
       assertEquals(Map.of(), names(server));
@@ -425,7 +425,7 @@ class ImportExportTest {
     try (ServerProcess server = server("empty")) {
       Programs.Ended ended = importing(server, empty.toString(), list.toString());
       assertEquals(3, ended.status(), ended::toString);
-      assertTrue(ended.errors().contains("empty.json has no pins"), ended::toString);
+      assertTrue(ended.errors().contains("empty.json contains no pins"), ended::toString);
       assertEquals(Map.of(cid("one"), ""), names(server));
     }
   }
@@ -458,7 +458,9 @@ class ImportExportTest {
       };
       Programs.Ended first = importing(server, options).orFail();
       assertTrue(
-          first.output().contains("5 pins are as there, 0 otherwise, 0 only there, 1 only here"),
+          first
+              .output()
+              .contains("5 pins identical, 0 different, 0 only in the source, 1 only in Pinfold"),
           first::toString);
 
       pin(server, "renamed here", "b");
@@ -494,11 +496,11 @@ class ImportExportTest {
       }
       String said = Files.readString(output);
       assertTrue(
-          said.endsWith("3 pins are as there, 1 otherwise, 1 only there, 1 only here\n"),
+          said.endsWith("3 pins identical, 1 different, 1 only in the source, 1 only in Pinfold\n"),
           () -> said);
       String told = Files.readString(errors);
-      assertTrue(told.contains(cid("renamed here") + ": was changed here"), () -> told);
-      assertTrue(told.contains(cid("removed here") + ": was removed here"), () -> told);
+      assertTrue(told.contains(cid("renamed here") + ": was changed in Pinfold"), () -> told);
+      assertTrue(told.contains(cid("removed here") + ": was removed in Pinfold"), () -> told);
     }
   }
 

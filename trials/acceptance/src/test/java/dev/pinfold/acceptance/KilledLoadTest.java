@@ -44,8 +44,11 @@ class KilledLoadTest {
       try (BufferedReader said = process.inputReader()) {
         // It has read the file, or need not.
         String first = String.valueOf(said.readLine());
-        assertTrue(first.contains("30,000 pins imported") || first.contains("going on"), first);
-        resumed += first.contains("going on") ? 1 : 0;
+        assertTrue(
+            first.contains("30,000 pins imported")
+                || first.contains("resuming an interrupted load"),
+            first);
+        resumed += first.contains("resuming an interrupted load") ? 1 : 0;
         if (process.waitFor(time)) {
           assertEquals(0, process.exitValue(), () -> said.lines().toList().toString());
         }

@@ -9,14 +9,14 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// How an API is reached, and who asks.
+/// The address, credentials and connection settings for one API of a server.
 ///
-/// @param base its URL
-/// @param authorization the header of that name; null for none
-/// @param tls whom to trust; null for those that Java trusts
-/// @param silence how long the server may say nothing; zero for ever
-/// @param profile the name of the profile that says where it is; empty if none does
-/// @param staleness how old an answer of a follower may be, as it was typed; null for none
+/// @param base the base URL
+/// @param authorization the `Authorization` header, or null
+/// @param tls the TLS trust settings, or null for Java's default
+/// @param silence the read timeout, or zero for none
+/// @param profile the name of the profile that supplied the address, or empty
+/// @param staleness the maximum staleness of follower reads as the user entered it, or null
 record Access(
     Api api,
     URI base,
@@ -34,7 +34,8 @@ record Access(
     return new DuplexExchange(base, CONNECT, silence, tls);
   }
 
-  /// Whether it says soon that it serves. One that stands still takes connections, too.
+  /// Whether the health check succeeds promptly. A connection is not enough, because a stalled
+  /// server still accepts connections.
   boolean isReady() {
     String path = base.getRawPath() + (api == Api.ADMIN ? "/health/ready" : "/health");
     try (DuplexExchange exchange = new DuplexExchange(base, PROBE, PROBE, tls);
@@ -45,7 +46,7 @@ record Access(
     }
   }
 
-  /// Whether something listens there.
+  /// Whether the address accepts connections.
   boolean isReachable() {
     try (DuplexExchange _ = new DuplexExchange(base, PROBE, PROBE, tls)) {
       return true;
@@ -66,7 +67,7 @@ record Access(
     return headers;
   }
 
-  /// One without credentials.
+  /// Creates an endpoint without credentials.
   static Access of(Api api, URI base) {
     return new Access(api, base, null, null, Duration.ZERO, "", null);
   }

@@ -1,9 +1,9 @@
 package dev.pinfold.cli.client;
 
-/// An API of a server that commands ask.
+/// The server APIs that commands call.
 enum Api {
   CLUSTER("the IPFS Cluster API", "Pinfold, as IPFS Cluster", "--host", "PINFOLD_HOST", 9094),
-  ADMIN("Pinfold's own API", "Pinfold", "--admin", "PINFOLD_ADMIN", 9096);
+  ADMIN("the admin API", "Pinfold", "--admin", "PINFOLD_ADMIN", 9096);
 
   private final String words;
   private final String title;
@@ -19,27 +19,27 @@ enum Api {
     this.port = port;
   }
 
-  /// What it is called.
+  /// The name used in messages.
   String words() {
     return words;
   }
 
-  /// What its description calls it.
+  /// The title in the API's OpenAPI document.
   String title() {
     return title;
   }
 
-  /// The option that says where it is.
+  /// The option that sets the address.
   String option() {
     return option;
   }
 
-  /// The environment variable that does.
+  /// The environment variable that sets the address.
   String variable() {
     return variable;
   }
 
-  /// Where it listens if nothing else is said.
+  /// The default port.
   int port() {
     return port;
   }

@@ -16,14 +16,14 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// One API of a server. Errors of the server become problems with its message.
+/// A client for one API of a server. Error responses become problems with the server's message.
 ///
-/// Used by one thread.
+/// Not thread-safe.
 public final class ApiClient {
 
   private static final Duration LOOK = Duration.ofHours(1);
 
-  /// For who ends an exchange in another way.
+  /// Never signalled; for callers that end an exchange by other means.
   private static final Interruption NEVER = new Interruption();
 
   private final Access access;
@@ -32,7 +32,7 @@ public final class ApiClient {
     this.access = access;
   }
 
-  /// A text as a part of a URL.
+  /// Percent-encodes a URL component.
   public static String encode(String text) {
     return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
@@ -43,19 +43,19 @@ public final class ApiClient {
     return name.equals(".") || name.equals("..") ? "~" + name : encode(name);
   }
 
-  /// An answer that is one JSON document; null if it is empty.
+  /// Sends a request and returns its JSON response, or null if the response is empty.
   public @Nullable JsonNode ask(String method, String path, @Nullable String body) {
     JsonNode[] only = new JsonNode[1];
     send(method, path, body, Long.MAX_VALUE, value -> only[0] = value);
     return only[0];
   }
 
-  /// An answer of many JSON documents.
+  /// Sends a request and streams the JSON documents of its response.
   void lines(String method, String path, Consumer<JsonNode> each) {
     lines(method, path, Long.MAX_VALUE, each);
   }
 
-  /// Likewise; reads no more than so many.
+  /// Streams at most `max` JSON documents of the response.
   void lines(String method, String path, long max, Consumer<JsonNode> each) {
     send(method, path, null, max, each);
   }
@@ -65,11 +65,11 @@ public final class ApiClient {
     try (InputStream in = open(method, path, body)) {
       read(in, max, each);
     } catch (IOException e) {
-      throw NoAnswer.of(access, e);
+      throw ConnectionErrors.of(access, e);
     }
   }
 
-  /// The bytes of an answer that is no error.
+  /// Sends a request and returns the body of a successful response.
   InputStream open(String method, String path, @Nullable String body) {
     try {
       DuplexExchange exchange = access.connect();
@@ -78,7 +78,7 @@ public final class ApiClient {
         InputStream answer =
             exchange.send(method, access.base().getRawPath() + path, access.headers(), bytes);
         if (exchange.status() >= 400) {
-          throw new Refusal(access).of(exchange.status(), answer);
+          throw new ErrorResponses(access).of(exchange.status(), answer);
         }
         return new Answer(answer, exchange);
       } catch (IOException | RuntimeException e) {
@@ -86,11 +86,11 @@ public final class ApiClient {
         throw e;
       }
     } catch (IOException e) {
-      throw NoAnswer.of(access, e);
+      throw ConnectionErrors.of(access, e);
     }
   }
 
-  /// An answer whose end is that of its exchange.
+  /// A response body that closes its connection when closed.
   private static final class Answer extends FilterInputStream {
     private final DuplexExchange exchange;
 
@@ -105,12 +105,12 @@ public final class ApiClient {
     }
   }
 
-  /// Sends a body of any length; takes the lines of the answer as they come.
+  /// Streams a request body of any length while passing response lines to `each`.
   public void exchange(String method, String path, InputStream body, Consumer<JsonNode> each) {
     exchange(method, path, body, each, NEVER);
   }
 
-  /// Likewise, until the command is to end.
+  /// Streams a request and its response, aborting on a shutdown request.
   void exchange(
       String method,
       String path,
@@ -122,7 +122,7 @@ public final class ApiClient {
         InputStream in =
             exchange.send(method, access.base().getRawPath() + path, access.headers(), body)) {
       if (exchange.status() >= 400) {
-        throw new Refusal(access).of(exchange.status(), in);
+        throw new ErrorResponses(access).of(exchange.status(), in);
       }
       read(in, Long.MAX_VALUE, each);
       exchange.requireWholeBody();
@@ -131,12 +131,12 @@ public final class ApiClient {
     } catch (IOException e) {
       throw interruption.isRequested()
           ? new ProblemException(Interruption.problem("interrupted"), e)
-          : NoAnswer.of(access, e);
+          : ConnectionErrors.of(access, e);
     }
   }
 
-  /// Breaks an exchange off when the command is to end: a server that is busy may say nothing for
-  /// longer than the process waits.
+  /// Closes the connection on a shutdown request, because a busy server may send nothing for longer
+  /// than the shutdown timeout.
   private record Watch(Thread thread) implements AutoCloseable {
 
     static Watch of(Interruption interruption, DuplexExchange exchange) {
@@ -169,7 +169,7 @@ public final class ApiClient {
         next = count < max ? Json.read(parser) : null;
       }
     } catch (JsonProcessingException e) {
-      throw new ProblemException(new Refusal(access).otherApi(), e);
+      throw new ProblemException(new ErrorResponses(access).otherApi(), e);
     }
   }
 }

@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// CIDs as people copy them: by themselves, in any base, or in the address of a page.
+/// Parses CIDs as users paste them: in any base, as IPFS paths, or inside gateway URLs.
 final class CidText {
 
   private static final Pattern SUBDOMAIN =
@@ -20,7 +20,7 @@ final class CidText {
 
   private CidText() {}
 
-  /// The CID, or the path from one, that a text means.
+  /// Extracts a CID or an IPFS path.
   ///
   /// @throws ProblemException `invalid_cid`
   static String pathOf(String text) {
@@ -43,13 +43,13 @@ final class CidText {
     return slash < 0 ? root : "/ipfs/" + root + rest.substring(slash);
   }
 
-  /// The CID that a text means.
+  /// Extracts a CID.
   ///
-  /// @throws ProblemException `invalid_cid`, also for a path: that of a page is no CID
+  /// @throws ProblemException `invalid_cid`, also if the text is a path below a CID
   static String of(String text) {
     String path = pathOf(text);
     if (path.startsWith("/")) {
-      throw refused(text, "a path is not pinned by itself, but what it leads to", null);
+      throw refused(text, "expected a CID, not a path", null);
     }
     return path;
   }
@@ -64,15 +64,15 @@ final class CidText {
 
   private static ProblemException refused(String text, String why, @Nullable Exception cause) {
     return new ProblemException(
-        Problem.of(Problem.Kind.INVALID, "invalid_cid", text + " is no CID: " + why)
+        Problem.of(Problem.Kind.INVALID, "invalid_cid", "invalid CID " + text + ": " + why)
             .with(
                 NextStep.DETAIL,
-                "a CID is like Qm... or baf...; pinfold pin ls lists what is pinned"),
+                "a CID usually starts with Qm or baf; list pinned CIDs with pinfold pin ls"),
         cause);
   }
 
-  /// Asks about a CID; if there is no such pin, about the same content under the CID of the other
-  /// version, which gateways and tools show at times.
+  /// Looks up a CID and, if it is not pinned, retries with its other version (v0 or v1), which
+  /// gateways and tools sometimes show.
   static <T extends @Nullable Object> T either(String cid, Function<String, T> ask) {
     try {
       return ask.apply(cid);
@@ -91,7 +91,7 @@ final class CidText {
     }
   }
 
-  /// The CID of the other version with the same content; null if there is none.
+  /// Converts between CIDv0 and CIDv1, or returns null if there is no equivalent.
   static @Nullable String otherVersion(String text) {
     Cid cid = Cid.parse(text);
     if (cid.version() == 0) {

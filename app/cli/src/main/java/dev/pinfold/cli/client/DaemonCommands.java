@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// `pinfold ipfs`: what the IPFS daemons of all peers do at once, under ipfs-cluster-ctl's name.
+/// `pinfold ipfs`: operations on the IPFS daemons of all peers, named as in ipfs-cluster-ctl.
 final class DaemonCommands {
 
   static final String NAME = "ipfs";
@@ -27,7 +27,7 @@ final class DaemonCommands {
         NAME,
         new Subcommands().with("gc", Collect::new),
         arguments,
-        "Has the IPFS daemons of all peers do something.",
+        "Runs an operation on the IPFS daemons of all peers.",
         "",
         "Example:",
         "  pinfold ipfs gc");
@@ -36,7 +36,8 @@ final class DaemonCommands {
   /// `pinfold ipfs gc`.
   @Command(
       name = "gc",
-      description = "Frees what nothing pins. It takes as long as the slowest daemon does.",
+      description =
+          "Runs garbage collection to remove unpinned blocks. Waits for the slowest daemon.",
       footer = {"", "Example:", "  pinfold ipfs gc --json"})
   static final class Collect implements Callable<Integer> {
     private static final int ERROR_LEAST = 20;
@@ -44,7 +45,9 @@ final class DaemonCommands {
     @Mixin CommonOptions common = new CommonOptions();
     @Mixin ServerOptions server = new ServerOptions();
 
-    @Option(names = "--local", description = "Only the daemon of the server's ipfs.add-api.")
+    @Option(
+        names = "--local",
+        description = "Run only on the daemon set in the server's ipfs.add-api.")
     boolean local;
 
     @Override

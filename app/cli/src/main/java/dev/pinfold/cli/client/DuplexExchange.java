@@ -23,18 +23,17 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
-/// One request over HTTP/1.1, on a connection of its own. Its answer is read while its body is
-/// still sent.
+/// One HTTP/1.1 request on its own connection, which reads the response while it is still sending
+/// the body.
 ///
-/// `java.net.http` reads nothing of an answer before it has sent the whole body. With an answer
-/// that grows with the body, the server would come to wait for a reader, and the client for the
-/// server; and of a connection that breaks nobody would know how far it came. To load it also takes
-/// longer than most commands do.
+/// `java.net.http` does not read the response until it has sent the whole body. If the response
+/// grows with the body, client and server deadlock, and after a broken connection the progress is
+/// unknown. It also takes longer to load than most commands run.
 ///
-/// A body that cannot be read to its end is sent as far as it was read, so that the server answers
-/// for that; then [#requireWholeBody] says why.
+/// If reading the body fails, the part read so far is sent so that the server reports on it.
+/// [#requireWholeBody] then throws the read failure.
 ///
-/// Used by one thread.
+/// Not thread-safe.
 final class DuplexExchange implements AutoCloseable {
 
   private static final int CHUNK_BYTES = 32 << 10;
@@ -42,7 +41,7 @@ final class DuplexExchange implements AutoCloseable {
   private static final int HEADERS_MAX = 200;
   private static final int NO_CONTENT = 204;
 
-  /// How each record of TLS begins: that of an alert, with which a listener answers plain text.
+  /// The first byte of a TLS alert record, which a TLS listener sends in response to plain text.
   private static final int TLS_ALERT = 0x15;
 
   private final Socket socket;
@@ -52,24 +51,24 @@ final class DuplexExchange implements AutoCloseable {
   private volatile @Nullable Exception bodyFailure;
   private int status;
 
-  /// The listener wants TLS, and was not spoken to so.
+  /// Thrown when a plain-text request reaches a TLS listener.
   static final class TlsWantedException extends IOException {
     private static final long serialVersionUID = 1L;
 
     TlsWantedException() {
-      super("it speaks TLS only");
+      super("the server requires TLS");
     }
   }
 
   /// Connects.
   ///
-  /// @param tls whom to trust where the URL says so; null for those that Java trusts
-  /// @param silence how long the other side may say nothing; zero for ever
+  /// @param tls the trust settings for an `https` URL, or null for Java's default
+  /// @param silence the read timeout, or zero for none
   DuplexExchange(URI base, Duration timeout, Duration silence, @Nullable SSLContext tls)
       throws IOException {
     boolean secure = base.getScheme().equals("https");
     int port = base.getPort() < 0 ? (secure ? 443 : 80) : base.getPort();
-    // The brackets of an IPv6 address are the URL's.
+    // Brackets around an IPv6 address are URL syntax, not part of the host.
     String host = base.getHost().replaceAll("[\\[\\]]", "");
     InetSocketAddress address = new InetSocketAddress(host, port);
     if (address.isUnresolved()) {
@@ -105,8 +104,8 @@ final class DuplexExchange implements AutoCloseable {
 
   /// Sends a request with a small body, or none.
   ///
-  /// @param headers whole lines, without what says how the body is sent
-  /// @return the body of the answer, as it comes
+  /// @param headers complete header lines, excluding `Content-Length` and `Transfer-Encoding`
+  /// @return the response body as a stream
   InputStream send(String method, String path, List<String> headers, byte[] body)
       throws IOException {
     String length = body.length == 0 ? "" : "Content-Length: " + body.length + "\r\n";
@@ -125,10 +124,10 @@ final class DuplexExchange implements AutoCloseable {
     return head.append("\r\n").toString().getBytes(StandardCharsets.ISO_8859_1);
   }
 
-  /// Sends the request; its body is sent by a thread of its own.
+  /// Sends a request whose body is streamed by a separate thread.
   ///
-  /// @param headers whole lines, without what says how the body is sent
-  /// @return the body of the answer, as it comes
+  /// @param headers complete header lines, excluding `Content-Length` and `Transfer-Encoding`
+  /// @return the response body as a stream
   InputStream send(String method, String path, List<String> headers, InputStream body)
       throws IOException {
     out.write(head(method, path, headers, "Transfer-Encoding: chunked\r\n"));
@@ -152,7 +151,7 @@ final class DuplexExchange implements AutoCloseable {
       out.write("0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
       out.flush();
     } catch (IOException e) {
-      // The server reads no more: its answer says why, or breaks off.
+      // The server stopped reading. Its response gives the reason or is truncated.
     }
   }
 
@@ -175,7 +174,7 @@ final class DuplexExchange implements AutoCloseable {
     do {
       String[] words = line().split(" ", 3);
       if (words.length < 2 || !words[0].startsWith("HTTP/1.") || !words[1].matches("\\d{3}")) {
-        throw new IOException("what answers does not speak HTTP/1.1");
+        throw new IOException("the response is not HTTP/1.1");
       }
       status = Integer.parseInt(words[1]);
       headers = headers();
@@ -195,7 +194,7 @@ final class DuplexExchange implements AutoCloseable {
     for (String line = line(); !line.isEmpty(); line = line()) {
       int colon = line.indexOf(':');
       if (colon < 0 || headers.size() == HEADERS_MAX) {
-        throw new IOException("the head of the answer is malformed");
+        throw new IOException("the response headers are malformed");
       }
       headers.put(
           line.substring(0, colon).toLowerCase(Locale.ROOT), line.substring(colon + 1).strip());
@@ -207,22 +206,22 @@ final class DuplexExchange implements AutoCloseable {
     ByteArrayOutputStream line = new ByteArrayOutputStream();
     for (int next = in.read(); next != '\n'; next = in.read()) {
       if (next < 0) {
-        throw new EOFException("the server ended before its answer");
+        throw new EOFException("the server closed the connection before the response was complete");
       }
       if (line.size() == LINE_BYTES_MAX) {
-        throw new IOException("the head of the answer is too long");
+        throw new IOException("a response header is too long");
       }
       line.write(next);
     }
     return line.toString(StandardCharsets.ISO_8859_1).stripTrailing();
   }
 
-  /// The status of the answer.
+  /// The HTTP status of the response.
   int status() {
     return status;
   }
 
-  /// Throws what kept the body from being read to its end, if anything did.
+  /// Rethrows the failure, if any, that prevented the whole request body from being read.
   void requireWholeBody() throws IOException {
     switch (bodyFailure) {
       case null -> {}
@@ -237,7 +236,7 @@ final class DuplexExchange implements AutoCloseable {
     socket.close();
   }
 
-  /// A part of the connection that ends.
+  /// A response body that is delimited within the connection.
   private abstract class Part extends InputStream {
 
     long left;
@@ -264,14 +263,14 @@ final class DuplexExchange implements AutoCloseable {
       }
       int count = in.read(bytes, from, (int) Math.min(length, left));
       if (count < 0) {
-        throw new EOFException("the server ended before its answer");
+        throw new EOFException("the server closed the connection before the response was complete");
       }
       left -= count;
       return count;
     }
   }
 
-  /// A body whose length was said before it.
+  /// A body with a `Content-Length`.
   private final class Bounded extends Part {
 
     Bounded(long length) {
@@ -282,7 +281,7 @@ final class DuplexExchange implements AutoCloseable {
     void next() {}
   }
 
-  /// A body in chunks, each with its length.
+  /// A body with chunked transfer encoding.
   private final class Chunked extends Part {
 
     private boolean begun;
@@ -294,13 +293,13 @@ final class DuplexExchange implements AutoCloseable {
         return;
       }
       if (begun && !line().isEmpty()) {
-        throw new IOException("a chunk of the answer is longer than it says");
+        throw new IOException("a response chunk is longer than its declared size");
       }
       begun = true;
       try {
         left = Long.parseLong(line().replaceFirst(";.*", "").strip(), 16);
       } catch (NumberFormatException e) {
-        throw new IOException("a chunk of the answer does not say its length", e);
+        throw new IOException("a response chunk has an invalid size", e);
       }
       if (left == 0) {
         ended = true;

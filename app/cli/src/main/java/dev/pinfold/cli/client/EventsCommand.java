@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 /// `pinfold events`.
 @Command(
     name = "events",
-    description = "Tells who changed what, or what happened to a pin; the newest first.",
+    description = "Shows the audit log or the history of a pin, newest first.",
     footer = {
       "",
       "Examples:",
@@ -42,8 +42,7 @@ public final class EventsCommand implements Callable<Integer> {
   private static final int PAGE = 1_000;
   private static final int TEXT_LEAST = 8;
 
-  /// The id of a request, as answers have it in `X-Request-Id`, or its beginning. No CID is like
-  /// it.
+  /// Matches a request ID from the `X-Request-Id` header, or a prefix of one. No CID matches.
   private static final Pattern REQUEST = Pattern.compile("[0-9a-f]{6,24}");
 
   @Mixin CommonOptions common = new CommonOptions();
@@ -52,7 +51,9 @@ public final class EventsCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "CID",
       arity = "0..1",
-      description = "What happened to this one; or the id of a request: what it changed.")
+      description =
+          "A CID, to show its history, or a request ID (X-Request-Id), to show the changes made"
+              + " by that request.")
   @Nullable String cid;
 
   @Mixin Watching watching = new Watching();
@@ -60,44 +61,52 @@ public final class EventsCommand implements Callable<Integer> {
   @Option(
       names = "--since",
       paramLabel = "TIME",
-      description = "Not before that time, such as 2026-01-31T08:00:00Z, or that long ago: 24h.")
+      description =
+          "Show events at or after this time: a timestamp such as 2026-01-31T08:00:00Z, or an"
+              + " age such as 24h.")
   @Nullable String since;
 
-  @Option(names = "--until", paramLabel = "TIME", description = "Before that time; likewise.")
+  @Option(
+      names = "--until",
+      paramLabel = "TIME",
+      description = "Show events before this time, in the same forms as --since.")
   @Nullable String until;
 
   @Option(
       names = "--caller",
       paramLabel = "NAME",
-      description = "Only what was done with this token or by this user.")
+      description = "Show only changes made with this token or by this user.")
   @Nullable String caller;
 
-  @Option(names = "--kind", paramLabel = "KIND,...", description = "Only events of these kinds.")
+  @Option(
+      names = "--kind",
+      paramLabel = "KIND,...",
+      description = "Show only events of these kinds.")
   @Nullable String kind;
 
   @Option(
       names = "--owner",
       paramLabel = "OWNER",
-      description = "Only changes of what is this owner's.")
+      description = "Show only changes that affect this owner.")
   @Nullable String owner;
 
   @Option(
       names = "--limit",
       paramLabel = "N",
       defaultValue = "100",
-      description = "How many at most (default 100).")
+      description = "Maximum number of events (default: 100).")
   int limit;
 
   @Override
   public Integer call() throws InterruptedException {
     if (limit < 1) {
-      throw common.usage("--limit is at least 1");
+      throw common.usage("--limit must be at least 1");
     }
     ApiClient admin = server.admin();
     String request = cid != null && REQUEST.matcher(cid).matches() ? cid : null;
     String pin = cid == null || request != null ? null : PinArguments.cid(cid, server);
     if (pin != null && !conditions().values().stream().allMatch(Objects::isNull)) {
-      throw common.usage("name a CID, or what to list");
+      throw common.usage("a CID cannot be combined with filter options");
     }
     return watching.run(common, () -> print(admin, pin, request));
   }
@@ -138,9 +147,9 @@ public final class EventsCommand implements Callable<Integer> {
 
   private static Table table(Output output) {
     return output.table(
-        Column.whole("WHEN"),
+        Column.whole("TIME"),
         Column.whole("KIND"),
-        Column.text("BY", TEXT_LEAST),
+        Column.text("CALLER", TEXT_LEAST),
         Column.text("OWNER", TEXT_LEAST),
         Column.text("PEER", TEXT_LEAST),
         Column.text("DETAILS", TEXT_LEAST),
@@ -159,7 +168,7 @@ public final class EventsCommand implements Callable<Integer> {
         event.path("request_id").asText(""));
   }
 
-  /// A time, or one that long ago.
+  /// Converts an age to a timestamp. Any other value is passed through.
   private @Nullable String time(@Nullable String text) {
     if (text == null) {
       return null;
@@ -167,7 +176,7 @@ public final class EventsCommand implements Callable<Integer> {
     try {
       return Rfc3339.format(Instant.now().minus(GoDuration.parse(text)));
     } catch (ProblemException _) {
-      // The server refuses what is no time either.
+      // The server validates the timestamp.
       return text;
     }
   }

@@ -25,19 +25,21 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "export",
     description =
-        "Writes all pins as they are at one moment, as \"ipfs-cluster-service state export\" does,"
-            + " or everything that the server keeps.",
+        "Exports a consistent snapshot of all pins. The format is that of"
+            + " \"ipfs-cluster-service state export\"; with --all, the complete server state is"
+            + " exported.",
     footer = {
       "",
       "Examples:",
       "  pinfold export state.json",
       "  pinfold export | gzip > state.json.gz",
       "  pinfold export --all | gzip > backup.json.gz     for \"pinfold restore\"",
-      "The server goes on meanwhile. A file is complete, or is not there."
+      "The server keeps running during the export. FILE is created only if the export"
+          + " completes."
     })
 public final class ExportCommand implements Callable<Integer> {
 
-  /// How the last line of a whole state begins.
+  /// The prefix of the last line of a complete state export.
   private static final String END = "{\"end\":";
 
   @Mixin CommonOptions common = new CommonOptions();
@@ -46,14 +48,14 @@ public final class ExportCommand implements Callable<Integer> {
   @Option(
       names = "--all",
       description =
-          "Owners, requests, placements, hashes of tokens and all else, too, as \"pinfold restore\""
-              + " takes it.")
+          "Export the complete state for \"pinfold restore\", including owners, requests,"
+              + " placements and token hashes.")
   boolean all;
 
   @Parameters(
       paramLabel = "FILE",
       arity = "0..1",
-      description = "Where to write (default: standard output).")
+      description = "The output file (default: standard output).")
   @Nullable Path file;
 
   @Override
@@ -93,7 +95,9 @@ public final class ExportCommand implements Callable<Integer> {
   private static ProblemException cutOff(IOException e) {
     return new ProblemException(
         Problem.of(
-            Problem.Kind.UNAVAILABLE, "export_cut_off", "the server ended before the export"),
+            Problem.Kind.UNAVAILABLE,
+            "export_cut_off",
+            "the export is incomplete: the server ended the response early; run the command again"),
         e);
   }
 }

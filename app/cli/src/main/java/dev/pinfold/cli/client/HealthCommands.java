@@ -24,7 +24,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `pinfold health`: what ipfs-cluster-ctl tells of a cluster's peers.
+/// `pinfold health`: the peer health commands of ipfs-cluster-ctl.
 final class HealthCommands {
 
   static final String NAME = "health";
@@ -39,17 +39,18 @@ final class HealthCommands {
             .with("metrics", Metrics::new)
             .with("alerts", Alerts::new),
         arguments,
-        "Tells how the peers are, as ipfs-cluster-ctl does.",
+        "Shows peer connectivity, metrics and alerts.",
         "",
         "Example:",
         "  pinfold health alerts",
-        "\"pinfold peer ls\" tells it all at once, \"pinfold wait\" waits for a server.");
+        "This group follows ipfs-cluster-ctl. \"pinfold peer ls\" gives an overview of all"
+            + " peers, and \"pinfold wait\" waits until a server is ready.");
   }
 
   /// `pinfold health graph`.
   @Command(
       name = "graph",
-      description = "Prints which peers are connected, as a graph for dot.",
+      description = "Prints the peer connection graph in Graphviz dot format.",
       footer = {"", "Example:", "  pinfold health graph | dot -Tsvg > cluster.svg"})
   static final class Graph implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
@@ -58,10 +59,10 @@ final class HealthCommands {
     @Option(
         names = {"-f", "--file"},
         paramLabel = "FILE",
-        description = "Where to write (default: standard output).")
+        description = "The output file (default: standard output).")
     @Nullable Path file;
 
-    /// The server knows no others.
+    /// Accepted and ignored, because the server knows only the cluster's own IPFS peers.
     @Option(names = "--all-ipfs-peers", hidden = true)
     boolean all;
 
@@ -85,7 +86,7 @@ final class HealthCommands {
       return ExitCode.DONE.number();
     }
 
-    /// Names of peers are text of others, which JSON quotes as dot does.
+    /// Renders the graph. Peer names are untrusted; JSON quoting is also valid in dot.
     static List<String> dot(JsonNode graph) {
       List<String> lines = new ArrayList<>(List.of("digraph cluster {"));
       graph
@@ -112,13 +113,16 @@ final class HealthCommands {
   /// `pinfold health metrics`.
   @Command(
       name = "metrics",
-      description = "Lists what the peers have told last, or what there is.",
+      description = "Shows the latest value of a metric per peer, or lists the metric names.",
       footer = {"", "Examples:", "  pinfold health metrics", "  pinfold health metrics freespace"})
   static final class Metrics implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
     @Mixin ServerOptions server = new ServerOptions();
 
-    @Parameters(paramLabel = "NAME", arity = "0..1", description = "Such as ping or freespace.")
+    @Parameters(
+        paramLabel = "NAME",
+        arity = "0..1",
+        description = "The metric, such as ping or freespace.")
     @Nullable String name;
 
     @Override
@@ -157,7 +161,7 @@ final class HealthCommands {
   /// `pinfold health alerts`.
   @Command(
       name = "alerts",
-      description = "Lists the peers that have not been heard of.",
+      description = "Lists peers that have stopped sending heartbeats.",
       footer = {"", "Example:", "  pinfold health alerts"})
   static final class Alerts implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();

@@ -22,8 +22,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "import",
     description =
-        "Imports pins from files, or takes over those of a running IPFS Cluster, while the server"
-            + " runs.",
+        "Imports pins from files or from a running IPFS Cluster. The Pinfold server must be"
+            + " running.",
     footer = {
       "",
       "Examples:",
@@ -32,14 +32,15 @@ import picocli.CommandLine.Parameters;
       "  pinfold import --dry-run pins.csv",
       "  pinfold import state.json.gz --refused refused.ndjson",
       "  pinfold import --from http://OLD:9094 --follow",
-      "Files are exports and lists of IPFS Cluster of any version, lists of IPFS daemons and"
-          + " pinning",
-      "services, CIDs one per line, or tables (CSV, TSV) with a column of CIDs; packed with gzip"
-          + " or",
-      "zip, or not. A pin of an export replaces the one that is there; other lists know less of a",
-      "pin, and leave those alone that are there. So an import can be given again. After an",
-      "interruption it goes on with --skip N, which the last message names. For millions of pins and a",
-      "server that has not run yet, \"pinfold load\" is faster."
+      "Supported formats are exports and pin listings from any version of IPFS Cluster,"
+          + " listings from IPFS daemons and pinning services, one CID per line, and CSV or TSV"
+          + " with a CID column. Files may be compressed with gzip or zip.",
+      "",
+      "A pin from an IPFS Cluster export replaces an existing pin. Other formats carry less"
+          + " information and leave existing pins unchanged. It is therefore safe to repeat an"
+          + " import. To resume an interrupted import, use the --skip value from its last message.",
+      "",
+      "To put millions of pins into a new server, \"pinfold load\" is faster."
     })
 public final class ImportCommand implements Callable<Integer> {
 
@@ -50,17 +51,19 @@ public final class ImportCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "FILE",
       arity = "0..*",
-      description = "Files with pins, or - for standard input.")
+      description = "The files to import, or - for standard input.")
   List<String> files = List.of();
 
-  @Option(names = "--dry-run", description = "Tell what would be imported, and change nothing.")
+  @Option(
+      names = "--dry-run",
+      description = "Report what would be imported without changing anything.")
   boolean dryRun;
 
   @Option(
       names = "--skip",
       paramLabel = "N",
       defaultValue = "0",
-      description = "Leave out the first N lines of the first file.")
+      description = "Skip the first N lines of the first file.")
   long skip;
 
   @ArgGroup(exclusive = false)
@@ -70,7 +73,7 @@ public final class ImportCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     TakeoverOptions from = takeover;
     if (files.isEmpty() == (from == null)) {
-      throw common.usage("name files, - for standard input, or a cluster with --from");
+      throw common.usage("specify either files (- for standard input) or a cluster with --from");
     }
     for (String file : files) {
       Input.requireFile(file);
@@ -88,7 +91,7 @@ public final class ImportCommand implements Callable<Integer> {
   private boolean takeOver(TakeoverOptions from, ImportReport report)
       throws IOException, InterruptedException {
     if (skip > 0 || lines.nameFrom != null) {
-      throw common.usage("--skip and --name-from are for files");
+      throw common.usage("--skip and --name-from cannot be combined with --from");
     }
     return from.run(common, server, parameters(), report);
   }
@@ -113,7 +116,7 @@ public final class ImportCommand implements Callable<Integer> {
 
   private boolean run(String file, long skipped, ImportReport report) throws IOException {
     Output output = common.output();
-    ImportAnswer answer = new ImportAnswer(file, skipped, report, _ -> {});
+    ImportResponse answer = new ImportResponse(file, skipped, report, _ -> {});
     Map<String, @Nullable Object> parameters = parameters();
     parameters.put("skip", skipped);
     try (Input in = common.open(file);

@@ -11,46 +11,46 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// What becomes of the lines of an import or a load: a mixin.
+/// Mixin with the options shared by `import` and `load`.
 final class ImportOptions {
 
   @Option(
       names = "--owner",
       paramLabel = "OWNER",
-      description = "Whose the pins become (default: the cluster API's).")
+      description = "The owner of the imported pins (default: the cluster.owner setting).")
   @Nullable String owner;
 
   @Option(
       names = "--rmin",
       paramLabel = "N",
-      description = "Replication at least, in the stead of what the file says.")
+      description = "Override the minimum replication factor of all pins.")
   @Nullable Integer replicationMin;
 
   @Option(
       names = "--rmax",
       paramLabel = "N",
-      description = "Replication at most, in the stead of what the file says.")
+      description = "Override the maximum replication factor of all pins.")
   @Nullable Integer replicationMax;
 
   @Option(
       names = "--allocs",
       paramLabel = "PEER,...",
-      description = "The peers of all pins, in the stead of what the file says.")
+      description = "Override the peer allocations of all pins.")
   @Nullable String allocations;
 
   @Option(
       names = "--name-from",
       paramLabel = "COLUMN",
-      description = "Of a table: the column of the names, by its heading or number.")
+      description = "The CSV or TSV column that contains pin names, by heading or number.")
   @Nullable String nameFrom;
 
   @Option(
       names = "--refused",
       paramLabel = "FILE",
-      description = "Write what was refused, and why, to this file as lines of JSON.")
+      description = "Write rejected entries and the reasons to FILE as JSON lines.")
   @Nullable Path refusedFile;
 
-  /// As parameters of `POST /v1/import`.
+  /// Returns the options as query parameters of `POST /v1/import`.
   Map<String, @Nullable Object> parameters() {
     Map<String, @Nullable Object> parameters = new LinkedHashMap<>();
     parameters.put("owner", owner);
@@ -61,7 +61,7 @@ final class ImportOptions {
     return parameters;
   }
 
-  /// As a server makes them of those.
+  /// Returns the overrides that a server would derive from [#parameters].
   ClusterLine.Overrides overrides() {
     return new ClusterLine.Overrides(
         Objects.requireNonNullElse(replicationMin, 0),
@@ -71,7 +71,7 @@ final class ImportOptions {
             : Arrays.asList(allocations.split(",", -1)));
   }
 
-  /// The file of what is refused; null if none is named.
+  /// Opens the file for rejected entries, or returns null if none was requested.
   @Nullable OutputFile openRefused() {
     return refusedFile == null ? null : OutputFile.open(refusedFile);
   }

@@ -10,15 +10,15 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Entries that an import refused, and those that differ: all in a file if one is named; else on
-/// standard error, at a terminal the first few.
+/// Reports rejected and conflicting import entries to a file or, if there is none, to standard
+/// error. On a terminal only the first few are shown.
 ///
-/// Used by one thread.
+/// Not thread-safe.
 final class ImportReport {
 
   private static final int SHOWN_MAX = 10;
 
-  /// Details that the text has already.
+  /// Details that the message already contains.
   private static final Set<String> KNOWN = Set.of("cid", "line", "found");
 
   private final Output output;
@@ -36,14 +36,14 @@ final class ImportReport {
     this.file = file;
   }
 
-  /// Tells of an entry that was refused.
+  /// Reports a rejected entry.
   ///
   /// @param source the name of its file
   void refused(String source, JsonNode entry) {
     tell(source, entry, entry.path("message").asText() + details(entry.path("details")));
   }
 
-  /// Tells of a pin that is otherwise here than in its source.
+  /// Reports a pin that differs from the source.
   void different(String source, JsonNode entry, String text) {
     tell(source, ((ObjectNode) entry).put("message", text), text);
   }
@@ -67,7 +67,7 @@ final class ImportReport {
     }
   }
 
-  /// Says how many were not shown, and begins anew.
+  /// Prints how many entries were not shown, and resets the count.
   void end() {
     if (told > shownMax) {
       output.note(

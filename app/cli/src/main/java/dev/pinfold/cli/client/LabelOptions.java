@@ -6,26 +6,26 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// Which pins to list, by tags and priority: a mixin.
+/// Mixin that filters pins by tag and priority.
 final class LabelOptions {
 
   @Option(
       names = "--tag",
       paramLabel = "TAG",
-      description = "Only pins with this tag; of several, with each.")
+      description = "Show only pins with this tag. If repeated, pins must have all the tags.")
   List<String> tags = List.of();
 
   @Option(
       names = "--priority",
       paramLabel = "PRIORITY,...",
-      description = "Only pins of these priorities: critical, high, normal, low.")
+      description = "Show only pins with these priorities: critical, high, normal, low.")
   @Nullable String priority;
 
   boolean areGiven() {
     return !tags.isEmpty() || priority != null;
   }
 
-  /// The query of a list with another condition beside these.
+  /// Builds a query string from these filters and one additional parameter.
   String query(String name, String value) {
     Map<String, @Nullable Object> parameters = new LinkedHashMap<>();
     parameters.put(name, value);

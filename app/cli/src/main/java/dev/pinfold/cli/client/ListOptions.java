@@ -4,16 +4,19 @@ import dev.pinfold.cli.command.CommonOptions;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// How much of a list to print: a mixin.
+/// Mixin that limits the length of a list.
 final class ListOptions {
 
-  @Option(names = "--limit", paramLabel = "N", description = "How many at most (default: all).")
+  @Option(
+      names = "--limit",
+      paramLabel = "N",
+      description = "Maximum number of results (default: all).")
   @Nullable Long limit;
 
   long max(CommonOptions common) {
     Long given = limit;
     if (given != null && given < 1) {
-      throw common.usage("--limit is at least 1");
+      throw common.usage("--limit must be at least 1");
     }
     return given == null ? Long.MAX_VALUE : given;
   }

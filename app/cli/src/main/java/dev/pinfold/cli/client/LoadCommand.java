@@ -36,20 +36,22 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "load",
     description =
-        "Makes the store of a server that has not run yet from files of pins, faster than an import.",
+        "Bulk-loads pins into a new store, offline. This is faster than an import, but only"
+            + " for a server that has never run.",
     footer = {
       "",
       "Examples:",
       "  pinfold load state.json --config pinfold-server/pinfold.yaml",
       "  pinfold load --pinned state.json.gz --data /srv/pinfold",
-      "It takes the files that \"pinfold import\" takes. The store is there whole, or not at all. After",
-      "an interruption the same command goes on, unless it reads a pipe. Until it has ended it needs",
-      "about twice the room of the unpacked export."
+      "Accepts the same files as \"pinfold import\". The load is atomic: the store is created"
+          + " completely or not at all. Run the same command again to resume an interrupted load,"
+          + " unless it reads from a pipe. The load temporarily needs about twice the size of the"
+          + " uncompressed export in disk space."
     })
 public final class LoadCommand implements Callable<Integer> {
 
   private static final long MARK_EVERY_NANOS = Duration.ofSeconds(30).toNanos();
-  private static final String AGAIN = "no store was made: give the command again";
+  private static final String AGAIN = "no store was created: run the command again";
 
   @Mixin CommonOptions common = new CommonOptions();
   @Mixin NodeOptions node = new NodeOptions();
@@ -58,21 +60,22 @@ public final class LoadCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "FILE",
       arity = "1..*",
-      description = "Files with pins, or - for standard input.")
+      description = "The files to load, or - for standard input.")
   List<String> files = List.of();
 
   @Option(
       names = "--pinned",
       description =
-          "The peers that a pin names hold it already: its agents tell only what is missing, not of every pin.")
+          "Assume that the allocated peers already have each pin. Agents then report only"
+              + " missing pins instead of confirming every pin.")
   boolean pinned;
 
   private boolean isWhole = true;
 
-  /// How far the files are done.
+  /// The position reached in the input files.
   ///
-  /// @param file its number, from 0
-  /// @param refused entries up to there
+  /// @param file the zero-based index of the file
+  /// @param refused the number of entries rejected so far
   private record Place(int file, long line, long refused) {
 
     static Place parse(@Nullable String text) {
@@ -88,7 +91,7 @@ public final class LoadCommand implements Callable<Integer> {
       return file + " " + line + " " + refused;
     }
 
-    Place behind(ImportAnswer answer) {
+    Place behind(ImportResponse answer) {
       return new Place(file, answer.lines(), refused + answer.count("refused"));
     }
   }
@@ -113,7 +116,7 @@ public final class LoadCommand implements Callable<Integer> {
               finish(load, config.data());
             } else {
               isWhole = false;
-              note("no_pins", "there are no pins, so no store was made");
+              note("no_pins", "the input contains no pins, so no store was created");
             }
           });
       if (written != null) {
@@ -122,7 +125,7 @@ public final class LoadCommand implements Callable<Integer> {
     } catch (ProblemException e) {
       throw switch (e.problem().code()) {
         case "target_not_empty" ->
-            withNext(e, "pinfold import adds pins to the store of a running server");
+            withNext(e, "use pinfold import to add pins to an existing store");
         case "interrupted", "disk_full" -> withNext(e, AGAIN);
         default -> e;
       };
@@ -134,13 +137,13 @@ public final class LoadCommand implements Callable<Integer> {
     return new ProblemException(e.problem().with(NextStep.DETAIL, next), e);
   }
 
-  /// Whether a later try reads the same lines.
+  /// Whether a second attempt would read the same input.
   private boolean isRepeatable() {
     return files.stream()
         .allMatch(file -> !file.equals(Input.STANDARD) && Files.isRegularFile(Path.of(file)));
   }
 
-  /// All that a later try must have in common with this one.
+  /// Identifies the input and options. A resumed load must match this string.
   private String source() throws IOException {
     StringJoiner source = new StringJoiner(", ");
     if (isRepeatable()) {
@@ -161,14 +164,14 @@ public final class LoadCommand implements Callable<Integer> {
       isWhole = place.refused() == 0;
       note(
           "going_on",
-          "going on where an earlier try was broken off"
+          "resuming an interrupted load"
               + (isWhole
                   ? ""
                   : String.format(
-                      "; the %,d entries that it refused are not told again", place.refused())));
+                      "; the %,d entries rejected earlier are not listed again", place.refused())));
     }
     while (place.file() < files.size()) {
-      ImportAnswer answer = read(into, load, report, place);
+      ImportResponse answer = read(into, load, report, place);
       report.end();
       isWhole &= answer.print(common.output(), false);
       common.output().flush();
@@ -181,10 +184,10 @@ public final class LoadCommand implements Callable<Integer> {
     return any;
   }
 
-  private ImportAnswer read(LocalImport into, PinLoad load, ImportReport report, Place from)
+  private ImportResponse read(LocalImport into, PinLoad load, ImportReport report, Place from)
       throws IOException {
     String file = files.get(from.file());
-    ImportAnswer answer = new ImportAnswer(file, from.line(), report, _ -> {});
+    ImportResponse answer = new ImportResponse(file, from.line(), report, _ -> {});
     long[] marked = {System.nanoTime()};
     try (Input in = common.open(file);
         Progress progress = common.output().progress("pins", 0)) {
@@ -209,11 +212,11 @@ public final class LoadCommand implements Callable<Integer> {
     return answer;
   }
 
-  private static void take(byte[] line, ImportAnswer answer) {
+  private static void take(byte[] line, ImportResponse answer) {
     try {
       answer.take(Objects.requireNonNull(Json.read(new String(line, StandardCharsets.UTF_8))));
     } catch (IOException e) {
-      throw new UncheckedIOException("An import answers with JSON", e);
+      throw new UncheckedIOException("The import produced invalid JSON", e);
     }
   }
 
@@ -237,7 +240,7 @@ public final class LoadCommand implements Callable<Integer> {
     if (output.isJson()) {
       output.json(Json.object("pins", pins, "data", data.toString()));
     } else {
-      output.line(String.format("the store in %s has %,d pins: its server can start", data, pins));
+      output.line(String.format("the store in %s has %,d pins and is ready to serve", data, pins));
     }
   }
 

@@ -21,31 +21,32 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "migrate",
     description = {
-      "Moves all pins of a running server to another store, without stopping it.",
-      "Pins are copied, kept up to date and compared; then the other store is ready, and \"switch\" lets"
-          + " it serve. Until \"finalise\" there is a way back that loses nothing."
+      "Migrates all pins to another store without downtime.",
+      "The running server copies the pins, replays changes and verifies the target."
+          + " \"switch\" then makes the target the active store. Until \"finalise\", you can roll back"
+          + " without losing data."
     },
     footer = {
       "",
       "In this order:",
-      "  pinfold migrate --to cql --dry-run     can it be done, and how much is it?",
-      "  pinfold migrate --to cql               begins, and shows how far it is",
-      "  pinfold migrate status                 shows that again",
-      "  pinfold migrate pause|resume|abort     before the switch",
-      "  pinfold migrate switch                 the other store serves",
-      "  pinfold migrate back                   the first one serves again",
-      "  pinfold migrate finalise               the first one is needed no more",
+      "  pinfold migrate --to cql --dry-run     check the target and count the pins",
+      "  pinfold migrate --to cql               start, and show progress",
+      "  pinfold migrate status                 show progress",
+      "  pinfold migrate pause|resume|abort     control it before the switch",
+      "  pinfold migrate switch                 make the target the active store",
+      "  pinfold migrate back                   roll back to the source store",
+      "  pinfold migrate finalise               stop using the source store",
       "",
-      "The server's configuration must say how to reach the other store. What has begun goes on by",
-      "itself, also when this command is interrupted or the server starts again.",
-      "After \"finalise\", let \"store\" in the configuration name the other store."
+      "The server's configuration must include the connection settings of the target store."
+          + " A migration continues if this command is interrupted or the server restarts. After"
+          + " \"finalise\", set \"store\" in the configuration to the target store."
     })
 public final class MigrateCommand implements Callable<Integer> {
 
   private static final String PATH = "/v1/move";
   private static final long LOOK_EVERY_MILLIS = 500;
 
-  /// What a move can be told, and what the API calls it.
+  /// The operations on a migration, named as in the API.
   enum Step {
     PAUSE,
     RESUME,
@@ -67,30 +68,34 @@ public final class MigrateCommand implements Callable<Integer> {
   @Parameters(
       arity = "0..1",
       paramLabel = "STEP",
-      description = "What to do with a move that has begun: ${COMPLETION-CANDIDATES}.")
+      description = "The operation on the current migration: ${COMPLETION-CANDIDATES}.")
   @Nullable Step step;
 
   @Option(
       names = "--from",
       paramLabel = "STORE",
-      description = "The store that must be the one that serves now, to be sure.")
+      description = "Fail unless this is the active store.")
   @Nullable String from;
 
-  @Option(names = "--to", paramLabel = "STORE", description = "Where to: embedded or cql.")
+  @Option(names = "--to", paramLabel = "STORE", description = "The target store: embedded or cql.")
   @Nullable String to;
 
   @Option(
       names = "--rate",
       paramLabel = "PINS",
       description =
-          "How many pins a second to copy or compare (default: as many as can be)."
-              + " Alone, it changes the rate of what goes on.")
+          "Maximum pins per second to copy or verify (default: unlimited). Without --to,"
+              + " changes the rate of the current migration.")
   @Nullable Integer rate;
 
-  @Option(names = "--dry-run", description = "Looks whether it can be done, and changes nothing.")
+  @Option(
+      names = "--dry-run",
+      description = "Check that the migration is possible without changing anything.")
   boolean dryRun;
 
-  @Option(names = "--no-wait", description = "Does not wait until the other store is ready.")
+  @Option(
+      names = "--no-wait",
+      description = "Return without waiting for the target store to be ready.")
   boolean noWait;
 
   @Override
@@ -105,8 +110,8 @@ public final class MigrateCommand implements Callable<Integer> {
           Problem.of(
               Problem.Kind.INVALID,
               "usage",
-              "say --to STORE to begin, --rate to change how fast it goes, or one of: pause, resume,"
-                  + " status, switch, back, finalise, abort"));
+              "specify --to STORE to start a migration, --rate to change its rate, or one of:"
+                  + " pause, resume, status, switch, back, finalise, abort"));
     }
     if (target != null) {
       return begin(api, target, limit, output);
@@ -136,7 +141,9 @@ public final class MigrateCommand implements Callable<Integer> {
       if (expected != null && !expected.equals(serving)) {
         throw new ProblemException(
             Problem.of(
-                    Problem.Kind.CONFLICT, "other_store", "another store serves than --from says")
+                    Problem.Kind.CONFLICT,
+                    "other_store",
+                    "the active store is not the one given with --from")
                 .with("from", expected)
                 .with("serving", serving));
       }
@@ -145,7 +152,7 @@ public final class MigrateCommand implements Callable<Integer> {
             output.isJson()
                 ? Json.text(found)
                 : String.format(
-                    "%,d pins can be moved from %s to %s",
+                    "%,d pins can be migrated from %s to %s",
                     found.path("pins").asLong(), serving, target));
         return ExitCode.DONE.number();
       }
@@ -158,17 +165,19 @@ public final class MigrateCommand implements Callable<Integer> {
     return ExitCode.DONE.number();
   }
 
-  /// Shows how far it is until the other store is ready, or somebody pauses or aborts it.
+  /// Shows progress until the target is ready or the migration is paused or aborted.
   private static JsonNode follow(ApiClient api, JsonNode begun, Output output)
       throws InterruptedException {
-    output.note("the server goes on by itself if you leave: pinfold migrate status");
+    output.note(
+        "the migration continues if you interrupt this command; check it with pinfold migrate"
+            + " status");
     JsonNode status = begun;
     Set<String> underWay = Set.of("copying", "catching_up", "verifying");
     try (Progress progress = output.progress("pins copied or compared", 0)) {
       while (underWay.contains(status.path("phase").asText())
           && !status.path("paused").asBoolean()) {
         long done = status.path("copied").asLong() + status.path("compared").asLong();
-        // Each is copied once, and compared from either side.
+        // Each pin is copied once and then compared once in each direction.
         progress.at(done, done, 3 * status.path("pins").asLong());
         Thread.sleep(LOOK_EVERY_MILLIS);
         status = present(api.ask("GET", PATH, null));
@@ -181,7 +190,7 @@ public final class MigrateCommand implements Callable<Integer> {
     if (answer == null) {
       throw new ProblemException(
           Problem.of(
-              Problem.Kind.UNAVAILABLE, "empty_answer", "the server's answer has no content"));
+              Problem.Kind.UNAVAILABLE, "empty_answer", "the server returned an empty response"));
     }
     return answer;
   }
@@ -204,15 +213,15 @@ public final class MigrateCommand implements Callable<Integer> {
             "%,d, of which %,d differed",
             status.path("compared").asLong(), status.path("differing").asLong()));
     line(output, "rate", String.format("%,d pins/s", status.path("per_second").asLong()));
-    line(output, "changes", status.path("current").asBoolean() ? "all brought over" : "under way");
+    line(output, "changes", status.path("current").asBoolean() ? "caught up" : "catching up");
     if (!status.path("failure").isNull()) {
-      line(output, "failure", status.path("failure").asText() + " (it is tried again)");
+      line(output, "failure", status.path("failure").asText() + " (retrying)");
     }
     switch (phase) {
       case "ready" -> output.note("next: pinfold migrate switch");
       case "soaking" -> output.note("next: pinfold migrate finalise, or pinfold migrate back");
       case "finalised" ->
-          output.note("let \"store\" in the configuration be " + status.path("to").asText());
+          output.note("next: set \"store\" in the configuration to " + status.path("to").asText());
       default -> {}
     }
   }

@@ -32,7 +32,7 @@ public final class OwnerCommand {
 
   private OwnerCommand() {}
 
-  /// The group, for the arguments behind its name.
+  /// Builds the group from the arguments after its name.
   public static CommandLine commandLine(List<String> arguments) {
     Subcommands commands =
         new Subcommands()
@@ -40,13 +40,13 @@ public final class OwnerCommand {
             .with("ls", Ls::new)
             .with("show", Show::new)
             .with("set", Set::new)
-            .with("rm", OwnerLeaving.Rm::new)
-            .with("hand-over", OwnerLeaving.HandOver::new);
+            .with("rm", OwnerRemovalCommands.Rm::new)
+            .with("hand-over", OwnerRemovalCommands.HandOver::new);
     return CommandGroup.commandLine(
         NAME,
         commands,
         arguments,
-        "Makes and removes owners, and tells what they have and may have.",
+        "Manages owners (tenants) and their quotas.",
         "",
         "Example:",
         "  pinfold owner create alice --pins-max 100000");
@@ -92,9 +92,9 @@ public final class OwnerCommand {
     }
   }
 
-  /// Goes through all owners.
+  /// Iterates over all owners.
   ///
-  /// @param visit takes one and tells whether to go on
+  /// @param visit returns false to stop the iteration
   static void each(ApiClient admin, Predicate<JsonNode> visit) {
     String after = "";
     JsonNode page;
@@ -113,18 +113,18 @@ public final class OwnerCommand {
     } while (page.path("owners").size() == PAGE);
   }
 
-  /// What an owner may use: a mixin.
+  /// Mixin with an owner's quota options.
   static final class QuotaOptions {
     @Option(
         names = "--pins-max",
         paramLabel = "N",
-        description = "How many pins it may have; 0 for any number.")
+        description = "Maximum number of pins; 0 means unlimited.")
     @Nullable Long pinsMax;
 
     @Option(
         names = "--requests-per-second",
         paramLabel = "N",
-        description = "How often it may ask in the long run; 0 for any number.")
+        description = "Sustained rate limit in requests per second; 0 means unlimited.")
     @Nullable Integer requestsPerSecond;
 
     Map<String, Object> body() {
@@ -144,14 +144,14 @@ public final class OwnerCommand {
   /// `pinfold owner create`.
   @Command(
       name = "create",
-      description = "Makes an owner.",
+      description = "Creates an owner.",
       footer = {"", "Example:", "  pinfold owner create alice --pins-max 100000"})
   static final class Create implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
     @Mixin ServerOptions server = new ServerOptions();
     @Mixin QuotaOptions quota = new QuotaOptions();
 
-    @Parameters(paramLabel = "OWNER", description = "Its name.")
+    @Parameters(paramLabel = "OWNER", description = "The owner's name.")
     String owner = "";
 
     @Override
@@ -198,13 +198,13 @@ public final class OwnerCommand {
   /// `pinfold owner show`.
   @Command(
       name = "show",
-      description = "Tells what an owner has, by status.",
+      description = "Shows an owner's quotas and pin counts by status.",
       footer = {"", "Example:", "  pinfold owner show alice"})
   static final class Show implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
     @Mixin ServerOptions server = new ServerOptions();
 
-    @Parameters(paramLabel = "OWNER", description = "Its name.")
+    @Parameters(paramLabel = "OWNER", description = "The owner's name.")
     String owner = "";
 
     @Override
@@ -220,20 +220,20 @@ public final class OwnerCommand {
   /// `pinfold owner set`.
   @Command(
       name = "set",
-      description = "Changes what an owner may do.",
+      description = "Changes an owner's quotas, or suspends or resumes the owner.",
       footer = {"", "Example:", "  pinfold owner set alice --suspend"})
   static final class Set implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
     @Mixin ServerOptions server = new ServerOptions();
     @Mixin QuotaOptions quota = new QuotaOptions();
 
-    @Parameters(paramLabel = "OWNER", description = "Its name.")
+    @Parameters(paramLabel = "OWNER", description = "The owner's name.")
     String owner = "";
 
-    @Option(names = "--suspend", description = "It may only read.")
+    @Option(names = "--suspend", description = "Suspend the owner, leaving read-only access.")
     boolean suspend;
 
-    @Option(names = "--resume", description = "It may write again.")
+    @Option(names = "--resume", description = "Restore write access.")
     boolean resume;
 
     @Override
@@ -243,7 +243,8 @@ public final class OwnerCommand {
         body.put("suspended", suspend);
       }
       if (body.isEmpty() || (suspend && resume)) {
-        throw common.usage("say what to change: --pins-max, --suspend, ...");
+        throw common.usage(
+            "specify --pins-max, --requests-per-second, or one of --suspend and --resume");
       }
       JsonNode changed =
           server.admin().ask("PATCH", "/v1/owners/" + ApiClient.segment(owner), Json.text(body));

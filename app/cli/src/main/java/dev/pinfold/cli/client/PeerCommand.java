@@ -25,12 +25,11 @@ public final class PeerCommand {
 
   public static final String NAME = "peer";
 
-  private static final String PEER =
-      "Its name, its id, or a part of either that no other peer has.";
+  private static final String PEER = "The peer's name or ID, or a unique part of either.";
 
   private PeerCommand() {}
 
-  /// The group, for the arguments behind its name.
+  /// Builds the group from the arguments after its name.
   public static CommandLine commandLine(List<String> arguments) {
     Subcommands commands =
         new Subcommands().with("ls", Ls::new).with("pins", Pins::new).with("rm", Rm::new);
@@ -38,7 +37,7 @@ public final class PeerCommand {
         NAME,
         commands,
         arguments,
-        "Tells which IPFS peers there are, and removes those that are gone for good.",
+        "Lists, inspects and removes IPFS peers.",
         "",
         "Example:",
         "  pinfold peer ls");
@@ -47,7 +46,7 @@ public final class PeerCommand {
   /// `pinfold peer ls`.
   @Command(
       name = "ls",
-      description = "Lists the peers: what they hold, their free room, and what is wrong.",
+      description = "Lists peers with their status, pin counts and free space.",
       footer = {
         "",
         "Examples:",
@@ -83,7 +82,7 @@ public final class PeerCommand {
               Column.text("NAME", NAME_LEAST),
               Column.whole("STATUS"),
               Column.number("PINNED"),
-              Column.number("TO DO"),
+              Column.number("PENDING"),
               Column.number("FAILED"),
               Column.number("FREE"),
               Column.whole("SEEN").wide(),
@@ -116,10 +115,10 @@ public final class PeerCommand {
           peer.path("agent_version").asText(),
           String.join(",", tags));
       if (!alive) {
-        table.remark("not heard of since " + output.time(peer.path("seen").asText()));
+        table.remark("last heartbeat: " + output.time(peer.path("seen").asText()));
       }
       if (!hasDaemon) {
-        table.remark("IPFS daemon is away: " + ipfs.path("error").asText());
+        table.remark("IPFS daemon is unavailable: " + ipfs.path("error").asText());
       }
     }
 
@@ -135,15 +134,14 @@ public final class PeerCommand {
   /// `pinfold peer pins`.
   @Command(
       name = "pins",
-      description = "Lists what a peer holds, or is to do.",
+      description = "Lists the pins that are allocated to a peer.",
       footer = {
         "",
         "Examples:",
         "  pinfold peer pins ams1 --status failed",
         "  pinfold peer pins 12D3KooWCpQR --json",
-        "Statuses: queued, pinning, pinned, failed, unpin_queued, unpinning. Without",
-        "\"pinned\" it takes as long as the list; what is pinned is found by reading all",
-        "pins."
+        "Statuses: queued, pinning, pinned, failed, unpin_queued, unpinning. Listing the"
+            + " status \"pinned\" requires a full scan of all pins. The other statuses are indexed."
       })
   static final class Pins implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
@@ -153,7 +151,7 @@ public final class PeerCommand {
         names = "--status",
         paramLabel = "STATUS,...",
         defaultValue = "",
-        description = "Only what is in one of these.")
+        description = "Show only pins with one of these statuses.")
     String status = "";
 
     @Parameters(paramLabel = "PEER", description = PEER)
@@ -199,7 +197,8 @@ public final class PeerCommand {
   /// `pinfold peer rm`.
   @Command(
       name = "rm",
-      description = "Removes a peer: others take its pins where the replication wants it.",
+      description =
+          "Removes a peer. Its pins are reallocated as their replication factors require.",
       footer = {"", "Example:", "  pinfold peer rm ams1"})
   static final class Rm implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
@@ -214,7 +213,7 @@ public final class PeerCommand {
       PeerNames peers = PeerNames.of(admin);
       String id = peers.id(peer);
       admin.ask("DELETE", "/v1/peers/" + ApiClient.segment(id), null);
-      common.output().note("peer " + peers.shown(id) + " is removed");
+      common.output().note("removed peer " + peers.shown(id));
       return ExitCode.DONE.number();
     }
   }

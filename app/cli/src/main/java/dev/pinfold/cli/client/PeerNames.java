@@ -12,18 +12,18 @@ import java.util.Map;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the peer that somebody means: by its id, its name, or a part of either that no other has.
+/// Resolves a peer from its ID, its name, or a unique part of either.
 ///
 /// @param names the names of all peers, by their ids
 record PeerNames(Map<String, String> names) {
 
-  /// Less could be a part of anything, and a peer may be removed by it.
+  /// The minimum length of a partial match. A shorter one could remove the wrong peer by accident.
   private static final int PART_MIN = 4;
 
-  /// As long as the shortest id of a peer.
+  /// The length of the shortest peer ID.
   private static final int ID_MIN = 46;
 
-  /// The peers that Pinfold's own API tells.
+  /// Loads the peers from the admin API.
   static PeerNames of(ApiClient admin) {
     Map<String, String> names = new LinkedHashMap<>();
     JsonNode found = admin.ask("GET", "/v1/peers", null);
@@ -35,7 +35,7 @@ record PeerNames(Map<String, String> names) {
     return new PeerNames(names);
   }
 
-  /// The peers that the cluster API tells.
+  /// Loads the peers from the cluster API.
   static PeerNames ofCluster(ApiClient cluster) {
     Map<String, String> names = new LinkedHashMap<>();
     cluster.lines(
@@ -45,7 +45,7 @@ record PeerNames(Map<String, String> names) {
     return new PeerNames(names);
   }
 
-  /// The ids of a list with commas; null if there is none.
+  /// Resolves a comma-separated list of peers to IDs. Returns null for a null list.
   static @Nullable String ids(ApiClient cluster, @Nullable String list) {
     if (list == null) {
       return null;
@@ -58,7 +58,7 @@ record PeerNames(Map<String, String> names) {
     return String.join(",", ids);
   }
 
-  /// The id of the peer that a text means.
+  /// Resolves a name, an ID or a part of either to the peer's ID.
   ///
   /// @throws ProblemException `peer_not_found`, `peer_ambiguous`
   String id(String text) {
@@ -76,15 +76,13 @@ record PeerNames(Map<String, String> names) {
       return found.getFirst();
     }
     String message =
-        found.isEmpty()
-            ? "there is no peer " + text
-            : found.size() + " peers are called so, or in part: " + text;
+        found.isEmpty() ? "peer not found: " + text : found.size() + " peers match " + text;
     throw new ProblemException(
         Problem.of(
                 found.isEmpty() ? Problem.Kind.NOT_FOUND : Problem.Kind.INVALID,
                 found.isEmpty() ? "peer_not_found" : "peer_ambiguous",
                 message)
-            .with(NextStep.DETAIL, "pinfold peer ls -o wide lists names and ids"));
+            .with(NextStep.DETAIL, "list peer names and IDs with pinfold peer ls -o wide"));
   }
 
   private List<String> matching(BiPredicate<String, String> condition) {
@@ -94,7 +92,7 @@ record PeerNames(Map<String, String> names) {
         .toList();
   }
 
-  /// The peer for people: its name, and its id if that is another.
+  /// Formats a peer as its name, followed by its ID if that differs.
   String shown(String id) {
     String name = names.getOrDefault(id, "");
     return name.isEmpty() || name.equals(id) ? id : name + " (" + id + ")";

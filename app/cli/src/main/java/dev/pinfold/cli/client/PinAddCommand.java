@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
 /// `pinfold pin add`.
 @Command(
     name = "add",
-    description = "Pins CIDs, or what paths such as /ipfs/CID/a lead to.",
+    description = "Pins CIDs, or the targets of paths such as /ipfs/CID/a.",
     footer = {
       "",
       "Examples:",
@@ -29,7 +29,7 @@ final class PinAddCommand implements Callable<Integer> {
 
   @Mixin CommonOptions common = new CommonOptions();
   @Mixin ServerOptions server = new ServerOptions();
-  @Mixin PinWaiting waiting = new PinWaiting();
+  @Mixin PinWaitOptions waiting = new PinWaitOptions();
 
   @Parameters(paramLabel = "CID", arity = "1..*", description = "CIDs or paths.")
   List<String> cids = List.of();
@@ -43,61 +43,58 @@ final class PinAddCommand implements Callable<Integer> {
   @Option(
       names = "--mode",
       paramLabel = "MODE",
-      description = "recursive (default), or direct: the block alone.")
+      description = "The pin mode: recursive (default), or direct for the root block only.")
   @Nullable String mode;
 
   @Option(
       names = {"-r", "--replication"},
       paramLabel = "N",
-      description = "On how many peers; -1 for all.")
+      description = "Replication factor; -1 pins on all peers.")
   @Nullable Integer replication;
 
   @Option(
       names = {"--rmin", "--replication-min"},
       paramLabel = "N",
-      description = "On how many peers at least.")
+      description = "Minimum replication factor.")
   @Nullable Integer replicationMin;
 
   @Option(
       names = {"--rmax", "--replication-max"},
       paramLabel = "N",
-      description = "On how many peers at most.")
+      description = "Maximum replication factor.")
   @Nullable Integer replicationMax;
 
   @Option(
       names = {"--allocs", "--allocations"},
       paramLabel = "PEER,...",
-      description = "The peers to prefer, by id or name.")
+      description = "Preferred peers, by ID or name.")
   @Nullable String allocations;
 
   @Option(
       names = "--expire-in",
       paramLabel = "TIME",
-      description = "Unpin by itself after that time, such as 72h.")
+      description = "TTL: unpin automatically after this duration, such as 72h.")
   @Nullable String expireIn;
 
   @Option(
       names = "--metadata",
       paramLabel = "KEY=VALUE",
-      description = "Keep this with the pin; may be given several times.")
+      description = "Add a metadata entry. May be repeated.")
   Map<String, String> metadata = Map.of();
 
-  @Option(
-      names = "--tag",
-      paramLabel = "TAG",
-      description = "A word to group pins by; may be given several times.")
+  @Option(names = "--tag", paramLabel = "TAG", description = "Add a tag. May be repeated.")
   List<String> tags = List.of();
 
   @Option(
       names = "--priority",
       paramLabel = "PRIORITY",
-      description = "How urgent it is: critical, high, normal (default), low.")
+      description = "The pinning priority: critical, high, normal (default) or low.")
   @Nullable String priority;
 
   @Option(
       names = "--origins",
       paramLabel = "ADDRESS,...",
-      description = "Multiaddresses of those who have the content.")
+      description = "Multiaddresses of peers that provide the content.")
   @Nullable String origins;
 
   @Override

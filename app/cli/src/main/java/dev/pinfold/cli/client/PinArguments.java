@@ -12,20 +12,20 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Which pins the arguments of a command mean: a CID in any form, or the id of a request on it, as
-/// the Pinning Service API gives it to owners.
+/// Resolves command arguments to pins. An argument is a CID in any form, or a request ID from the
+/// Pinning Service API.
 final class PinArguments {
 
   private PinArguments() {}
 
-  /// The CID.
+  /// Resolves an argument to a CID.
   static String cid(String text, ServerOptions server) {
     return RequestId.parse(text.strip())
         .map(request -> requested(request, server.admin()))
         .orElseGet(() -> CidText.of(text));
   }
 
-  /// The CID, or a path.
+  /// Resolves an argument to a CID or an IPFS path.
   static String cidOrPath(String text, ServerOptions server) {
     return RequestId.parse(text.strip()).isPresent() ? cid(text, server) : CidText.pathOf(text);
   }
@@ -36,7 +36,8 @@ final class PinArguments {
     return cids;
   }
 
-  /// An id tells the millisecond in which the request was made, so each owner has few to look at.
+  /// Finds the CID of a request. The ID contains its creation millisecond, which narrows the search
+  /// for each owner.
   private static String requested(RequestId id, ApiClient admin) {
     Map<String, @Nullable Object> query = new LinkedHashMap<>();
     query.put("after", Rfc3339.format(Instant.ofEpochMilli(id.millis() - 1)));
@@ -59,7 +60,7 @@ final class PinArguments {
         });
     if (cid[0] == null) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.NOT_FOUND, "request_not_found", "there is no request " + id));
+          Problem.of(Problem.Kind.NOT_FOUND, "request_not_found", "pin request not found: " + id));
     }
     return cid[0];
   }

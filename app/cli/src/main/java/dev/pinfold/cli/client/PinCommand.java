@@ -12,7 +12,7 @@ public final class PinCommand {
 
   private PinCommand() {}
 
-  /// The group, for the arguments behind its name.
+  /// Builds the group from the arguments after its name.
   public static CommandLine commandLine(List<String> arguments) {
     Subcommands commands =
         new Subcommands()
@@ -26,11 +26,11 @@ public final class PinCommand {
         NAME,
         commands,
         arguments,
-        "Pins CIDs, unpins them, and tells how they are.",
+        "Adds, removes, lists and retries pins.",
         "",
         "Examples:",
         "  pinfold pin add --name photos QmYwAPJzv5CZsnA625s3Xf2nemtYgPpHdWEz79ojWnPbdG",
         "  pinfold pin status --filter pin_error",
-        "The words and options are those of ipfs-cluster-ctl.");
+        "The commands and options follow ipfs-cluster-ctl.");
   }
 }

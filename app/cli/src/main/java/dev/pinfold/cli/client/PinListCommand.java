@@ -14,7 +14,9 @@ import picocli.CommandLine.Parameters;
 /// `pinfold pin ls`.
 @Command(
     name = "ls",
-    description = "Lists the pinset, or one pin of it: what is wanted, not how it is.",
+    description =
+        "Lists the pinset. This shows the desired state; \"pinfold pin status\" shows the"
+            + " current status.",
     footer = {
       "",
       "Examples:",
@@ -33,20 +35,21 @@ final class PinListCommand implements Callable<Integer> {
       names = "--filter",
       paramLabel = "TYPE,...",
       defaultValue = "pin",
-      description = "pin (default), meta-pin, clusterdag-pin, shard-pin, all.")
+      description =
+          "The pin types to list: pin (default), meta-pin, clusterdag-pin, shard-pin or all.")
   String filter = "";
 
   @Mixin LabelOptions labels = new LabelOptions();
   @Mixin ListOptions list = new ListOptions();
   @Mixin Watching watching = new Watching();
 
-  @Parameters(paramLabel = "CID", arity = "0..1", description = "Only this one.")
+  @Parameters(paramLabel = "CID", arity = "0..1", description = "Show only this CID.")
   @Nullable String cid;
 
   @Override
   public Integer call() throws InterruptedException {
     if (cid != null && labels.areGiven()) {
-      throw common.usage("name a CID, or what to list");
+      throw common.usage("a CID cannot be combined with --tag or --priority");
     }
     ApiClient cluster = server.cluster();
     String one = cid == null ? null : PinArguments.cid(cid, server);

@@ -11,7 +11,7 @@ final class PinPaths {
 
   private PinPaths() {}
 
-  /// Of a CID, or of a path such as `/ipfs/CID/a`.
+  /// Returns the request path for a CID or for an IPFS path such as `/ipfs/CID/a`.
   static String of(String cidOrPath) {
     StringBuilder path = new StringBuilder("/pins");
     for (String segment : cidOrPath.split("/", -1)) {
@@ -22,7 +22,7 @@ final class PinPaths {
     return path.toString();
   }
 
-  /// The parameters that are not null; each element of a collection is one.
+  /// Builds a query string from the non-null parameters. A collection repeats its parameter.
   static String query(Map<String, @Nullable Object> parameters) {
     StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
     parameters.forEach(

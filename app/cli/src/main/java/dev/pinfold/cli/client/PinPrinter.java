@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Prints pins as people like to see them.
+/// Prints pins and their status in human-readable form.
 final class PinPrinter {
 
   private static final int NAME_LEAST = 8;
@@ -19,7 +19,7 @@ final class PinPrinter {
     this.output = output;
   }
 
-  /// A list of the pinset, to be closed; [#row] adds to it.
+  /// Starts a pinset table, which the caller fills with [#row] and closes.
   Table list() {
     return output.table(
         Column.whole("CID"),
@@ -54,7 +54,7 @@ final class PinPrinter {
     return min < 0 ? "all" : min == max ? Integer.toString(min) : min + "-" + max;
   }
 
-  /// A pin that was just made, changed or taken back.
+  /// Prints a pin that was just added, updated or removed.
   void pin(JsonNode pin) {
     String cid = pin.path("cid").asText();
     String peers = peers(pin);
@@ -98,7 +98,7 @@ final class PinPrinter {
     return String.join(", ", entries);
   }
 
-  /// How a pin is on each peer.
+  /// Prints the status of a pin on each peer.
   void info(JsonNode info) {
     String cid = info.path("cid").asText();
     List<String> words = new ArrayList<>(List.of(cid));
@@ -115,7 +115,8 @@ final class PinPrinter {
     }
   }
 
-  /// Whether nobody has asked for the pin: then the server tells of each peer that it has it not.
+  /// Whether the CID was never requested, in which case the server reports it as unpinned on every
+  /// peer.
   static boolean isUnknown(JsonNode info) {
     for (JsonNode peer : info.path("peer_map")) {
       if (!peer.path("status").asText().equals("unpinned")) {

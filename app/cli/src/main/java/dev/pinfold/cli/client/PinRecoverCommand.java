@@ -14,29 +14,29 @@ import picocli.CommandLine.Parameters;
 /// `pinfold pin recover`.
 @Command(
     name = "recover",
-    description = "Tries again what has failed.",
+    description = "Retries failed pins and unpins.",
     footer = {"", "Examples:", "  pinfold pin recover CID", "  pinfold pin recover --all"})
 final class PinRecoverCommand implements Callable<Integer> {
 
   @Mixin CommonOptions common = new CommonOptions();
   @Mixin ServerOptions server = new ServerOptions();
 
-  @Option(names = "--all", description = "All that have failed.")
+  @Option(names = "--all", description = "Retry all failed pins.")
   boolean all;
 
-  @Parameters(paramLabel = "CID", arity = "0..*", description = "These.")
+  @Parameters(paramLabel = "CID", arity = "0..*", description = "The CIDs to retry.")
   List<String> cids = List.of();
 
   @Override
   public Integer call() {
     if (all == !cids.isEmpty()) {
-      throw common.usage("name CIDs, or --all");
+      throw common.usage("specify either CIDs or --all");
     }
     recover(server, cids, new PinPrinter(common.output())::info);
     return ExitCode.DONE.number();
   }
 
-  /// Tries those CIDs again, or all that have failed where none are named.
+  /// Retries the given CIDs, or all failed pins if the list is empty.
   static void recover(ServerOptions server, List<String> cids, Consumer<JsonNode> printer) {
     ApiClient cluster = server.cluster();
     if (cids.isEmpty()) {

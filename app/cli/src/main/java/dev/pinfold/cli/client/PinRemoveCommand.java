@@ -12,13 +12,13 @@ import picocli.CommandLine.Parameters;
 /// `pinfold pin rm`.
 @Command(
     name = "rm",
-    description = "Unpins CIDs, or what paths lead to.",
+    description = "Unpins CIDs or the targets of paths.",
     footer = {"", "Example:", "  pinfold pin rm CID"})
 final class PinRemoveCommand implements Callable<Integer> {
 
   @Mixin CommonOptions common = new CommonOptions();
   @Mixin ServerOptions server = new ServerOptions();
-  @Mixin PinWaiting waiting = new PinWaiting();
+  @Mixin PinWaitOptions waiting = new PinWaitOptions();
 
   @Parameters(paramLabel = "CID", arity = "1..*", description = "CIDs or paths.")
   List<String> cids = List.of();

@@ -14,16 +14,17 @@ import picocli.CommandLine.Parameters;
 /// `pinfold pin status`.
 @Command(
     name = "status",
-    description = "Tells how pins are on each peer.",
+    description = "Shows pin status per peer.",
     footer = {
       "",
       "Examples:",
       "  pinfold pin status CID",
       "  pinfold pin status --filter error,queued --watch",
       "  pinfold pin status --tag backup",
-      "Statuses: pinned, pinning, pin_queued, pin_error, unpinning, unpin_queued,",
-      "unpin_error, remote; error and queued stand for several. Those of work yet to be",
-      "done cost little."
+      "Statuses: pinned, pinning, pin_queued, pin_error, unpinning, unpin_queued,"
+          + " unpin_error, remote. The filters \"error\" and \"queued\" match both the pin and the"
+          + " unpin status. Filtering by a pending or failed status is fast because it uses an"
+          + " index."
     })
 class PinStatusCommand implements Callable<Integer> {
 
@@ -34,20 +35,20 @@ class PinStatusCommand implements Callable<Integer> {
       names = "--filter",
       paramLabel = "STATUS,...",
       defaultValue = "",
-      description = "Only pins that are so on some peer.")
+      description = "Show only pins that have one of these statuses on some peer.")
   String filter = "";
 
   @Mixin LabelOptions labels = new LabelOptions();
   @Mixin ListOptions list = new ListOptions();
   @Mixin Watching watching = new Watching();
 
-  @Parameters(paramLabel = "CID", arity = "0..*", description = "Only these.")
+  @Parameters(paramLabel = "CID", arity = "0..*", description = "Show only these CIDs.")
   List<String> cids = List.of();
 
   @Override
   public final Integer call() throws InterruptedException {
     if (!cids.isEmpty() && labels.areGiven()) {
-      throw common.usage("name CIDs, or what to list");
+      throw common.usage("CIDs cannot be combined with --tag or --priority");
     }
     ApiClient cluster = server.cluster();
     List<String> some = PinArguments.cids(cids, server);
@@ -65,12 +66,12 @@ class PinStatusCommand implements Callable<Integer> {
     cluster.lines("GET", path, max, info -> printer.accept(known(info, cluster)));
   }
 
-  /// How each is printed.
+  /// Returns the printer for each pin's status.
   Consumer<JsonNode> printer() {
     return new PinPrinter(common.output())::info;
   }
 
-  /// If nobody has asked for a pin, the one of the CID's other version may be meant.
+  /// Falls back to the other CID version (v0 or v1) if this one was never requested.
   private static JsonNode known(JsonNode info, ApiClient cluster) {
     String other =
         PinPrinter.isUnknown(info) ? CidText.otherVersion(info.path("cid").asText()) : null;

@@ -16,13 +16,15 @@ import picocli.CommandLine.Parameters;
 /// `pinfold pin update`.
 @Command(
     name = "update",
-    description = "Pins a CID as another is pinned, whose blocks it shares. The other one stays.",
+    description =
+        "Pins a new version of pinned content. The new pin copies the options of the old one"
+            + " and reuses its blocks. The old pin is kept.",
     footer = {"", "Example:", "  pinfold pin update OLD NEW && pinfold pin rm OLD"})
 final class PinUpdateCommand implements Callable<Integer> {
 
   @Mixin CommonOptions common = new CommonOptions();
   @Mixin ServerOptions server = new ServerOptions();
-  @Mixin PinWaiting waiting = new PinWaiting();
+  @Mixin PinWaitOptions waiting = new PinWaitOptions();
 
   @Parameters(index = "0", paramLabel = "OLD", description = "The CID that is pinned.")
   String old = "";
@@ -33,25 +35,25 @@ final class PinUpdateCommand implements Callable<Integer> {
   @Option(
       names = {"-n", "--name"},
       paramLabel = "NAME",
-      description = "Another name than the old one's.")
+      description = "The name (default: the name of the old pin).")
   @Nullable String name;
 
   @Option(
       names = "--tag",
       paramLabel = "TAG",
-      description = "Other tags than those of the old one; may be given several times.")
+      description = "Add a tag instead of copying the old pin's tags. May be repeated.")
   List<String> tags = List.of();
 
   @Option(
       names = "--priority",
       paramLabel = "PRIORITY",
-      description = "Another priority than the old one's: critical, high or low.")
+      description = "The priority: critical, high or low (default: that of the old pin).")
   @Nullable String priority;
 
   @Option(
       names = "--expire-in",
       paramLabel = "TIME",
-      description = "Unpin by itself after that time, such as 72h.")
+      description = "TTL: unpin automatically after this duration, such as 72h.")
   @Nullable String expireIn;
 
   @Override

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 /// `pinfold search`.
 @Command(
     name = "search",
-    description = "Finds pins of all owners by parts of their names, the newest first.",
+    description = "Searches the pins of all owners by name, newest first.",
     footer = {
       "",
       "Examples:",
@@ -38,29 +38,29 @@ public final class SearchCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "WORD",
-      description = "Each is a part of the name, in any case; or one CID.")
+      description = "Substrings that the name must all contain (case-insensitive), or one CID.")
   List<String> words = List.of();
 
-  @Option(names = "--owner", paramLabel = "OWNER", description = "Only this owner's.")
+  @Option(names = "--owner", paramLabel = "OWNER", description = "Show only pins of this owner.")
   @Nullable String owner;
 
   @Option(
       names = "--status",
       paramLabel = "STATUS,...",
-      description = "Only queued, pinning, pinned or failed ones.")
+      description = "Show only pins with these statuses: queued, pinning, pinned, failed.")
   @Nullable String status;
 
   @Option(
       names = "--meta",
       paramLabel = "KEY=VALUE",
-      description = "Only pins with this metadata; of several, with each.")
+      description = "Show only pins with this metadata. If repeated, pins must match all entries.")
   Map<String, String> metadata = new LinkedHashMap<>();
 
   @Option(
       names = "--limit",
       paramLabel = "N",
       defaultValue = "20",
-      description = "How many at most (default 20).")
+      description = "Maximum number of results (default: 20).")
   int limit;
 
   @Override
@@ -103,7 +103,7 @@ public final class SearchCommand implements Callable<Integer> {
       return ExitCode.NOT_FOUND.number();
     }
     if (query.get("cursor") != null) {
-      output.note("there are more: --limit shows them");
+      output.note("more results are available: raise --limit");
     }
     return ExitCode.DONE.number();
   }

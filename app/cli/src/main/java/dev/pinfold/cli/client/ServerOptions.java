@@ -26,10 +26,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// Where the server is, and who asks: a mixin.
+/// Mixin with the server address and credentials.
 ///
-/// An option counts most, then the profile that `--profile` names, the environment, and the profile
-/// that is called `default`.
+/// In order of precedence, the sources are an explicit option, the profile named by `--profile`,
+/// the environment, and the `default` profile.
 public final class ServerOptions {
 
   private static final int PLACE = CommonOptions.LAST - 1;
@@ -40,7 +40,7 @@ public final class ServerOptions {
       paramLabel = "ADDRESS",
       order = PLACE,
       defaultValue = "${env:PINFOLD_HOST:-http://127.0.0.1:9094}",
-      description = "The IPFS Cluster API (default http://127.0.0.1:9094).")
+      description = "The IPFS Cluster API address (default: http://127.0.0.1:9094).")
   String host = "";
 
   @Option(
@@ -48,14 +48,16 @@ public final class ServerOptions {
       paramLabel = "ADDRESS",
       order = PLACE,
       defaultValue = "${env:PINFOLD_ADMIN:-http://127.0.0.1:9096}",
-      description = "Pinfold's own API, or several with commas (default http://127.0.0.1:9096).")
+      description =
+          "The admin API address, or several separated by commas (default:"
+              + " http://127.0.0.1:9096).")
   String admin = "";
 
   @Option(
       names = "--profile",
       paramLabel = "NAME",
       order = PLACE,
-      description = "A server of ~/.config/pinfold/profiles.yaml (default: \"default\").")
+      description = "The profile in ~/.config/pinfold/profiles.yaml (default: \"default\").")
   @Nullable String profile;
 
   @Option(
@@ -63,14 +65,14 @@ public final class ServerOptions {
       paramLabel = "USER:PASSWORD",
       order = PLACE,
       defaultValue = "${env:CLUSTER_CREDENTIALS}",
-      description = "Credentials for the IPFS Cluster API; better in a file.")
+      description = "Credentials for the IPFS Cluster API. Prefer --credentials-file.")
   @Nullable String basicAuth;
 
   @Option(
       names = "--credentials-file",
       paramLabel = "FILE",
       order = PLACE,
-      description = "A file with USER:PASSWORD for the IPFS Cluster API.")
+      description = "A file that contains USER:PASSWORD for the IPFS Cluster API.")
   @Nullable Path credentialsFile;
 
   @Option(
@@ -78,29 +80,29 @@ public final class ServerOptions {
       paramLabel = "FILE",
       order = PLACE,
       defaultValue = "${env:PINFOLD_TOKEN_FILE}",
-      description = "A file with a token for Pinfold's own API.")
+      description = "A file that contains a token for the admin API.")
   @Nullable Path tokenFile;
 
   @Option(
       names = "--ca",
       paramLabel = "FILE",
       order = PLACE,
-      description = "The certificates of authorities to trust, as PEM (default: Java's).")
+      description = "The CA certificates to trust, in PEM format (default: Java's trust store).")
   @Nullable Path ca;
 
   @Option(
       names = "--max-staleness",
       paramLabel = "TIME",
       order = PLACE,
-      description = "Let a follower answer that may lack so long a time, such as 5s.")
+      description = "Allow follower reads that are up to this stale, such as 5s.")
   @Nullable String staleness;
 
-  // ---- what ipfs-cluster-ctl has besides
+  // ---- further options of ipfs-cluster-ctl
 
   @Option(names = "--https", hidden = true)
   boolean https;
 
-  /// Pinfold never changes to TLS by itself.
+  /// Accepted and ignored, because Pinfold never switches to TLS automatically.
   @Option(names = "--force-http", hidden = true)
   boolean forceHttp;
 
@@ -116,14 +118,14 @@ public final class ServerOptions {
   @Spec(Spec.Target.MIXEE)
   CommandSpec command = CommandSpec.create();
 
-  /// Which server is meant for an API.
+  /// The server selected for an API.
   ///
-  /// @param profile that says so, and has the credentials for it; null if an option or a variable
-  /// does
-  /// @param name of the profile
+  /// @param profile the profile that supplied the address and its credentials, or null if an option
+  ///     or environment variable did
+  /// @param name the name of the profile
   private record Choice(String address, @Nullable ClientProfile profile, String name) {}
 
-  /// The cluster API.
+  /// Returns a client for the cluster API.
   ApiClient cluster() {
     Choice choice = choose(Api.CLUSTER, host, ClientProfile::host);
     String user = isGiven("--basic-auth") ? basicAuth : null;
@@ -143,7 +145,7 @@ public final class ServerOptions {
     return client(Api.CLUSTER, choice, user == null ? null : basic(user));
   }
 
-  /// Pinfold's own API.
+  /// Returns a client for the admin API.
   public ApiClient admin() {
     Choice choice = choose(Api.ADMIN, admin, ClientProfile::admin);
     String token =
@@ -153,7 +155,7 @@ public final class ServerOptions {
     return client(Api.ADMIN, choice, token == null ? null : "Bearer " + token);
   }
 
-  /// Where Pinfold's own API is, as somebody wrote it.
+  /// Returns the admin API address as the user wrote it.
   String adminAddress() {
     return choose(Api.ADMIN, admin, ClientProfile::admin).address();
   }
@@ -177,15 +179,16 @@ public final class ServerOptions {
     if (known == null && name != null) {
       String meant = ClosestName.of(name, all.keySet());
       throw new ProblemException(
-          Problem.of(Problem.Kind.NOT_FOUND, "profile_not_found", "there is no profile " + name)
+          Problem.of(Problem.Kind.NOT_FOUND, "profile_not_found", "profile not found: " + name)
               .with("file", file.toString())
               .with(
                   NextStep.DETAIL,
                   meant != null
                       ? "did you mean " + meant + "?"
                       : all.isEmpty()
-                          ? "write it there, or name the server with " + api.option()
-                          : "there are: " + String.join(", ", all.keySet())));
+                          ? "add the profile to that file, or set the server address with "
+                              + api.option()
+                          : "there are: " + String.join("available profiles: ", all.keySet())));
     }
     String address = known == null ? null : ofProfile.apply(known);
     return new Choice(
@@ -194,7 +197,7 @@ public final class ServerOptions {
         known == null ? "" : name == null ? DEFAULT_PROFILE : name);
   }
 
-  /// A file for the server that was chosen: that of a profile is for no other.
+  /// Selects a file for the chosen server. A profile's file is never used for another server.
   private @Nullable Path file(
       String option,
       String variable,
@@ -224,16 +227,16 @@ public final class ServerOptions {
     return ((RootCommand) command.root().userObject()).environment();
   }
 
-  /// @param authorization null for what the URL names, if anything
+  /// @param authorization the header value, or null to use the credentials in the URL, if any
   private ApiClient client(Api api, Choice choice, @Nullable String authorization) {
     if (secret != null && !secret.isEmpty()) {
       throw new CommandLine.ParameterException(
-          command.commandLine(), "there is no endpoint over libp2p that --secret is for");
+          command.commandLine(), "--secret is not supported: Pinfold has no libp2p endpoint");
     }
     SSLContext tls = tls(choice);
     if (staleness != null && DurationText.parse(staleness) == null) {
       throw new CommandLine.ParameterException(
-          command.commandLine(), "--max-staleness is a time such as 5s or 2m");
+          command.commandLine(), "--max-staleness must be a duration such as 5s or 2m");
     }
     List<Access> all = new ArrayList<>();
     for (String one : choice.address().split(",", -1)) {
@@ -249,7 +252,7 @@ public final class ServerOptions {
               choice.name(),
               staleness));
     }
-    // Of several the first that serves is asked, else one that can say why none does.
+    // Use the first ready server, or else a reachable one, which can report why none is ready.
     return new ApiClient(
         all.size() == 1
             ? all.getFirst()
@@ -262,8 +265,8 @@ public final class ServerOptions {
 
   private @Nullable SSLContext tls(Choice choice) {
     if (trustsAnybody) {
-      command.commandLine().getErr().println("the certificate of the server is not checked");
-      return Anybody.trusted();
+      command.commandLine().getErr().println("warning: the server's certificate is not verified");
+      return InsecureTrustManager.trusted();
     }
     Path authorities = file("--ca", "PINFOLD_CA", ca, choice, ClientProfile::ca);
     return authorities == null ? null : PemContext.of(null, null, authorities);

@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Carries the pins of a running IPFS Cluster over, round by round.
+/// Synchronises pins from a running IPFS Cluster in repeated rounds.
 ///
 /// ```
 ///  old cluster --list--> now ---differences to---> seen
@@ -34,27 +34,27 @@ import org.jspecify.annotations.Nullable;
 ///                                                            where the pin is as `before`
 /// ```
 ///
-/// So what was made here meanwhile is left alone.
+/// Pins that were changed in Pinfold in the meantime are therefore left alone.
 ///
-/// Used by one thread.
+/// Not thread-safe.
 final class Takeover {
 
-  /// The longest last round after Ctrl-C.
+  /// The timeout for the final round after Ctrl-C.
   private static final Duration PATIENCE = Duration.ofMinutes(30);
 
   private final String source;
-  private final OldCluster old;
+  private final SourceCluster old;
   private final ApiClient server;
   private final Map<String, @Nullable Object> parameters;
   private final TakeoverState state;
   private final CommonOptions common;
   private final ImportReport report;
 
-  /// @param source the URL of the old cluster
-  /// @param parameters of imports
+  /// @param source the URL of the source cluster
+  /// @param parameters the query parameters of each import
   Takeover(
       String source,
-      OldCluster old,
+      SourceCluster old,
       ApiClient server,
       Map<String, @Nullable Object> parameters,
       TakeoverState state,
@@ -73,9 +73,9 @@ final class Takeover {
     return parameters.get("dry-run") != null;
   }
 
-  /// One round, and what differs after it.
+  /// Runs one round and reports the remaining differences.
   ///
-  /// @return whether nothing was refused
+  /// @return whether no pin was rejected
   boolean once() throws IOException {
     boolean isWhole = round();
     if (!isDryRun()) {
@@ -84,14 +84,14 @@ final class Takeover {
     return isWhole;
   }
 
-  /// Rounds until the command is interrupted; then a last one, and what differs after it.
+  /// Runs rounds until interrupted, then runs a final round and reports the remaining differences.
   ///
-  /// @return whether the last round was done, and nothing was refused in it
+  /// @return whether the final round completed and rejected no pin
   boolean follow(Duration pause) throws IOException, InterruptedException {
     Interruption interruption = common.interruption();
     interruption.watch(PATIENCE);
-    common.output().note("Ctrl-C ends this: after a last round it tells what differs");
-    // A mistake in the options shows in the first round; later failures may pass.
+    common.output().note("press Ctrl-C to run a final round, report the differences and exit");
+    // Invalid options fail the first round. Later failures may be transient.
     boolean isWhole = round();
     while (!interruption.isRequested()) {
       interruption.await(pause);
@@ -115,12 +115,12 @@ final class Takeover {
     }
   }
 
-  /// Lists the old cluster, and carries over what has changed there.
+  /// Lists the source cluster and applies its changes.
   private boolean round() throws IOException {
     long count = list();
     Set<String> refused = new LinkedHashSet<>();
-    ImportAnswer answer =
-        new ImportAnswer(source, 0, report, entry -> refused.add(entry.path("cid").asText()));
+    ImportResponse answer =
+        new ImportResponse(source, 0, report, entry -> refused.add(entry.path("cid").asText()));
     send(parameters, state::changes, answer);
     print(count, answer);
     report.end();
@@ -132,7 +132,7 @@ final class Takeover {
 
   private long list() throws IOException {
     long count;
-    try (PinParts.Writer writer = state.write()) {
+    try (PartitionedPinset.Writer writer = state.write()) {
       old.pins(writer::add);
       count = writer.count();
     } catch (UncheckedIOException e) {
@@ -143,17 +143,17 @@ final class Takeover {
           Problem.of(
                   Problem.Kind.CONFLICT,
                   "old_cluster_empty",
-                  source + " has no pins any more: none is removed here")
-              .with(NextStep.DETAIL, "look whether it has lost its state"));
+                  source + " now lists no pins; no pins were removed from Pinfold")
+              .with(NextStep.DETAIL, "check whether the source cluster has lost its state"));
     }
     return count;
   }
 
-  /// Tells how the pins here differ from those that the old cluster had in the last round.
+  /// Reports how the pins in Pinfold differ from the source's listing in the last round.
   private void compare() {
     Map<String, @Nullable Object> dry = new LinkedHashMap<>(parameters);
     dry.put("dry-run", true);
-    ImportAnswer answer = new ImportAnswer(source, 0, report, _ -> {});
+    ImportResponse answer = new ImportResponse(source, 0, report, _ -> {});
     send(dry, state::all, answer);
     long same = answer.count("unchanged");
     long different = answer.count("different");
@@ -176,13 +176,13 @@ final class Takeover {
     } else {
       output.line(
           String.format(
-              "%,d pins are as there, %,d otherwise, %,d only there, %,d only here",
+              "%,d pins identical, %,d different, %,d only in the source, %,d only in Pinfold",
               same, different, missing, more));
     }
     report.end();
   }
 
-  private void print(long count, ImportAnswer answer) {
+  private void print(long count, ImportResponse answer) {
     Output output = common.output();
     long imported = answer.count("imported");
     long removed = answer.count("removed");
@@ -206,8 +206,8 @@ final class Takeover {
       output.line(
           String.format(
               isDryRun()
-                  ? "%s: of %,d pins %,d would be imported, %,d removed, %,d refused"
-                  : "%s: of %,d pins %,d imported, %,d removed, %,d refused",
+                  ? "%s: of %,d pins %,d would be imported, %,d removed, %,d rejected"
+                  : "%s: of %,d pins %,d imported, %,d removed, %,d rejected",
               source,
               count,
               imported,
@@ -216,15 +216,15 @@ final class Takeover {
     }
   }
 
-  // ---- what is sent
+  // ---- request body
 
-  /// The lines that a part makes.
+  /// Produces the import lines for one part.
   private interface Lines {
     String of(int part) throws IOException;
   }
 
-  private void send(Map<String, @Nullable Object> with, Lines lines, ImportAnswer answer) {
-    // Each part is made when the one before it is sent.
+  private void send(Map<String, @Nullable Object> with, Lines lines, ImportResponse answer) {
+    // Each part is generated only after the previous one has been sent.
     List<InputStream> parts =
         new AbstractList<>() {
           @Override
@@ -238,7 +238,7 @@ final class Takeover {
 
           @Override
           public int size() {
-            return PinParts.COUNT;
+            return PartitionedPinset.COUNT;
           }
         };
     InputStream body = new SequenceInputStream(Collections.enumeration(parts));
@@ -247,7 +247,7 @@ final class Takeover {
         "/v1/import" + PinPaths.query(with),
         body,
         line -> {
-          // Nobody sees these lines.
+          // Line numbers refer to generated input and would mean nothing to the user.
           line.forEach(told -> withoutLine(told));
           answer.take(line);
         });

@@ -12,44 +12,46 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// Which running cluster is taken over, and how: options that go together.
+/// The option group for importing from a running IPFS Cluster.
 final class TakeoverOptions {
 
   @Option(
       names = "--from",
       paramLabel = "URL",
       required = true,
-      description = "Take over the pins of a running IPFS Cluster: the URL of its REST API.")
+      description = "Import from the running IPFS Cluster whose REST API is at URL.")
   String from = "";
 
   @Option(
       names = "--basic-auth-file",
       paramLabel = "FILE",
-      description = "A file with USER:PASSWORD for that cluster.")
+      description = "A file that contains USER:PASSWORD for the source cluster.")
   @Nullable Path credentials;
 
   @Option(
       names = "--follow",
-      description = "Carry its changes over again and again, until Ctrl-C; then compare.")
+      description = "Keep syncing changes until interrupted, then report the differences.")
   boolean follow;
 
   @Option(
       names = "--every",
       paramLabel = "SECONDS",
       defaultValue = "60",
-      description = "The pause between two rounds of --follow (default 60).")
+      description = "The interval between rounds of --follow (default: 60).")
   int seconds = 60;
 
   @Option(
       names = "--state",
       paramLabel = "DIRECTORY",
-      description = "Where to keep what that cluster had last (default: ./pinfold-from-HOST-PORT).")
+      description =
+          "The directory for the source cluster's last listing (default:"
+              + " ./pinfold-from-HOST-PORT).")
   @Nullable Path state;
 
-  /// Takes the pins over.
+  /// Runs the import.
   ///
-  /// @param parameters of the import
-  /// @return whether nothing was refused
+  /// @param parameters the query parameters of the import
+  /// @return whether no pin was rejected
   boolean run(
       CommonOptions common,
       ServerOptions server,
@@ -58,11 +60,11 @@ final class TakeoverOptions {
       throws IOException, InterruptedException {
     URI old = uri();
     if (seconds < 1) {
-      throw common.usage("--every is at least 1");
+      throw common.usage("--every must be at least 1");
     }
     Path directory =
         state == null ? Path.of("pinfold-from-" + old.getHost() + "-" + old.getPort()) : state;
-    OldCluster cluster = new OldCluster(old, TokenFile.line(credentials));
+    SourceCluster cluster = new SourceCluster(old, TokenFile.line(credentials));
     try (TakeoverState kept =
         TakeoverState.open(directory, old + " to " + server.adminAddress(), parameters)) {
       Takeover takeover =
@@ -80,13 +82,13 @@ final class TakeoverOptions {
         return uri;
       }
     } catch (IllegalArgumentException _) {
-      // Refused as any other text that is no such URL.
+      // Reported below, like any other invalid address.
     }
     throw new ProblemException(
         Problem.of(
                 Problem.Kind.INVALID,
                 "invalid_host",
-                "the address of a cluster is like http://127.0.0.1:9094")
+                "--from must be a URL without credentials, such as http://127.0.0.1:9094")
             .with("address", from.replaceFirst("//[^/@]*@", "//")));
   }
 }

@@ -12,28 +12,29 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What an old cluster had in the last round that was done, and what it has now, on disk: so that
-/// removals are found after a pause, too.
+/// Stores the source cluster's previous and current listings on disk, so that removals are detected
+/// across restarts.
 ///
-/// Used by one thread.
+/// Not thread-safe.
 final class TakeoverState implements AutoCloseable {
 
-  private final PinParts seen;
-  private final PinParts now;
-  private final PinParts replaced;
+  private final PartitionedPinset seen;
+  private final PartitionedPinset now;
+  private final PartitionedPinset replaced;
   private final FileChannel lock;
 
   private TakeoverState(Path directory, FileChannel lock) {
-    this.seen = new PinParts(directory.resolve("seen"));
-    this.now = new PinParts(directory.resolve("now"));
-    this.replaced = new PinParts(directory.resolve("replaced"));
+    this.seen = new PartitionedPinset(directory.resolve("seen"));
+    this.now = new PartitionedPinset(directory.resolve("now"));
+    this.replaced = new PartitionedPinset(directory.resolve("replaced"));
     this.lock = lock;
   }
 
-  /// Opens the state in a directory, or begins one.
+  /// Opens or creates the state in a directory.
   ///
-  /// @param between the two clusters
-  /// @param parameters of the imports; with others, pins would seem to have changed here
+  /// @param between identifies the source and the target
+  /// @param parameters the import parameters, which must not change between runs, or pins would
+  ///     appear to have been modified in Pinfold
   /// @throws ProblemException `state_in_use`, `other_state`
   static TakeoverState open(
       Path directory, String between, Map<String, @Nullable Object> parameters) throws IOException {
@@ -46,7 +47,7 @@ final class TakeoverState implements AutoCloseable {
       if (lock.tryLock() == null) {
         throw new ProblemException(
             Problem.of(
-                Problem.Kind.BUSY, "state_in_use", directory + " is used by another such command"));
+                Problem.Kind.BUSY, "state_in_use", directory + " is in use by another import"));
       }
       Map<String, @Nullable Object> lasting = new LinkedHashMap<>(parameters);
       lasting.remove("dry-run");
@@ -72,20 +73,22 @@ final class TakeoverState implements AutoCloseable {
           Problem.of(
                   Problem.Kind.CONFLICT,
                   "other_state",
-                  "the state is of another take-over: " + found)
+                  "the state directory belongs to a different import: " + found)
               .with("file", file.toString())
-              .with(NextStep.DETAIL, "give the same options, or another directory with --state"));
+              .with(
+                  NextStep.DETAIL,
+                  "use the same options as before, or another directory with --state"));
     }
   }
 
-  /// Whether no round has been done.
+  /// Whether no round has completed yet.
   boolean isNew() {
     return !Files.exists(seen.directory());
   }
 
-  /// Whether the old cluster had pins.
+  /// Whether the previous listing contains pins.
   boolean hasPins() throws IOException {
-    for (int part = 0; part < PinParts.COUNT; part++) {
+    for (int part = 0; part < PartitionedPinset.COUNT; part++) {
       if (!seen.read(part).isEmpty()) {
         return true;
       }
@@ -93,12 +96,12 @@ final class TakeoverState implements AutoCloseable {
     return false;
   }
 
-  /// Begins to write what the old cluster has now.
-  PinParts.Writer write() throws IOException {
-    return new PinParts.Writer(now);
+  /// Starts writing the current listing.
+  PartitionedPinset.Writer write() throws IOException {
+    return new PartitionedPinset.Writer(now);
   }
 
-  /// What has changed in a part, as lines of an import.
+  /// Returns the changes in one part as import lines.
   String changes(int part) throws IOException {
     StringBuilder lines = new StringBuilder();
     Map<String, String> before = seen.read(part);
@@ -114,7 +117,7 @@ final class TakeoverState implements AutoCloseable {
     return lines.toString();
   }
 
-  /// All pins of a part, as changes that change nothing.
+  /// Returns all pins of one part as no-op changes.
   String all(int part) throws IOException {
     StringBuilder lines = new StringBuilder();
     seen.read(part).values().forEach(pin -> line(pin, pin, lines));
@@ -126,9 +129,9 @@ final class TakeoverState implements AutoCloseable {
     lines.append(",\"after\":").append(after).append("}\n");
   }
 
-  /// Ends a round.
+  /// Completes a round.
   ///
-  /// @param refused the CIDs whose change is still to be made
+  /// @param refused the CIDs whose changes were rejected and must be retried
   void advance(Iterable<String> refused) throws IOException {
     now.revert(refused, seen);
     replaced.delete();

@@ -29,7 +29,7 @@ public final class TokenCommand {
 
   private TokenCommand() {}
 
-  /// The group, for the arguments behind its name.
+  /// Builds the group from the arguments after its name.
   public static CommandLine commandLine(List<String> arguments) {
     Subcommands commands =
         new Subcommands().with("create", Create::new).with("ls", Ls::new).with("rm", Rm::new);
@@ -37,7 +37,7 @@ public final class TokenCommand {
         NAME,
         commands,
         arguments,
-        "Makes and takes back the tokens with which owners ask, and those of Pinfold's own API.",
+        "Creates, lists and revokes API tokens.",
         "",
         "Examples:",
         "  pinfold token create alice",
@@ -45,7 +45,7 @@ public final class TokenCommand {
         "  ipfs pin remote service add pinfold http://127.0.0.1:9097 TOKEN");
   }
 
-  /// Where the tokens of an owner are, or those of the API itself.
+  /// Returns the path of an owner's tokens or, for a null owner, of the operator tokens.
   private static String tokens(@Nullable String owner) {
     return owner == null ? "/v1/tokens" : "/v1/owners/" + ApiClient.segment(owner) + "/tokens";
   }
@@ -53,7 +53,8 @@ public final class TokenCommand {
   /// `pinfold token create`.
   @Command(
       name = "create",
-      description = "Makes a token for an owner, or for Pinfold's own API. It is shown this once.",
+      description =
+          "Creates a token for an owner or for the admin API. The secret is shown only once.",
       footer = {
         "",
         "Examples:",
@@ -68,41 +69,43 @@ public final class TokenCommand {
     @Parameters(
         paramLabel = "OWNER",
         arity = "0..1",
-        description = "Whose it is. Without one, it is for Pinfold's own API.")
+        description = "The owner of the token. Omit it to create an admin API token.")
     @Nullable String owner;
 
     @Option(
         names = "--right",
         paramLabel = "RIGHT",
         description = {
-          "What it is good for: read, pin (default for owners), or, for Pinfold's own API,"
-              + " administer. Each includes those before."
+          "The permission: read, pin (default for owners) or administer (admin API only). Each"
+              + " includes the previous ones."
         })
     @Nullable String right;
 
     @Option(
         names = "--label",
         paramLabel = "TEXT",
-        description = "What it is for. Without OWNER: who uses it, as events will say.")
+        description =
+            "A description of the token. For an admin API token, this is the caller name in the"
+                + " audit log.")
     @Nullable String label;
 
     @Option(
         names = "--expire-in",
         paramLabel = "TIME",
-        description = "How long it holds, such as 720h (default: for ever).")
+        description = "The token's lifetime, such as 720h (default: no expiry).")
     @Nullable String expireIn;
 
     @Option(
         names = "--to",
         paramLabel = "FILE",
-        description = "Write it to a new file that only you can read, instead of printing it.")
+        description =
+            "Write the token to a new file, readable only by you, instead of printing it.")
     @Nullable Path to;
 
     @Override
     public Integer call() {
       if (owner == null && (right == null || label == null)) {
-        throw common.usage(
-            "name an owner, or --right and --label for a token of Pinfold's own API");
+        throw common.usage("specify an owner, or both --right and --label for an admin API token");
       }
       if (to != null) {
         PrivateFile.requireAbsent(to);
@@ -130,11 +133,11 @@ public final class TokenCommand {
           PrivateFile.write(to, secret + "\n");
         }
         output.note(
-            "token "
+            "created token "
                 + token.path("id").asText()
-                + " of "
+                + " for "
                 + (owner == null ? label : owner)
-                + ": keep it, only its hash is stored");
+                + "; save it now, because the server stores only its hash");
       }
       return ExitCode.DONE.number();
     }
@@ -143,7 +146,7 @@ public final class TokenCommand {
   /// `pinfold token ls`.
   @Command(
       name = "ls",
-      description = "Lists tokens, without what they are.",
+      description = "Lists tokens. Secrets are not shown.",
       footer = {"", "Examples:", "  pinfold token ls alice", "  pinfold token ls"})
   static final class Ls implements Callable<Integer> {
     private static final int LABEL_LEAST = 12;
@@ -154,7 +157,7 @@ public final class TokenCommand {
     @Parameters(
         paramLabel = "OWNER",
         arity = "0..1",
-        description = "Whose they are. Without one, those of Pinfold's own API.")
+        description = "The owner of the tokens. Omit it to list admin API tokens.")
     @Nullable String owner;
 
     @Override
@@ -164,7 +167,7 @@ public final class TokenCommand {
       try (Table table =
           output.table(
               Column.whole("ID"),
-              Column.whole("RIGHT"),
+              Column.whole("PERMISSION"),
               Column.whole("CREATED"),
               Column.whole("EXPIRES"),
               Column.text("LABEL", LABEL_LEAST))) {
@@ -191,19 +194,19 @@ public final class TokenCommand {
   /// `pinfold token rm`.
   @Command(
       name = "rm",
-      description = "Takes a token back.",
+      description = "Revokes a token.",
       footer = {"", "Example:", "  pinfold token rm 3fa1c09b77d2"})
   static final class Rm implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
     @Mixin ServerOptions server = new ServerOptions();
 
-    @Parameters(paramLabel = "ID", description = "As \"pinfold token ls\" shows it.")
+    @Parameters(paramLabel = "ID", description = "The token ID, as shown by \"pinfold token ls\".")
     String id = "";
 
     @Override
     public Integer call() {
       server.admin().ask("DELETE", "/v1/tokens/" + ApiClient.segment(id), null);
-      common.output().note("token " + id + " holds no more");
+      common.output().note("revoked token " + id);
       return ExitCode.DONE.number();
     }
   }

@@ -12,12 +12,12 @@ import picocli.CommandLine.Mixin;
 /// `pinfold version`.
 @Command(
     name = "version",
-    description = "Tells the version of this program, with its commit and Java.",
+    description = "Shows the program version, commit and Java version.",
     footer = {
       "",
       "Examples:",
       "  pinfold version",
-      "  pinfold version --enc json        the server's, as ipfs-cluster-ctl has it"
+      "  pinfold version --enc json     the server's version, as in ipfs-cluster-ctl"
     })
 public final class VersionCommand implements Callable<Integer> {
 

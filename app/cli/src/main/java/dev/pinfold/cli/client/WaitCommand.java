@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 /// `pinfold wait`.
 @Command(
     name = "wait",
-    description = "Waits until a server is ready, such as one that was just started.",
+    description = "Waits until a server is ready.",
     footer = {
       "",
       "Examples:",
@@ -35,7 +35,7 @@ public final class WaitCommand implements Callable<Integer> {
       names = "--timeout",
       paramLabel = "SECONDS",
       defaultValue = "60",
-      description = "How long at most (default 60).")
+      description = "Maximum time to wait (default: 60).")
   int timeoutSeconds;
 
   @Override
@@ -52,8 +52,11 @@ public final class WaitCommand implements Callable<Integer> {
             Problem.of(
                     Problem.Kind.UNAVAILABLE,
                     "server_not_ready",
-                    "after " + timeoutSeconds + " seconds: " + problem.message())
-                .with(NextStep.DETAIL, "its log tells why; pinfold doctor tells what is wrong"),
+                    "the server is not ready after "
+                        + timeoutSeconds
+                        + " seconds: "
+                        + problem.message())
+                .with(NextStep.DETAIL, "check the server's log, or run pinfold doctor"),
             missing);
       }
       if (common.interruption().await(EVERY)) {
@@ -62,9 +65,9 @@ public final class WaitCommand implements Callable<Integer> {
     }
   }
 
-  /// Why the server is not ready; null if it is.
+  /// Returns the reason why the server is not ready, or null if it is ready.
   ///
-  /// @throws ProblemException if waiting does not help
+  /// @throws ProblemException if the failure is permanent
   private static @Nullable ProblemException missing(ApiClient admin) {
     try {
       admin.ask("GET", "/health/ready", null);

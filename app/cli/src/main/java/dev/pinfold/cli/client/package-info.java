@@ -1,4 +1,4 @@
-/// Commands that speak to a running server, through the same APIs as everybody.
+/// Commands that call a running server through its public APIs.
 @NullMarked
 package dev.pinfold.cli.client;
 

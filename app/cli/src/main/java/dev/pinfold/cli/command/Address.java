@@ -9,27 +9,26 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Where something listens, apart from the credentials that its URL may hold: these are shown
-/// nowhere.
+/// A server address, with any credentials split off from the URL so that they are never printed.
 ///
-/// @param uri the URL without them
-/// @param credentials such as `user:password`; null if it has none
+/// @param uri the URL without credentials
+/// @param credentials such as `user:password`, or null
 public record Address(URI uri, @Nullable String credentials) {
 
   private static final Pattern MULTIADDR =
       Pattern.compile(
           "/(?:ip4|ip6|dns|dns4|dns6)/([^/]+)/tcp/(\\d+)(/http|/https|/tls/http|/tls)?/?");
 
-  /// `localhost`, `:9094`, `pins.example.org:9094`, `[::1]:9094`, with a path if need be.
+  /// Matches `localhost`, `:9094`, `pins.example.org:9094` or `[::1]:9094`, with an optional path.
   private static final Pattern PLAIN =
       Pattern.compile(
           "(?<host>[A-Za-z0-9._-]*|\\[[0-9A-Fa-f:.]+])(:(?<port>\\d{1,5}))?(?<path>/.*)?");
 
   private static final String URL = "(?i)(https?)://.*";
 
-  /// Reads an address as people type it: a URL, `HOST:PORT`, or a multiaddress.
+  /// Parses a URL, `HOST:PORT`, or a multiaddress.
   ///
-  /// @param port for an address without scheme and port
+  /// @param port the default for an address with neither scheme nor port
   /// @throws ProblemException `invalid_host`
   public static Address typed(String text, int port) {
     String plain = text.strip().replaceFirst("/+$", "");
@@ -49,7 +48,7 @@ public record Address(URI uri, @Nullable String credentials) {
         PLAIN.matcher(
             place.matches("[0-9A-Fa-f]*:[0-9A-Fa-f:]*:[0-9A-Fa-f:.]*") ? "[" + place + "]" : place);
     if (place.isEmpty() || place.startsWith("/") || !bare.matches()) {
-      throw refused(place, plain.contains("/p2p/") ? "there is no endpoint over libp2p" : "");
+      throw refused(place, plain.contains("/p2p/") ? "libp2p endpoints are not supported" : "");
     }
     String host = bare.group("host").isEmpty() ? "127.0.0.1" : bare.group("host");
     String known = bare.group("port") == null ? Integer.toString(port) : bare.group("port");
@@ -63,14 +62,15 @@ public record Address(URI uri, @Nullable String credentials) {
         Problem.of(
                 Problem.Kind.INVALID,
                 "invalid_host",
-                address + " is no address of an API" + (why.isEmpty() ? "" : ": " + why))
+                "invalid API address " + address + (why.isEmpty() ? "" : ": " + why))
             .with("address", address)
             .with(
                 NextStep.DETAIL,
-                "write localhost:9094, https://pins.example.org:9094 or /ip4/127.0.0.1/tcp/9094"));
+                "use a form such as localhost:9094, https://pins.example.org:9094 or"
+                    + " /ip4/127.0.0.1/tcp/9094"));
   }
 
-  /// Reads a URL.
+  /// Parses a URL.
   ///
   /// @throws ProblemException `invalid_host`
   public static Address of(String url) {
@@ -94,12 +94,12 @@ public record Address(URI uri, @Nullable String credentials) {
     }
   }
 
-  /// The same place, spoken to with TLS.
+  /// Returns the same address with the `https` scheme.
   public Address withTls() {
     return new Address(URI.create(uri.toString().replaceFirst("^http:", "https:")), credentials);
   }
 
-  /// Without the credentials.
+  /// Returns the URL without credentials.
   @Override
   public String toString() {
     return uri.toString();

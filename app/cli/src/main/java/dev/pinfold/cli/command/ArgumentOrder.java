@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.Set;
 import picocli.CommandLine;
 
-/// Lets options stand before the command, too, as in `pinfold --json pin ls`: they are moved behind
-/// it. `pinfold help pin ls` is `pinfold pin ls --help`.
+/// Reorders arguments so that options may precede the command, as in `pinfold --json pin ls`. Also
+/// rewrites `pinfold help pin ls` to `pinfold pin ls --help`.
 public final class ArgumentOrder {
 
-  /// Options that take a value, of those that make sense before a command.
+  /// The options that may precede a command and take a value.
   private static final Set<String> WITH_VALUE =
       Set.of(
           "-o",
@@ -28,7 +28,7 @@ public final class ArgumentOrder {
           "--config",
           "--db");
 
-  /// What ipfs-cluster-ctl calls some of them before its command.
+  /// Maps the global options of ipfs-cluster-ctl to their Pinfold names.
   private static final Map<String, String> CLUSTER_CTL =
       Map.of(
           "--encoding",
@@ -53,7 +53,7 @@ public final class ArgumentOrder {
 
   private ArgumentOrder() {}
 
-  /// How many of the arguments stand before the name of a command.
+  /// Counts the arguments that precede the command name.
   static int leading(List<String> arguments) {
     int end = 0;
     while (end < arguments.size() && isLeading(arguments.get(end))) {
@@ -81,9 +81,9 @@ public final class ArgumentOrder {
     return CLUSTER_CTL.getOrDefault(known, known) + value;
   }
 
-  /// The arguments as picocli takes them.
+  /// Returns the arguments in the order that picocli expects.
   ///
-  /// @param root has the commands that the arguments name
+  /// @param root the command line, including the subcommands that the arguments name
   public static List<String> of(CommandLine root, List<String> arguments) {
     List<String> ordered = new ArrayList<>();
     List<String> moved = new ArrayList<>();
@@ -100,7 +100,7 @@ public final class ArgumentOrder {
       rest = rest.subList(end, rest.size());
       CommandLine next = rest.isEmpty() ? null : command.getSubcommands().get(rest.getFirst());
       if (next == null) {
-        // An unknown command is what is wrong, not the options before it.
+        // Report the unknown command, not the options before it.
         ordered.addAll(rest);
         ordered.addAll(moved);
         return ordered;
@@ -114,7 +114,7 @@ public final class ArgumentOrder {
     return ordered;
   }
 
-  /// Go's programs take long options with one dash, too, as in `-rmin 2`.
+  /// Accepts long options with one dash, such as `-rmin 2`, as Go programs do.
   private static List<String> withTwoDashes(List<String> arguments, Set<String> options) {
     int end = arguments.indexOf("--");
     List<String> all = new ArrayList<>(arguments);

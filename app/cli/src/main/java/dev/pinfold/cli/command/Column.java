@@ -2,29 +2,28 @@ package dev.pinfold.cli.command;
 
 /// A column of a [Table].
 ///
-/// @param header above it
-/// @param isNumber whether its cells stand at the right
-/// @param isWide whether it is shown where all columns are asked for, only
-/// @param least how wide it is at least, where the terminal is too narrow for all; 0 if its cells
-///     are never cut
+/// @param header the column heading
+/// @param isNumber whether cells are right-aligned
+/// @param isWide whether the column appears only with `-o wide`
+/// @param least the minimum width on a narrow terminal, or 0 if cells are never truncated
 public record Column(String header, boolean isNumber, boolean isWide, int least) {
 
-  /// Text that is shown whole, such as a CID that is to be copied.
+  /// A text column that is never truncated, for values that users copy, such as CIDs.
   public static Column whole(String header) {
     return new Column(header, false, false, 0);
   }
 
-  /// Text of which a part will do: so many columns at least.
+  /// A text column that may be truncated to `least` characters.
   public static Column text(String header, int least) {
     return new Column(header, false, false, Math.max(least, header.length()));
   }
 
-  /// A number, or a size.
+  /// A right-aligned column for numbers or sizes.
   public static Column number(String header) {
     return new Column(header, true, false, 0);
   }
 
-  /// The same column, only where all are asked for.
+  /// Returns a copy that appears only with `-o wide`.
   public Column wide() {
     return new Column(header, isNumber, true, least);
   }

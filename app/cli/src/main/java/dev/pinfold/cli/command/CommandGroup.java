@@ -7,7 +7,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/// A group of commands, such as `pinfold owner`. By itself it prints its help.
+/// A command group, such as `pinfold owner`. Without a subcommand it prints its help.
 @Command
 public final class CommandGroup implements Runnable {
 
@@ -17,10 +17,10 @@ public final class CommandGroup implements Runnable {
 
   private CommandGroup() {}
 
-  /// The command line of a group.
+  /// Builds the command line of a group.
   ///
-  /// @param arguments those behind its name
-  /// @param footer lines below its help
+  /// @param arguments the arguments after the group's name
+  /// @param footer the lines at the end of its help
   public static CommandLine commandLine(
       String name,
       Subcommands commands,

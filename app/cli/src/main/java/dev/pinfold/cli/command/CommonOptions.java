@@ -10,14 +10,15 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// The options that every command has, and what it gets from the process: a mixin.
+/// Mixin with the options that every command has, and with access to the process's streams and
+/// environment.
 ///
 /// ```java
 /// @Mixin CommonOptions common = new CommonOptions();
 /// ```
 public final class CommonOptions {
 
-  /// The place in a help of options that many commands have: behind the command's own.
+  /// The sort order of shared options in the help: after the command's own options.
   public static final int LAST = 1_000;
 
   @Option(
@@ -25,19 +26,21 @@ public final class CommonOptions {
       paramLabel = "FORMAT",
       order = LAST,
       description =
-          "How to print: json, table, wide (all columns, exact times), name (only what things are"
-              + " called).")
+          "Output format: json, table, wide (all columns and exact times) or name (names only).")
   @Nullable Format format;
 
-  /// As ipfs-cluster-ctl calls it.
+  /// The ipfs-cluster-ctl name of `--output`.
   @Option(names = "--enc", hidden = true)
   @Nullable Format encoding;
 
-  @Option(names = "--json", order = LAST, description = "The same as -o json; errors, too.")
+  @Option(
+      names = "--json",
+      order = LAST,
+      description = "Same as -o json. Errors are also printed as JSON.")
   boolean json;
 
-  // Looked for by Failures, which must know even where arguments cannot be parsed.
-  @Option(names = "--debug", order = LAST, description = "Print where a failure comes from.")
+  // Failures reads this flag from the raw arguments, because it also applies when parsing fails.
+  @Option(names = "--debug", order = LAST, description = "Print a stack trace on failure.")
   boolean debug;
 
   @Option(
@@ -50,12 +53,12 @@ public final class CommonOptions {
   @Spec(Spec.Target.MIXEE)
   CommandSpec command = CommandSpec.create();
 
-  /// Where the command prints.
+  /// Returns the command's output.
   public Output output() {
     return new Output(command.commandLine().getOut(), command.commandLine().getErr(), format());
   }
 
-  /// Whether somebody uses the words of ipfs-cluster-ctl, and so expects its answers.
+  /// Whether the caller used ipfs-cluster-ctl's `--enc` option and so expects its output format.
   public boolean speaksClusterCtl() {
     return encoding != null;
   }
@@ -65,32 +68,32 @@ public final class CommonOptions {
     return json ? Format.JSON : wanted == null ? Format.TEXT : wanted;
   }
 
-  /// The variables of the environment.
+  /// Returns the environment variables.
   public Map<String, String> environment() {
     return process().environment();
   }
 
-  /// The wish that the command ends.
+  /// Returns the process's shutdown signal.
   public Interruption interruption() {
     return process().interruption();
   }
 
   /// Opens a file, or standard input for `-`.
   ///
-  /// @throws dev.pinfold.base.ProblemException `file_not_found` and its like
+  /// @throws dev.pinfold.base.ProblemException `file_not_found` or another file error
   public Input open(String name) {
     InputStream standard = process().standardInput();
     return Input.open(name, standard, interruption());
   }
 
-  /// What is wrong with arguments that are well-formed one by one.
+  /// Creates a usage error for arguments that parse but are invalid, alone or in combination.
   public RuntimeException usage(String message) {
     return new picocli.CommandLine.ParameterException(command.commandLine(), message);
   }
 
-  /// Runs a command of another group as a part of this one, with the same output.
+  /// Runs a command of another group as part of this command, sharing its output.
   ///
-  /// @param arguments those behind the group's name
+  /// @param arguments the arguments after the group's name
   /// @return its exit code
   public int execute(String name, CommandLine group, List<String> arguments) {
     CommandLine root = command.root().commandLine();

@@ -5,19 +5,19 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/// What a process ends with, for scripts. The numbers are part of the interface: they are never
-/// given another meaning.
+/// The exit codes of the `pinfold` command. Scripts depend on the numbers, so their meanings never
+/// change.
 public enum ExitCode {
-  DONE(0, "done"),
-  NOT_FOUND(1, "something was not found, or a check found damage"),
-  USAGE(2, "wrong usage"),
-  INVALID(3, "invalid input, or more than a limit allows"),
-  CONFLICT(4, "conflict, or others hold what is needed: the same command may succeed later"),
-  FAILED(5, "storage, output or a service failed"),
-  /// 128 and the number of the signal, as shells count.
+  DONE(0, "success"),
+  NOT_FOUND(1, "not found, or a check found problems"),
+  USAGE(2, "invalid usage"),
+  INVALID(3, "invalid input, or a limit was exceeded"),
+  CONFLICT(4, "conflict or resource busy; a retry may succeed"),
+  FAILED(5, "storage, output or service failure"),
+  /// 128 plus the number of SIGINT, following the shell convention.
   INTERRUPTED(130, "interrupted"),
-  /// The same, for a process whose reader went away, as in `pinfold db find … | head`.
-  OUTPUT_CLOSED(141, "the reader of the output went away");
+  /// 128 plus the number of SIGPIPE, as in `pinfold db find … | head`.
+  OUTPUT_CLOSED(141, "the output pipe was closed");
 
   private final int number;
   private final String meaning;
@@ -31,7 +31,7 @@ public enum ExitCode {
     return number;
   }
 
-  /// What a command ends with that ran into a problem.
+  /// Returns the exit code for a problem.
   public static ExitCode of(Problem problem) {
     return switch (problem.kind()) {
       case NOT_FOUND -> NOT_FOUND;
@@ -42,7 +42,7 @@ public enum ExitCode {
     };
   }
 
-  /// Adds the table of all exit codes to a help.
+  /// Adds the table of exit codes to a help message.
   static void describeIn(UsageMessageSpec help) {
     Map<String, String> table = new LinkedHashMap<>();
     for (ExitCode code : values()) {

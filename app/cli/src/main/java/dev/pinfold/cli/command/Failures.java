@@ -25,12 +25,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
-/// Says on standard error what went wrong, and picks the exit code: `pinfold: CODE: message` and a
-/// next step, or one line of JSON where JSON is asked for. Commands throw; nothing else tells.
+/// Reports errors on standard error and selects the exit code. The format is `pinfold: CODE:
+/// message` followed by a next step, or one line of JSON if JSON output was requested. Commands
+/// throw exceptions and leave all error reporting to this class.
 public final class Failures
     implements CommandLine.IExecutionExceptionHandler, CommandLine.IParameterExceptionHandler {
 
-  /// Details that have their place in the text, and no name there.
+  /// Details that have a fixed position in the text and are not printed as name and value.
   private static final List<String> PLACED = List.of("file", "line", "column", NextStep.DETAIL);
 
   private static final Pattern CHOICE =
@@ -38,11 +39,11 @@ public final class Failures
 
   private final List<String> arguments;
 
-  /// Those of the command that runs: advice names no others.
+  /// The options of the running command. Hints mention only these.
   private Set<String> options = Set.of();
 
-  /// @param arguments of the whole command: whether it wants JSON must be known even where they
-  ///     cannot be parsed
+  /// @param arguments the raw arguments, which show whether JSON was requested even if parsing
+  ///     fails
   public Failures(List<String> arguments) {
     this.arguments = arguments;
   }
@@ -64,29 +65,34 @@ public final class Failures
     say(
         usage(e)
             .with(
-                NextStep.DETAIL,
-                command.getCommandSpec().qualifiedName(" ") + " --help tells more"),
+                NextStep.DETAIL, "see " + command.getCommandSpec().qualifiedName(" ") + " --help"),
         e,
         command.getErr());
     return ExitCode.USAGE.number();
   }
 
-  /// What is wrong with the arguments of a command.
+  /// Converts a parse error to a problem.
   public static Problem usage(CommandLine.ParameterException e) {
     String message = String.valueOf(e.getMessage()).replaceFirst("^Error: ", "");
     Matcher choice = CHOICE.matcher(message);
     if (choice.find()) {
-      // Each word is listed as the program has it, and as one types it.
+      // picocli lists each choice twice, as a constant name and in lower case.
       String words =
           Stream.of(choice.group(1).split(", "))
               .filter(word -> word.equals(word.toLowerCase(Locale.ROOT)))
               .collect(Collectors.joining(", "));
-      message = choice.replaceFirst("$2 is none of " + words);
+      message = choice.replaceFirst("$2 is not one of " + words);
     }
     if (e instanceof CommandLine.UnmatchedArgumentException unmatched) {
       String given = unmatched.getUnmatched().getFirst().replaceFirst("^(--?[^=]+)=.*", "$1");
       String similar = similar(given, e.getCommandLine());
-      message = "there is no " + given + " here" + (similar == null ? "" : "; similar: " + similar);
+      String kind =
+          given.startsWith("-")
+              ? "unknown option "
+              : e.getCommandLine().getSubcommands().isEmpty()
+                  ? "unexpected argument "
+                  : "unknown command ";
+      message = kind + given + (similar == null ? "" : "; did you mean " + similar + "?");
     }
     return Problem.of(Problem.Kind.INVALID, "usage", message);
   }
@@ -98,7 +104,7 @@ public final class Failures
         : ClosestName.of(given, command.getSubcommands().keySet());
   }
 
-  /// Says what went wrong.
+  /// Reports a failure and returns its exit code.
   public ExitCode tell(Throwable e, PrintWriter err) {
     Problem problem = problem(e);
     if (problem.code().equals(StandardOutput.CLOSED)) {
@@ -155,7 +161,7 @@ public final class Failures
     err.flush();
   }
 
-  /// Where it went wrong, and the details that the message does not name.
+  /// Formats the location of the error and the details that the message does not already contain.
   private static String details(Problem problem) {
     List<String> parts = new ArrayList<>();
     Map<String, Object> details = problem.details();
@@ -188,7 +194,7 @@ public final class Failures
         .find();
   }
 
-  /// The problem that a failure is.
+  /// Converts any exception to a problem.
   public static Problem problem(Throwable e) {
     return switch (e) {
       case ProblemException known -> known.problem();
@@ -203,20 +209,16 @@ public final class Failures
     };
   }
 
-  /// The problem that a failure to read or write a file is.
+  /// Converts a file I/O error to a problem.
   static Problem file(String name, IOException e) {
     Problem problem =
         switch (e) {
           case NoSuchFileException _ ->
-              Problem.of(Problem.Kind.NOT_FOUND, "file_not_found", "there is no file " + name);
+              Problem.of(Problem.Kind.NOT_FOUND, "file_not_found", "file not found: " + name);
           case AccessDeniedException _ ->
-              Problem.of(
-                  Problem.Kind.UNAVAILABLE,
-                  "file_denied",
-                  "the file " + name + " must not be used by this user");
+              Problem.of(Problem.Kind.UNAVAILABLE, "file_denied", "permission denied: " + name);
           case FileAlreadyExistsException _ ->
-              Problem.of(
-                  Problem.Kind.CONFLICT, "file_exists", "there is a file " + name + " already");
+              Problem.of(Problem.Kind.CONFLICT, "file_exists", "file already exists: " + name);
           case FileSystemException failed when failed.getReason() != null ->
               failed(name, failed.getReason());
           default -> failed(name, String.valueOf(e.getMessage()));
@@ -226,6 +228,6 @@ public final class Failures
 
   private static Problem failed(String name, String reason) {
     return Problem.of(
-        Problem.Kind.UNAVAILABLE, "file_failed", "cannot use the file " + name + ": " + reason);
+        Problem.Kind.UNAVAILABLE, "file_failed", "cannot access file " + name + ": " + reason);
   }
 }

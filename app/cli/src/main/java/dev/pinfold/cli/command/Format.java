@@ -4,20 +4,20 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/// How a command prints its results.
+/// The output format of a command.
 public enum Format {
-  /// For people, whose header is not in the way of scripts: see [Table].
+  /// The default: a table whose header goes to standard error when output is piped. See [Table].
   TEXT,
   TABLE,
   /// A table with all columns and exact times.
   WIDE,
-  /// Only what things are called.
+  /// Names only.
   NAME,
   JSON;
 
   private static final Set<String> OPTIONS = Set.of("-o", "--output", "--enc", "--encoding");
 
-  /// Whether arguments ask for JSON. Whoever tells what is wrong with them must know that, too.
+  /// Whether the raw arguments request JSON. Usage errors need this before parsing has succeeded.
   static boolean isJson(List<String> arguments) {
     String before = "";
     for (String argument : arguments) {

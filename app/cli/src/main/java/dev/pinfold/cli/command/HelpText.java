@@ -2,6 +2,7 @@ package dev.pinfold.cli.command;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
@@ -11,38 +12,43 @@ import picocli.CommandLine.Help.Column.Overflow;
 import picocli.CommandLine.Help.TextTable;
 import picocli.CommandLine.Model.UsageMessageSpec;
 
-/// The form of all helps: 80 columns, the command's own options first, and whole sentences.
+/// Formats help messages: 80 columns, the command's own options first, and reflowed paragraphs.
 final class HelpText {
 
   static final int WIDTH = 80;
 
   private static final int MARGIN = 2;
 
-  /// From so many letters on a line of the source is one that was broken.
+  /// A source line of at least this length is assumed to continue on the next line.
   private static final int FULL = 68;
 
   private static final Pattern SENTENCE = Pattern.compile("^(.*?[.])( [A-Z\"].*)?$");
 
   private HelpText() {}
 
-  /// Gives a group and the commands in it that form.
-  static void shape(CommandLine group) {
+  /// Applies the format to a group and its commands.
+  ///
+  /// @param headings the section headings of the command list, by the first command of each section
+  static void shape(CommandLine group, Map<String, String> headings) {
     shapeOne(group);
     group.getSubcommands().values().forEach(HelpText::shapeOne);
+    if (!headings.isEmpty()) {
+      group.getCommandSpec().usageMessage().commandListHeading("");
+    }
     group
         .getHelpSectionMap()
-        .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, HelpText::listCommands);
+        .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, help -> listCommands(help, headings));
   }
 
   private static void shapeOne(CommandLine command) {
     UsageMessageSpec usage = command.getCommandSpec().usageMessage();
     usage.width(WIDTH).abbreviateSynopsis(true).sortOptions(false);
-    // Lines are broken where the help is wide, not where the source is.
+    // Wrap at the width of the help, not at the line breaks of the source.
     usage.description(String.join(" ", usage.description()));
     usage.footer(paragraphs(usage.footer()));
   }
 
-  /// Joins lines that are one paragraph in the source. Examples begin with a space and stay.
+  /// Joins source lines into paragraphs. Examples start with a space and are left unchanged.
   static String[] paragraphs(String[] lines) {
     List<String> paragraphs = new ArrayList<>();
     String before = "";
@@ -58,23 +64,28 @@ final class HelpText {
     return paragraphs.toArray(String[]::new);
   }
 
-  /// The commands, each with the first sentence about it.
-  private static String listCommands(Help help) {
+  /// Lists the commands under their headings, each with the first sentence of its description.
+  private static String listCommands(Help help, Map<String, String> headings) {
     int longest = help.subcommands().keySet().stream().mapToInt(String::length).max().orElse(0);
     int names = MARGIN + longest;
-    TextTable table =
-        TextTable.forColumns(
-            help.colorScheme(),
-            new Help.Column(names, MARGIN, Overflow.SPAN),
-            new Help.Column(WIDTH - names, MARGIN, Overflow.WRAP));
+    StringBuilder list = new StringBuilder();
     help.subcommands()
         .forEach(
             (name, command) -> {
+              if (headings.containsKey(name)) {
+                list.append(String.format("%n%s:%n", headings.get(name)));
+              }
+              TextTable row =
+                  TextTable.forColumns(
+                      help.colorScheme(),
+                      new Help.Column(names, MARGIN, Overflow.SPAN),
+                      new Help.Column(WIDTH - names, MARGIN, Overflow.WRAP));
               String about = String.join(" ", command.commandSpec().usageMessage().description());
               Text text = help.colorScheme().text(firstSentence(about));
-              table.addRowValues(help.colorScheme().commandText(name), text);
+              row.addRowValues(help.colorScheme().commandText(name), text);
+              list.append(row);
             });
-    return table.toString();
+    return list.toString();
   }
 
   static String firstSentence(String text) {

@@ -14,11 +14,11 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.zip.ZipException;
 
-/// A file or standard input that is read from its beginning to its end, unpacked and in UTF-8 as
-/// [PlainInput] has it. What goes wrong with it is a problem that names it; only the wish to end
-/// stays an [InterruptedIOException].
+/// A file or standard input, decompressed and decoded to UTF-8 by [PlainInput]. I/O errors become
+/// problems that name the input, except for [InterruptedIOException], which signals a shutdown
+/// request.
 ///
-/// Used by one thread.
+/// Not thread-safe.
 public final class Input extends InputStream {
 
   /// The name of standard input.
@@ -42,7 +42,7 @@ public final class Input extends InputStream {
     }
     try {
       Path file = Path.of(name);
-      // Opening a pipe waits for its writer, reading a device for whatever it waits for.
+      // Opening a pipe or reading a device can block indefinitely.
       boolean waits = Files.exists(file) && !Files.isRegularFile(file);
       return waits
           ? new Input(
@@ -55,7 +55,7 @@ public final class Input extends InputStream {
     }
   }
 
-  /// Refuses a file that is not there, before any other is read.
+  /// Checks that a file exists, so that a command can fail before it reads any of its inputs.
   ///
   /// @throws ProblemException `file_not_found`
   public static void requireFile(String name) {
@@ -69,10 +69,10 @@ public final class Input extends InputStream {
   }
 
   private static ProblemException problem(String name, IOException e) {
-    // A constructor cannot throw an InterruptedIOException on: nothing was read, so nothing is
+    // Opening cannot propagate an InterruptedIOException. Nothing has been read, so nothing is
     // lost.
     if (e instanceof InterruptedIOException) {
-      return new ProblemException(Interruption.problem("interrupted before " + name + " came"), e);
+      return new ProblemException(Interruption.problem("interrupted while opening " + name), e);
     }
     boolean broken = e instanceof ZipException || e instanceof EOFException;
     return new ProblemException(
@@ -80,7 +80,10 @@ public final class Input extends InputStream {
             ? Problem.of(
                     Problem.Kind.INVALID,
                     "invalid_gzip",
-                    "the compressed data of " + name + " is cut off or damaged: " + e.getMessage())
+                    "the compressed data in "
+                        + name
+                        + " is truncated or corrupt: "
+                        + e.getMessage())
                 .with("file", name)
             : Failures.file(name, e),
         e);
@@ -91,12 +94,12 @@ public final class Input extends InputStream {
     return name;
   }
 
-  /// How many bytes it has before it is decompressed; 0 if that is not known.
+  /// Returns the size in bytes before decompression, or 0 if it is unknown.
   public long size() {
     return size;
   }
 
-  /// How many of those have been read.
+  /// Returns the number of bytes read so far, before decompression.
   public long consumed() {
     return counted.count;
   }

@@ -9,22 +9,22 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// A stream whose reader does not wait on when the command is to end: a thread of its own waits for
-/// the bytes, and nothing waits for that thread.
+/// An input stream whose reads end on a shutdown request. A daemon thread performs the blocking
+/// reads and is never joined.
 ///
-/// Read by one thread.
+/// Supports one reading thread.
 final class InterruptibleInput extends InputStream {
 
   private static final int CHUNK_BYTES = 1 << 16;
   private static final int CHUNKS_AHEAD = 4;
   private static final int LOOK_MILLIS = 50;
 
-  /// Opens the stream, which may take as long as reading it.
+  /// Opens the stream. Opening may block, as reading does.
   interface Source {
     InputStream open() throws IOException;
   }
 
-  /// What the thread read: bytes, or none at the end, or why there are none.
+  /// The result of one read: data, an empty array at the end of the stream, or a failure.
   private record Chunk(byte[] bytes, @Nullable IOException failure) {}
 
   private final BlockingQueue<Chunk> chunks = new ArrayBlockingQueue<>(CHUNKS_AHEAD);
@@ -43,7 +43,7 @@ final class InterruptibleInput extends InputStream {
     try {
       chunks.put(lastOf(source));
     } catch (InterruptedException e) {
-      // The reader wants no more: there is nobody to tell.
+      // The reader closed the stream, so there is no one to report to.
       Thread.currentThread().interrupt();
     }
   }
@@ -63,7 +63,7 @@ final class InterruptibleInput extends InputStream {
     }
   }
 
-  /// Makes sure that there is a byte, unless it is the end.
+  /// Blocks until a byte is available or the stream ends.
   private void fill() throws IOException {
     while (at == current.length && !ended) {
       Chunk next = poll();

@@ -7,10 +7,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The wish of someone outside (Ctrl-C, `kill`) that a command ends. A command that watches for it
-/// comes to a good place, closes what it has open and says how to go on; others end at once.
+/// A shutdown request from outside the process (Ctrl-C or `kill`). A command that watches for it
+/// stops at a safe point, closes its resources and prints how to resume. Other commands exit
+/// immediately.
 ///
-/// There is one for a process. It is closed last of all: the process ends as soon as that is done.
+/// A process has one instance. It must be closed last, because the process exits as soon as it is
+/// closed.
 ///
 /// ```java
 /// interruption.watch();
@@ -19,22 +21,23 @@ import org.jspecify.annotations.Nullable;
 /// }
 /// ```
 ///
-/// Safe for use by several threads.
+/// Thread-safe.
 public final class Interruption implements AutoCloseable {
 
-  /// So long the process waits for a command to come to a good place.
+  /// How long the process waits for a command to reach a safe point.
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   private final CountDownLatch requested = new CountDownLatch(1);
   private final CountDownLatch ended = new CountDownLatch(1);
   private @Nullable Thread hook;
 
-  /// From now on a signal is a request, and the process ends when this is closed.
+  /// Turns signals into shutdown requests. After a signal, the process exits when this object is
+  /// closed.
   public void watch() {
     watch(PATIENCE);
   }
 
-  /// Likewise, for a command that may take longer than others to end.
+  /// Like [#watch()], with a custom timeout for commands that need longer to stop.
   public synchronized void watch(Duration patience) {
     if (hook == null) {
       Thread added = new Thread(() -> onShutdown(patience), "interruption");
@@ -52,17 +55,17 @@ public final class Interruption implements AutoCloseable {
     }
   }
 
-  /// Does what a signal does.
+  /// Requests shutdown, as a signal does.
   public void request() {
     requested.countDown();
   }
 
-  /// Whether the command is to end.
+  /// Whether shutdown was requested.
   public boolean isRequested() {
     return requested.getCount() == 0;
   }
 
-  /// Ends the command here, if it is to end.
+  /// Throws if shutdown was requested.
   ///
   /// @throws ProblemException `interrupted`
   public void check() {
@@ -71,16 +74,16 @@ public final class Interruption implements AutoCloseable {
     }
   }
 
-  /// The problem of a command that was interrupted.
+  /// Creates the problem that an interrupted command reports.
   ///
-  /// @param message how far it came
+  /// @param message describes the progress made so far
   public static Problem problem(String message) {
     return Problem.of(Problem.Kind.CANCELLED, "interrupted", message);
   }
 
-  /// Waits, but not on when the command is to end.
+  /// Sleeps for the given time or until shutdown is requested.
   ///
-  /// @return whether it is to end
+  /// @return whether shutdown was requested
   public boolean await(Duration time) throws InterruptedException {
     return requested.await(time.toMillis(), TimeUnit.MILLISECONDS);
   }
@@ -96,7 +99,7 @@ public final class Interruption implements AutoCloseable {
     try {
       Runtime.getRuntime().removeShutdownHook(added);
     } catch (IllegalStateException e) {
-      // The process has just begun to end: the hook finds that this has ended.
+      // Shutdown has just started. The hook will see that this object is closed.
       return;
     }
   }

@@ -18,17 +18,18 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Writes the values that commands print as JSON: maps, collections, records, texts, numbers; reads
-/// what servers answer.
+/// Writes command results (maps, collections, records, strings and numbers) as JSON, and parses
+/// server responses.
 ///
-/// It uses Jackson's trees without its mapper: to load that takes longer than most commands do.
+/// Uses Jackson's tree model without `ObjectMapper`, which takes longer to load than most commands
+/// run.
 public final class Json {
 
   private static final JsonFactory FACTORY = new JsonFactory();
 
   private Json() {}
 
-  /// An object of names and values in turn, in that order.
+  /// Builds an ordered map from alternating names and values.
   public static Map<String, Object> object(Object... namesAndValues) {
     Map<String, Object> object = new LinkedHashMap<>();
     for (int i = 0; i < namesAndValues.length; i += 2) {
@@ -42,7 +43,7 @@ public final class Json {
     try (JsonGenerator generator = FACTORY.createGenerator(out)) {
       write(value, generator);
     } catch (IOException e) {
-      throw new UncheckedIOException("a string cannot fail", e);
+      throw new UncheckedIOException("Writing JSON to a string failed", e);
     }
     return out.toString();
   }
@@ -103,26 +104,26 @@ public final class Json {
       }
       case STRING -> out.writeString(node.textValue());
       case NULL, MISSING -> out.writeNull();
-      // Numbers and truths are written as Java writes them.
+      // Numbers and booleans have the same text form in Java and JSON.
       default -> out.writeRawValue(node.asText());
     }
   }
 
-  /// Begins to read JSON.
+  /// Creates a parser for a stream.
   ///
-  /// @throws IOException if nothing can be read
+  /// @throws IOException if the stream cannot be read
   public static JsonParser parser(InputStream in) throws IOException {
     return FACTORY.createParser(in);
   }
 
-  /// The next value; null at the end.
+  /// Reads the next value, or returns null at the end of the input.
   ///
   /// @throws com.fasterxml.jackson.core.JsonProcessingException if it is not JSON
   public static @Nullable JsonNode read(JsonParser parser) throws IOException {
     return parser.nextToken() == null ? null : current(parser);
   }
 
-  /// The value that a text is.
+  /// Parses a string.
   ///
   /// @throws com.fasterxml.jackson.core.JsonProcessingException if it is not JSON
   public static @Nullable JsonNode read(String text) throws IOException {
@@ -168,10 +169,10 @@ public final class Json {
     try {
       return component.getAccessor().invoke(record);
     } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("the components of a public record can be read", e);
+      throw new IllegalStateException("Cannot read a record component", e);
     }
   }
 
-  /// A text that is JSON already.
+  /// A string that is already JSON and is written verbatim.
   public record Raw(String json) {}
 }

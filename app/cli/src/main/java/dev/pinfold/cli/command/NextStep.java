@@ -4,17 +4,17 @@ import dev.pinfold.base.Problem;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What one can do about a problem.
+/// Maps error codes to hints that tell the user what to do next.
 public final class NextStep {
 
-  /// The detail of a problem that holds a next step which only the command could know.
+  /// The problem detail in which a command supplies its own hint.
   public static final String DETAIL = "next";
 
   private NextStep() {}
 
-  /// A sentence, or null where the message says it already.
+  /// Returns the hint, or null if the message needs none.
   ///
-  /// @param options of the command that ran into it
+  /// @param options the options of the failed command
   static @Nullable String of(Problem problem, Set<String> options) {
     Object known = problem.details().get(DETAIL);
     if (known != null) {
@@ -22,86 +22,92 @@ public final class NextStep {
     }
     return switch (problem.code()) {
       case "database_not_found" ->
-          "name its directory with --db or PINFOLD_DB; put and import make a new one";
+          "set the directory with --db or PINFOLD_DB; put and import create a new database";
       case "directory_in_use" ->
-          "one process has a database open at a time: end the other"
+          "only one process can open a database at a time: stop the other process"
               + (options.contains("--db") ? ", or wait for it with --wait 60" : "");
       case "directory_unwritable" ->
-          "name another directory"
+          "choose another directory"
               + (options.contains("--db")
                   ? " with --db"
                   : options.contains("--data") ? " with --data" : "")
-              + ", or get the right to write";
+              + ", or grant write permission";
       case "cannot_listen" ->
-          "ss -ltnp tells who uses the port; "
+          "find the process that uses the port with ss -ltnp, or change "
               + problem.details().get("listener")
-              + ".listen names another";
-      case "format_newer" -> "use the version of pinfold that wrote it, or a later one";
-      case "collection_not_found" -> "pinfold db collections lists them";
-      case "document_not_found" -> "pinfold db find COLLECTION lists the documents";
-      case "document_exists" -> "leave out --new to replace it";
+              + ".listen";
+      case "format_newer" -> "use the Pinfold version that wrote the data, or a newer one";
+      case "collection_not_found" -> "list collections with pinfold db collections";
+      case "document_not_found" -> "list documents with pinfold db find COLLECTION";
+      case "document_exists" -> "omit --new to replace the document";
       case "path_not_found", "element_not_found", "path_conflict" ->
-          "pinfold db get COLLECTION ID prints what the document has";
-      case "index_not_found" -> "pinfold db index ls COLLECTION lists them";
-      case "index_exists" -> "pinfold db index drop COLLECTION NAME makes room for another";
-      case "file_not_found", "file_denied" -> "check the name, and who may read it";
+          "print the document with pinfold db get COLLECTION ID";
+      case "index_not_found" -> "list indexes with pinfold db index ls COLLECTION";
+      case "index_exists" -> "drop the existing index with pinfold db index drop COLLECTION NAME";
+      case "file_not_found", "file_denied" -> "check the file name and its permissions";
       case "invalid_path" ->
-          "write paths like meta.size, tags[0], tags[#7] or \"a.b\".c, in single quotes in a shell";
+          "write paths as meta.size, tags[0], tags[#7] or \"a.b\".c, in single quotes in a shell";
       case "invalid_json", "duplicate_name" ->
-          "write names and strings in double quotes, and all of it in single quotes in a shell:"
-              + " '{\"size\": 3}'";
+          "put JSON names and strings in double quotes, and the whole value in single quotes in"
+              + " a shell: '{\"size\": 3}'";
       case "invalid_filter" ->
-          "a filter is like '{\"size\": {\"$gt\": 4}}'; pinfold db find --help has examples";
-      case "invalid_sort" -> "a sort is like '{\"size\": -1}'";
-      case "invalid_projection" -> "fields are like '{\"name\": 1, \"meta.size\": 1}'";
+          "write a filter such as '{\"size\": {\"$gt\": 4}}'; see pinfold db find --help";
+      case "invalid_sort" -> "write a sort order such as '{\"size\": -1}'";
+      case "invalid_projection" -> "write a projection such as '{\"name\": 1, \"meta.size\": 1}'";
       case "invalid_page_token", "stale_page_token" ->
-          "begin again without --page; a token belongs to its filter and sort";
-      case "invalid_gzip" -> "get the file again, or save what can be read: zcat FILE > PART";
+          "start again without --page; a page token is valid only for its filter and sort order";
+      case "invalid_gzip" -> "fetch the file again, or recover the readable part: zcat FILE > PART";
       case "join_no_index", "join_too_large" ->
-          "pinfold db index create RIGHT NAME PATH makes an index over the right path";
-      case "checkpoint_exists" -> "name a directory that does not exist yet";
+          "index the join path of the right collection: pinfold db index create RIGHT NAME PATH";
+      case "checkpoint_exists" -> "choose a directory that does not exist yet";
       case "changes_gone" -> goneChanges(problem);
       case "store_denied" ->
-          "docs/operations/cql.md lists the rights that a user needs";
+          "see docs/operations/cql.md for the permissions that the database user needs";
       case "store_pins_misplaced" ->
-          "docs/operations/cql-backups.md tells how a backup of a cluster is loaded";
+          "see docs/operations/cql-backups.md for how to restore a cluster backup";
       case "lock_timeout", "transaction_restarted" -> "run the command again";
-      case "disk_full", "output_failed" -> "make room, then run the command again";
+      case "disk_full", "output_failed" -> "free some disk space, then run the command again";
       case "log_damaged" ->
-          "put a newer copy in its place, or go on without what is lost: pinfold db recover --db "
+          "restore a newer copy, or discard the lost commits with pinfold db recover --db "
               + problem.details().get("directory");
       case "storage_corrupt", "catalog_corrupt", "counts_corrupt", "record_missing" ->
-          "go back to a backup, a checkpoint, a snapshot or an export; pinfold db check names what is"
-              + " damaged";
+          "restore from a backup, checkpoint, snapshot or export; pinfold db check lists the"
+              + " damage";
       case "zfs_pool_full", "zfs_insufficient_space" ->
-          "pinfold zfs space tells what snapshots hold, pinfold zfs prune what of it may go";
+          "show snapshot space usage with pinfold zfs space, and free space with pinfold zfs"
+              + " prune";
       case "zfs_busy" ->
-          "end what uses it (fuser -vm MOUNTPOINT tells), or unmount it: zfs unmount DATASET";
+          "stop the processes that use the dataset (fuser -vm MOUNTPOINT), or run zfs unmount"
+              + " DATASET";
       case "zfs_not_found" ->
-          "pinfold zfs plan tells what of the file of volumes is missing, zfs list what is there";
+          "run pinfold zfs plan to see which configured datasets are missing, or zfs list to"
+              + " see which exist";
       case "zfs_permission_denied" ->
-          "run it as root; what the server's user needs, pinfold zfs apply allows";
+          "run the command as root; pinfold zfs apply delegates the permissions that the server"
+              + " needs";
       case "zfs_key_unavailable" ->
-          "pinfold zfs key status tells which keys are loaded, pinfold zfs key load SHARD loads"
-              + " one";
+          "check the keys with pinfold zfs key status, and load one with pinfold zfs key load"
+              + " SHARD";
       case "zfs_dataset_corrupted", "zfs_checksum_mismatch" ->
-          "zpool status -v names the files; pinfold zfs heal tells what can be done";
-      case "zfs_pool_suspended" -> "bring its devices back, then: pinfold zfs heal --yes";
+          "list the affected files with zpool status -v, and the repair options with pinfold"
+              + " zfs heal";
+      case "zfs_pool_suspended" -> "reconnect the pool's devices, then run pinfold zfs heal --yes";
       case "zfs_tool_missing" ->
-          "install OpenZFS 2.1 or newer, on Debian the package zfsutils-linux, and be able to run"
-              + " it";
+          "install OpenZFS 2.1 or newer (on Debian: zfsutils-linux) and check that this user"
+              + " can run it";
       case "backup_missing", "backup_incomplete", "backup_damaged" ->
-          "pinfold backup ls tells which moments there are; pinfold restore --to TIME takes one";
-      case "backup_key" -> "backup.key-file or backup.key-command names the key";
-      case "plan_stale" -> "look at what pinfold zfs plan prints now, and apply that";
-      case "internal" -> "run the command again with --debug, and report what it prints";
+          "list the recovery windows with pinfold backup ls, then run pinfold restore --to TIME";
+      case "backup_key" -> "set the encryption key with backup.key-file or backup.key-command";
+      case "plan_stale" -> "review the current output of pinfold zfs plan, then apply it";
+      case "internal" ->
+          "run the command again with --debug and include the output in a bug report";
       default -> null;
     };
   }
 
   private static @Nullable String goneChanges(Problem problem) {
     return problem.details().get("first") instanceof Long first
-        ? "read everything anew, then the changes with --after " + (first - 1)
+        ? "re-read all documents, then resume the changes with --after " + (first - 1)
         : null;
   }
 }

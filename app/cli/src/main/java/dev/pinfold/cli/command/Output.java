@@ -6,10 +6,10 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 
-/// What a command prints: results on standard output, as text for people or as lines of JSON for
-/// programs, and notes on standard error. A result that cannot be delivered ends the command.
+/// The output of a command. Results go to standard output as text or JSON lines, and notes go to
+/// standard error. A failure to write a result aborts the command.
 ///
-/// Used by one thread.
+/// Not thread-safe.
 public final class Output {
 
   private final PrintWriter out;
@@ -22,17 +22,17 @@ public final class Output {
     this.format = format;
   }
 
-  /// Whether lines of JSON are wanted.
+  /// Whether JSON output was requested.
   public boolean isJson() {
     return format == Format.JSON;
   }
 
-  /// Whether all that people want to know is wanted, and not only names.
+  /// Whether the format is full human-readable text, rather than JSON or names only.
   public boolean isText() {
     return format != Format.JSON && format != Format.NAME;
   }
 
-  /// Whether somebody may look for words in what is printed, and nobody asked for another form.
+  /// Whether the default format is being written to a pipe or file, where a script may parse it.
   public boolean isForScripts() {
     return format == Format.TEXT && Terminal.columns() == 0;
   }
@@ -41,16 +41,16 @@ public final class Output {
     return format;
   }
 
-  /// A list, to be closed.
+  /// Starts a table, which the caller must close.
   public Table table(Column... columns) {
     return new Table(this, Terminal.columns(), columns);
   }
 
-  /// Prints a single thing.
+  /// Prints a single result.
   ///
-  /// @param value what programs get
-  /// @param name what it is called
-  /// @param text all that people want to know of it
+  /// @param value the JSON form
+  /// @param name the form for `-o name`
+  /// @param text the human-readable form
   public void thing(Object value, String name, String text) {
     line(
         switch (format) {
@@ -60,21 +60,21 @@ public final class Output {
         });
   }
 
-  /// A time for people: how long ago, unless all is to be told.
+  /// Formats a time as relative, or as exact with `-o wide`.
   ///
   /// @param time in RFC 3339
   public String time(String time) {
     return format == Format.WIDE ? TimeText.exact(time) : TimeText.relative(time, Instant.now());
   }
 
-  /// Begins with an empty screen, where a terminal shows what is printed.
+  /// Clears the screen if the output is a terminal.
   void clear() {
     if (!isJson() && Terminal.columns() > 0) {
       out.print("\u001b[H\u001b[2J");
     }
   }
 
-  /// Prints a line of the result. In text, [characters that act][PlainText] are shown.
+  /// Prints a result line. In text formats, [control characters][PlainText] are escaped.
   ///
   /// @throws ProblemException `output_failed`, `output_closed`
   public void line(String line) {
@@ -89,7 +89,7 @@ public final class Output {
     }
   }
 
-  /// Prints a line of the result that is UTF-8 already, such as a document, as it is.
+  /// Prints a UTF-8 result line, such as a document, without escaping.
   ///
   /// @throws ProblemException `output_failed`, `output_closed`
   public void line(byte[] utf8) {
@@ -103,27 +103,27 @@ public final class Output {
     line(Json.text(value));
   }
 
-  /// Tells people how the work went. Programs read that from the result.
+  /// Prints a status message to standard error. Does nothing in JSON mode.
   public void note(String text) {
     if (!isJson()) {
       err.println(PlainText.of(text));
     }
   }
 
-  /// Tells people or programs something beside the result.
+  /// Prints a message to standard error, as JSON or as text.
   public void note(Object value, String text) {
     err.println(isJson() ? Json.text(value) : PlainText.of(text));
   }
 
-  /// Shows people at a terminal how far long work is.
+  /// Starts a progress indicator, which is visible only on a terminal.
   ///
-  /// @param what is counted
-  /// @param total how much there is to do, 0 if that is not known
+  /// @param what the unit that is counted
+  /// @param total the total amount of work, or 0 if it is unknown
   public Progress progress(String what, long total) {
     return new Progress(err, what, total);
   }
 
-  /// Delivers what was printed.
+  /// Flushes standard output.
   ///
   /// @throws ProblemException `output_failed`, `output_closed`
   public void flush() {
@@ -132,7 +132,7 @@ public final class Output {
       checked.check();
     } else if (failed) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.UNAVAILABLE, "output_failed", "standard output takes no more"));
+          Problem.of(Problem.Kind.UNAVAILABLE, "output_failed", "cannot write to standard output"));
     }
   }
 }

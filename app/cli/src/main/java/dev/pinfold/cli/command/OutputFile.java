@@ -11,10 +11,10 @@ import java.nio.file.StandardCopyOption;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/// A file of lines that a command writes, compressed if its name ends in `.gz`. What goes wrong
-/// with it is a problem that names it.
+/// A line-oriented output file, gzip-compressed if its name ends in `.gz`. I/O errors become
+/// problems that name the file.
 ///
-/// Used by one thread.
+/// Not thread-safe.
 public final class OutputFile implements AutoCloseable {
 
   private static final int BUFFER_BYTES = 1 << 16;
@@ -36,15 +36,15 @@ public final class OutputFile implements AutoCloseable {
     }
   }
 
-  /// Opens a file that has the lines as they come.
+  /// Opens a file for direct writing.
   ///
   /// @throws ProblemException `file_denied`, `file_failed`
   public static OutputFile open(Path file) {
     return new OutputFile(file, null);
   }
 
-  /// Opens a file that is there, or has its new content, only when [#commit] is called. Before that
-  /// the lines are in a file beside it, whose name ends in `.part`.
+  /// Opens a file that is created or replaced only by [#commit]. Until then the lines go to a
+  /// sibling file with the suffix `.part`.
   ///
   /// @throws ProblemException `file_denied`, `file_failed`
   public static OutputFile replacing(Path file) {
@@ -65,7 +65,7 @@ public final class OutputFile implements AutoCloseable {
     return new ProblemException(Failures.file(file.toString(), e), e);
   }
 
-  /// Writes all that another file has.
+  /// Appends the contents of another file.
   ///
   /// @throws ProblemException `file_failed`
   public void copy(Path other) {
@@ -95,7 +95,7 @@ public final class OutputFile implements AutoCloseable {
     line(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /// Makes the file what was written.
+  /// Finishes writing and moves the file into place.
   ///
   /// @throws ProblemException `file_failed`
   public void commit() {
@@ -110,7 +110,8 @@ public final class OutputFile implements AutoCloseable {
     }
   }
 
-  /// Drops what is not committed of a file that is to be replaced; any other keeps its lines.
+  /// Closes the file. An uncommitted replacement is discarded; a directly written file keeps its
+  /// lines.
   @Override
   public void close() {
     if (closed && part == null) {

@@ -1,7 +1,7 @@
 package dev.pinfold.cli.command;
 
-/// Text of others on a terminal: what would move the cursor, end the line or turn the direction of
-/// letters is shown as `\u001b`.
+/// Escapes untrusted text for a terminal. Control characters, line separators and bidirectional
+/// overrides are shown in the form `\u001b`.
 final class PlainText {
 
   private PlainText() {}

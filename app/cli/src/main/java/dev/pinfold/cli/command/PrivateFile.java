@@ -15,7 +15,7 @@ import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-/// Files with secrets, which only their owner can read, from their first moment.
+/// Writes files that contain secrets. They are created readable by their owner only.
 public final class PrivateFile {
 
   private static final boolean HAS_RIGHTS =
@@ -23,9 +23,9 @@ public final class PrivateFile {
 
   private PrivateFile() {}
 
-  /// Writes a file that is not there yet.
+  /// Creates a new file.
   ///
-  /// @throws ProblemException `file_exists` and its like
+  /// @throws ProblemException `file_exists` or another file error
   public static void write(Path file, String text) {
     try (var out =
         Files.newByteChannel(
@@ -38,7 +38,7 @@ public final class PrivateFile {
     }
   }
 
-  /// Lets the group of a folder read a file in it, if the folder was given to another group.
+  /// Makes a file readable by its directory's group, if that group differs from the file's own.
   public static void share(Path file, Path folder) {
     if (!HAS_RIGHTS) {
       return;
@@ -55,7 +55,8 @@ public final class PrivateFile {
     }
   }
 
-  /// Refuses a file that is there, before something is done whose result is to be in it.
+  /// Fails if the file exists. Call this before an operation whose result must be saved to the
+  /// file.
   ///
   /// @throws ProblemException `file_exists`
   public static void requireAbsent(Path file) {
@@ -65,7 +66,7 @@ public final class PrivateFile {
     }
   }
 
-  /// Makes a folder that only its owner can enter, unless it is there.
+  /// Creates a directory that only its owner can access, unless it exists.
   public static void folder(Path folder) {
     try {
       if (!Files.isDirectory(folder)) {

@@ -4,7 +4,7 @@ import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// What one types to run this program: for lines that are to be pasted.
+/// Determines how to invoke this program, for printed commands that the user can paste.
 public final class ProgramName {
 
   private static final String NAME = "pinfold";
@@ -12,7 +12,7 @@ public final class ProgramName {
 
   private ProgramName() {}
 
-  /// The name, or the script of the checkout that the program runs from.
+  /// Returns `pinfold`, or the path of the launcher script when running from a source checkout.
   public static String get() {
     try {
       Path jar =
@@ -25,12 +25,12 @@ public final class ProgramName {
             : NAME;
       }
     } catch (URISyntaxException e) {
-      throw new IllegalStateException("the place of a class is a URI", e);
+      throw new IllegalStateException("The code source location is not a valid URI", e);
     }
     return NAME;
   }
 
-  /// A word of such a line, in quotes if a shell would change it.
+  /// Quotes a path for a shell if necessary.
   public static String quoted(Path file) {
     String text = file.toString();
     return text.matches("[A-Za-z0-9_./+@%:,-]+") ? text : "'" + text.replace("'", "'\\''") + "'";

@@ -3,13 +3,13 @@ package dev.pinfold.cli.command;
 import java.io.PrintWriter;
 import java.time.Duration;
 
-/// A line on a terminal that says how far long work is, how fast, and how long it will take. Says
-/// nothing where standard error is no terminal.
+/// A progress line with count, rate and estimated time remaining. Prints nothing unless standard
+/// error is a terminal.
 public final class Progress implements AutoCloseable {
 
   private static final long EVERY_NANOS = Duration.ofMillis(200).toNanos();
 
-  /// Set by the launcher where standard error is a terminal: Java cannot tell.
+  /// Set by the launcher if standard error is a terminal, which Java cannot detect.
   static final String TERMINAL = "pinfold.stderr.terminal";
 
   private final PrintWriter err;
@@ -19,10 +19,10 @@ public final class Progress implements AutoCloseable {
   private final long start = System.nanoTime();
   private long shown = start - EVERY_NANOS;
 
-  /// Begins to show work.
+  /// Starts a progress line.
   ///
-  /// @param what is counted
-  /// @param total how much there is to do, 0 if that is not known
+  /// @param what the unit that is counted
+  /// @param total the total amount of work, or 0 if it is unknown
   public Progress(PrintWriter err, String what, long total) {
     this(err, what, total, Boolean.getBoolean(TERMINAL));
   }
@@ -34,17 +34,17 @@ public final class Progress implements AutoCloseable {
     this.visible = visible;
   }
 
-  /// Shows how far the work is.
+  /// Updates the progress.
   ///
-  /// @param done what was done, in the unit that is shown
+  /// @param done the work done, in the displayed unit
   public void at(long done) {
     at(done, done, total);
   }
 
-  /// Shows how far the work is, where what is left is measured in another unit.
+  /// Updates the progress, estimating the remaining time in a different unit.
   ///
-  /// @param done what was done, in the unit that is shown
-  /// @param part of `whole`, for the estimate of what is left
+  /// @param done the work done, in the displayed unit
+  /// @param part the completed part of `whole`
   public void at(long done, long part, long whole) {
     long now = System.nanoTime();
     if (!visible || now - shown < EVERY_NANOS) {

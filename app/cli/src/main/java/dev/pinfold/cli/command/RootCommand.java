@@ -3,15 +3,16 @@ package dev.pinfold.cli.command;
 import java.io.InputStream;
 import java.util.Map;
 
-/// The command that all others are below: it has what the process gives them.
+/// The top-level command, which gives subcommands access to the process's input, environment and
+/// shutdown signal.
 public interface RootCommand {
 
   /// Standard input.
   InputStream standardInput();
 
-  /// The variables of the environment.
+  /// The environment variables.
   Map<String, String> environment();
 
-  /// The wish that the process ends.
+  /// The shutdown signal.
   Interruption interruption();
 }

@@ -2,7 +2,7 @@ package dev.pinfold.cli.command;
 
 import java.util.Locale;
 
-/// Numbers of bytes for people.
+/// Formats byte counts in binary units.
 public final class SizeText {
 
   private static final double KIB = 1_024;

@@ -9,13 +9,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Standard output that remembers what went wrong with it: a print writer alone forgets, and a
-/// command would end well although a full disk took half of its lines.
+/// Standard output that records write failures. A plain `PrintWriter` discards them, so a command
+/// would exit with 0 even if a full disk had truncated its output.
 ///
-/// Used by one thread.
+/// Not thread-safe.
 public final class StandardOutput extends PrintWriter {
 
-  /// The reader went away, as `head` does when it has what it wants. Nothing is said about that.
+  /// The reader closed the pipe, as `head` does. No message is printed for this code.
   static final String CLOSED = "output_closed";
 
   private static final String FAILED = "output_failed";
@@ -31,8 +31,7 @@ public final class StandardOutput extends PrintWriter {
     this.sink = sink;
   }
 
-  /// Refuses to go on if something that was printed did not arrive. What is still in buffers may
-  /// fail later: flush first to know.
+  /// Throws if an earlier write failed. Flush first, because buffered output may still fail.
   ///
   /// @throws ProblemException `output_failed`, or [#CLOSED]
   public void check() {
@@ -44,7 +43,7 @@ public final class StandardOutput extends PrintWriter {
         Problem.of(
             Problem.Kind.UNAVAILABLE,
             isBrokenPipe(failure) ? CLOSED : FAILED,
-            "standard output takes no more: " + failure.getMessage()),
+            "cannot write to standard output: " + failure.getMessage()),
         failure);
   }
 
@@ -53,7 +52,7 @@ public final class StandardOutput extends PrintWriter {
     return String.valueOf(failure.getMessage()).toLowerCase(Locale.ROOT).contains("broken pipe");
   }
 
-  /// Passes bytes on, and keeps the first failure.
+  /// Forwards bytes and records the first failure.
   private static final class Sink extends OutputStream {
     private final OutputStream out;
     private @Nullable IOException failure;

@@ -5,32 +5,48 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
-/// The commands of a group. Of many only the one that the arguments name is made, as making all of
-/// them takes longer than most commands run; where they name none, all are, for the help and for
-/// suggestions.
+/// Builds the commands of a group lazily. Creating all commands takes longer than most commands
+/// run, so only the one that the arguments name is created. If they name none, all are created for
+/// the help and for suggestions.
 public final class Subcommands {
 
   private final Map<String, Function<List<String>, Object>> commands = new LinkedHashMap<>();
+  private final Map<String, String> headings = new LinkedHashMap<>();
+  private @Nullable String nextHeading;
 
-  /// Adds a command, behind the others in the help.
+  /// Starts a section of the help, which lists the commands added after this call.
+  public Subcommands heading(String heading) {
+    nextHeading = heading;
+    return this;
+  }
+
+  /// Adds a command. The help lists commands in the order in which they were added.
   public Subcommands with(String name, Supplier<Object> command) {
-    commands.put(name, _ -> command.get());
-    return this;
+    return add(name, _ -> command.get());
   }
 
-  /// Adds a group of commands.
+  /// Adds a command group.
   ///
-  /// @param group makes it, for the arguments behind its name
+  /// @param group builds the group from the arguments after its name
   public Subcommands withGroup(String name, Function<List<String>, CommandLine> group) {
-    commands.put(name, group::apply);
+    return add(name, group::apply);
+  }
+
+  private Subcommands add(String name, Function<List<String>, Object> command) {
+    commands.put(name, command);
+    if (nextHeading != null) {
+      headings.put(name, nextHeading);
+      nextHeading = null;
+    }
     return this;
   }
 
-  /// A command line for a group.
+  /// Builds the command line of a group.
   ///
-  /// @param arguments those behind the group's name
+  /// @param arguments the arguments after the group's name
   public CommandLine of(Object group, List<String> arguments) {
     CommandLine commandLine = new CommandLine(group);
     ExitCode.describeIn(commandLine.getCommandSpec().usageMessage());
@@ -45,7 +61,7 @@ public final class Subcommands {
             commandLine.addSubcommand(name, command.apply(rest));
           }
         });
-    HelpText.shape(commandLine);
+    HelpText.shape(commandLine, headings);
     return commandLine;
   }
 }

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// A list, in the form that was asked for: columns with a header, in the width of the terminal;
-/// only names; or lines of JSON.
+/// Prints a list in the requested format: a table fitted to the terminal, names only, or JSON
+/// lines.
 ///
-/// The first rows decide how wide the columns are, so a list of any length is printed as it comes.
-/// Cells are cut only for a terminal. Unless a table is asked for, its header is a note on standard
-/// error: scripts find what they look for in each line of standard output.
+/// The first rows determine the column widths, so a list of any length is streamed. Cells are
+/// truncated only on a terminal. When the default format is piped, the header goes to standard
+/// error so that every line of standard output is a row.
 public final class Table implements AutoCloseable {
 
   private static final int SAMPLE = 100;
@@ -22,7 +22,7 @@ public final class Table implements AutoCloseable {
   private final List<Column> columns;
   private final int[] shown;
 
-  /// Rows that wait until it is known how wide the columns are.
+  /// Rows buffered until the column widths are known.
   private final List<String[]> waiting = new ArrayList<>();
 
   private int @Nullable [] widths;
@@ -39,8 +39,8 @@ public final class Table implements AutoCloseable {
 
   /// Prints a row.
   ///
-  /// @param value what programs get
-  /// @param cells one for each column; the first one is the name
+  /// @param value the JSON form
+  /// @param cells one per column; the first is used for `-o name`
   public void row(Object value, String... cells) {
     switch (output.format()) {
       case JSON -> output.json(value);
@@ -55,7 +55,7 @@ public final class Table implements AutoCloseable {
     }
   }
 
-  /// Prints a line that belongs to the last row, for people.
+  /// Prints an indented remark under the last row, in text formats only.
   public void remark(String text) {
     if (output.isText()) {
       print();
@@ -97,7 +97,7 @@ public final class Table implements AutoCloseable {
     return found;
   }
 
-  /// Takes from the widest column that may be cut until all fit.
+  /// Shrinks the widest truncatable column until the table fits.
   private void narrow(int[] found) {
     int tooMuch =
         Arrays.stream(found).sum() + GAP.length() * (found.length - 1) - columnsOfTerminal;
@@ -129,7 +129,7 @@ public final class Table implements AutoCloseable {
     return line.toString().stripTrailing();
   }
 
-  /// Prints the rows that wait. There is no header over nothing.
+  /// Prints the buffered rows. An empty table has no header.
   @Override
   public void close() {
     if (!waiting.isEmpty()) {

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// The terminal that standard output may be. Asking Java for its console would take longer than
-/// many commands do.
+/// Detects whether standard output is a terminal, without `System.console()`, which takes longer
+/// than many commands run.
 final class Terminal {
 
   /// Set by the launcher to the width of the terminal, where standard output is one.
@@ -16,7 +16,7 @@ final class Terminal {
 
   private Terminal() {}
 
-  /// How wide it is; 0 if standard output is no terminal.
+  /// Returns the terminal width, or 0 if standard output is not a terminal.
   static int columns() {
     int told = Integer.getInteger(COLUMNS, 0);
     return told > 0 ? told : isTerminal() ? COLUMNS_USUAL : 0;
@@ -27,7 +27,7 @@ final class Terminal {
       String device = Files.readSymbolicLink(OUTPUT).toString();
       return device.startsWith("/dev/pts/") || device.startsWith("/dev/tty");
     } catch (IOException | UnsupportedOperationException _) {
-      // Another system than Linux: there the launcher tells.
+      // Not Linux: rely on the property that the launcher sets.
       return false;
     }
   }

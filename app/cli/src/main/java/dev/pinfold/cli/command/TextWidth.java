@@ -1,7 +1,7 @@
 package dev.pinfold.cli.command;
 
-/// How many columns of a terminal a text takes: letters of East Asia and pictures take two, accents
-/// that stand above another letter none.
+/// Computes the display width of text. East Asian characters and emoji occupy two columns, and
+/// combining marks none.
 final class TextWidth {
 
   /// First and last code points that take two columns.
@@ -38,7 +38,7 @@ final class TextWidth {
     return 1;
   }
 
-  /// The text, or as much of it as fits, with `…` for the rest.
+  /// Truncates the text to the given width, ending it with `…` if it was too long.
   static String cut(String text, int columns) {
     if (of(text) <= columns) {
       return text;

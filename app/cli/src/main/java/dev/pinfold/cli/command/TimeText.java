@@ -6,16 +6,17 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Times for people: how long ago, or when.
+/// Formats timestamps as relative or exact times.
 final class TimeText {
 
   private static final Duration DAYS_SHOWN = Duration.ofDays(100);
 
   private TimeText() {}
 
-  /// Such as `3m ago`, `in 5h`, or the date of what is long ago; empty for Go's zero time.
+  /// Returns a form such as `3m ago` or `in 5h`, the date for distant times, or an empty string for
+  /// Go's zero time.
   ///
-  /// @param time in RFC 3339; any other text stays
+  /// @param time in RFC 3339; any other string is returned unchanged
   static String relative(String time, Instant now) {
     Instant then = read(time);
     if (then == null) {

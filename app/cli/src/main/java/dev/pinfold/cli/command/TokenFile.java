@@ -8,10 +8,11 @@ import java.nio.file.Path;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// A file that holds a secret, so that none stands in a list of processes. No message shows it.
+/// Reads secrets from files, which keeps them out of the process list. Error messages never include
+/// the secret.
 public final class TokenFile {
 
-  /// What editors of Windows put before a text.
+  /// The byte order mark that some Windows editors write.
   private static final char BYTE_ORDER = '\ufeff';
 
   private TokenFile() {}
@@ -20,14 +21,17 @@ public final class TokenFile {
   ///
   /// @throws ProblemException `file_not_found`, `invalid_token_file`
   public static @Nullable String read(@Nullable Path file) {
-    return read(file, "one token in plain letters", c -> c <= ' ' || c > '~');
+    return read(file, "exactly one token of printable ASCII characters", c -> c <= ' ' || c > '~');
   }
 
   /// The one line of a file, such as `USER:PASSWORD`; null if no file is named.
   ///
   /// @throws ProblemException `file_not_found`, `invalid_token_file`
   public static @Nullable String line(@Nullable Path file) {
-    return read(file, "credentials in one line", c -> Character.isISOControl(c) || c == BYTE_ORDER);
+    return read(
+        file,
+        "the credentials on a single line",
+        c -> Character.isISOControl(c) || c == BYTE_ORDER);
   }
 
   private static @Nullable String read(@Nullable Path file, String wanted, IntPredicate wrong) {
@@ -39,14 +43,16 @@ public final class TokenFile {
       if (text.isEmpty() || text.chars().anyMatch(wrong)) {
         throw new ProblemException(
             Problem.of(
-                    Problem.Kind.INVALID, "invalid_token_file", "the file does not hold " + wanted)
+                    Problem.Kind.INVALID, "invalid_token_file", "the file must contain " + wanted)
                 .with("file", file.toString()));
       }
       return text;
     } catch (IOException e) {
       throw new ProblemException(
           Problem.of(
-                  Problem.Kind.NOT_FOUND, "file_not_found", "the file of the token cannot be read")
+                  Problem.Kind.NOT_FOUND,
+                  "file_not_found",
+                  "cannot read the token or credentials file")
               .with("file", file.toString()),
           e);
     }

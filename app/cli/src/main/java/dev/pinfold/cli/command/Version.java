@@ -10,11 +10,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 
-/// What the program is made from, and runs on.
+/// The version of this program and of the Java runtime.
 ///
-/// @param version that the jar says it has
-/// @param commit of its sources; empty if that is not known
-/// @param java that runs it
+/// @param version the version in the jar's manifest
+/// @param commit the source commit, or empty if it is unknown
+/// @param java the Java version
 public record Version(String version, String commit, String java) {
 
   private static final String COMMIT = "Pinfold-Commit";
@@ -45,7 +45,7 @@ public record Version(String version, String commit, String java) {
       String commit = packaged == null || packaged.isBlank() ? ofCheckout(place) : packaged;
       return commit.substring(0, Math.min(COMMIT_SHOWN, commit.length()));
     } catch (IOException | URISyntaxException _) {
-      // A version is told without it.
+      // The commit is optional in the version output.
       return "";
     }
   }
@@ -57,7 +57,7 @@ public record Version(String version, String commit, String java) {
     }
   }
 
-  /// The commit of the checkout that a program was built in: `app/cli/target` is its place there.
+  /// Reads the commit of the checkout that contains `app/cli/target`.
   private static String ofCheckout(Path place) throws IOException {
     Path git = place.resolve("../../../../.git").normalize();
     if (!Files.isRegularFile(git.resolve("HEAD"))) {

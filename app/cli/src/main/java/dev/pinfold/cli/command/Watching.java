@@ -5,14 +5,14 @@ import dev.pinfold.base.ProblemException;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 
-/// Prints a list once, or again and again: a mixin.
+/// Mixin for `--watch`, which reprints a list periodically.
 public final class Watching {
 
   private static final Duration EVERY = Duration.ofSeconds(2);
 
   @Option(
       names = {"-w", "--watch"},
-      description = "Print it again every 2 seconds, until Ctrl-C.")
+      description = "Refresh every 2 seconds until interrupted.")
   boolean watch;
 
   /// Prints the list.
@@ -30,7 +30,7 @@ public final class Watching {
     return ExitCode.DONE.number();
   }
 
-  /// A server that starts again is waited for.
+  /// Reprints the list, tolerating a server that is restarting.
   private static void again(Output output, Runnable list) {
     output.clear();
     try {

@@ -1,7 +1,7 @@
-/// What every command shares: common options, output, failures and exit codes, progress, input,
-/// interruption.
+/// Infrastructure shared by all commands: common options, input and output, error reporting, exit
+/// codes, progress and signal handling.
 ///
-/// This package does not know any command.
+/// This package depends on no command.
 @NullMarked
 package dev.pinfold.cli.command;
 

@@ -13,14 +13,14 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/// The commands on a database as a whole.
+/// Commands that operate on a whole database.
 final class AdministrationCommands {
 
   private AdministrationCommands() {}
 
   @Command(
       name = "collections",
-      description = "Lists the collections and how many documents they have.",
+      description = "Lists the collections and their document counts.",
       footer = {"", "Example:", "  pinfold db collections"})
   static final class ListCollections extends DatabaseAction {
     @Override
@@ -39,13 +39,14 @@ final class AdministrationCommands {
 
   @Command(
       name = "locks",
-      description = "Prints which locks are held, by whom, and who waits.",
+      description = "Shows held locks with their holders and waiters.",
       footer = {
         "",
         "Example:",
         "  pinfold db locks",
-        "Locks live in the process that has the database open. This command opens it itself, so it",
-        "shows what is locked in here: nothing. A program sees its own with Database.locks()."
+        "Locks exist only in the process that has the database open. This command opens the"
+            + " database itself, so the list is empty. A program can inspect its own locks with"
+            + " Database.locks()."
       })
   static final class Locks extends DatabaseAction {
     @Override
@@ -61,11 +62,11 @@ final class AdministrationCommands {
         } else {
           output().line(granule);
           lock.holders().forEach(party -> output().line("  held by " + party));
-          lock.waiters().forEach(party -> output().line("  waited for by " + party));
+          lock.waiters().forEach(party -> output().line("  awaited by " + party));
         }
       }
       if (locks.isEmpty()) {
-        output().note("nothing is locked");
+        output().note("no locks are held");
       }
       return ExitCode.DONE;
     }
@@ -77,8 +78,8 @@ final class AdministrationCommands {
       footer = {
         "",
         "Example:",
-        "  pinfold db check && echo all is well",
-        "It ends with 1 if something is wrong."
+        "  pinfold db check && echo ok",
+        "Exits with 1 if the check finds a problem."
       })
   static final class RunCheck extends DatabaseAction {
     @Override
@@ -105,7 +106,7 @@ final class AdministrationCommands {
               report.collections(),
               report.sequence()));
       report.findings().forEach(output::line);
-      output.line(report.isClean() ? "clean" : report.findings().size() + " things are wrong");
+      output.line(report.isClean() ? "clean" : report.findings().size() + " problems found");
     }
 
     private static long total(Database database) {
@@ -119,10 +120,13 @@ final class AdministrationCommands {
 
   @Command(
       name = "checkpoint",
-      description = "Makes a copy of the database that opens as one, by hard links where it can.",
+      description = "Creates a copy of the database, using hard links where possible.",
       footer = {"", "Example:", "  pinfold db checkpoint /backup/pins-monday"})
   static final class Checkpoint extends DatabaseAction {
-    @Parameters(index = "0", paramLabel = "DIR", description = "Must not exist yet.")
+    @Parameters(
+        index = "0",
+        paramLabel = "DIR",
+        description = "The target directory, which must not exist.")
     Path target = Path.of("");
 
     @Override
@@ -132,14 +136,14 @@ final class AdministrationCommands {
       if (output.isJson()) {
         output.json(Json.object("directory", target.toString(), "sequence", database.sequence()));
       }
-      output.note("commit " + database.sequence() + " is in " + target);
+      output.note("wrote a checkpoint of commit " + database.sequence() + " to " + target);
       return ExitCode.DONE;
     }
   }
 
   @Command(
       name = "compact",
-      description = "Merges files and drops what was overwritten.",
+      description = "Compacts the database files to reclaim disk space.",
       footer = {"", "Example:", "  pinfold db compact"})
   static final class Compact extends DatabaseAction {
     @Override
@@ -155,7 +159,7 @@ final class AdministrationCommands {
 
   @Command(
       name = "stats",
-      description = "Prints figures: commits, locks, and each table's size.",
+      description = "Shows commit and lock statistics and table sizes.",
       footer = {"", "Examples:", "  pinfold db stats", "  pinfold db stats --json | jq .locks"})
   static final class Statistics extends DatabaseAction {
     @Override

@@ -20,31 +20,32 @@ import picocli.CommandLine.Parameters;
 /// `pinfold db batch`.
 @Command(
     name = "batch",
-    description = "Runs several put, set, insert and rm in one transaction: all of them, or none.",
+    description = "Runs put, set, insert and rm commands in one transaction.",
     footer = {
       "",
       "Examples:",
       "  pinfold db batch changes.txt",
       "  printf 'set fruit apple stock 3\\nset fruit pear stock 4\\n' | pinfold db batch",
-      "A line is a command as at a shell, without 'pinfold db'; # begins a comment:",
+      "Write one command per line in shell syntax, without 'pinfold db'. A # starts a"
+          + " comment:",
       "  put fruit apple '{\"colour\": \"red\"}'",
       "  insert fruit apple 'sizes[-]' 7"
     })
 final class BatchCommand extends DatabaseAction {
 
-  /// More than a transaction takes.
+  /// The input limit, which is above the maximum transaction size.
   private static final int BYTES_MAX = 64 << 20;
 
   @Parameters(
       index = "0",
       arity = "0..1",
       paramLabel = "FILE",
-      description = "The commands; - for standard input.")
+      description = "The file of commands, or - for standard input (default).")
   String file = Input.STANDARD;
 
   private final List<Line> lines = new ArrayList<>();
 
-  /// A command and where it stands.
+  /// A parsed command and its line number.
   private record Line(int number, WriteAction command) {}
 
   @Override
@@ -63,13 +64,13 @@ final class BatchCommand extends DatabaseAction {
           Problem.of(
               Problem.Kind.LIMIT,
               "batch_too_large",
-              "a batch has at most " + BYTES_MAX + " bytes: it is one transaction"));
+              "the batch exceeds the limit of " + BYTES_MAX + " bytes for one transaction"));
     }
     int number = 0;
     for (String line : new String(text, StandardCharsets.UTF_8).split("\n", -1)) {
       number++;
       try {
-        List<String> words = CommandWords.of(line);
+        List<String> words = ShellWords.of(line);
         if (!words.isEmpty()) {
           lines.add(new Line(number, command(words)));
         }
@@ -86,20 +87,22 @@ final class BatchCommand extends DatabaseAction {
           case "set" -> new SetCommand();
           case "insert" -> new InsertCommand();
           case "rm" -> new RemoveCommand();
-          default -> throw invalid("a line is a put, set, insert or rm, not " + words.getFirst());
+          default ->
+              throw invalid("expected put, set, insert or rm, but found " + words.getFirst());
         };
     try {
       String[] arguments = words.subList(1, words.size()).toArray(String[]::new);
       for (OptionSpec option : new CommandLine(command).parseArgs(arguments).matchedOptions()) {
         if (!option.longestName().equals(PutCommand.NEW)) {
-          throw invalid(option.longestName() + " belongs to the batch, not to one of its lines");
+          throw invalid(
+              option.longestName() + " applies to the whole batch and is not allowed on a line");
         }
       }
     } catch (CommandLine.ParameterException e) {
       throw new ProblemException(invalid(Failures.usage(e).message()).problem(), e);
     }
     if (command.isValuePiped()) {
-      throw invalid("the value must stand in the line");
+      throw invalid("the value must be given on the line, not on standard input");
     }
     return command;
   }
@@ -117,7 +120,7 @@ final class BatchCommand extends DatabaseAction {
                 "line " + number + ": " + problem.message(),
                 problem.details())
             .with("line", number)
-            .with(NextStep.DETAIL, "mend that line, then run all of them: nothing was written"),
+            .with(NextStep.DETAIL, "nothing was written: fix that line and run the batch again"),
         e);
   }
 
@@ -132,7 +135,7 @@ final class BatchCommand extends DatabaseAction {
           .filter(line -> !line.isEmpty())
           .forEach(output()::line);
     }
-    output().note(written.size() + " commands done, as commit " + database.sequence());
+    output().note(written.size() + " commands applied in commit " + database.sequence());
     return ExitCode.DONE;
   }
 

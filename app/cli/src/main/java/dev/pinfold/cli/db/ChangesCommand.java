@@ -15,38 +15,39 @@ import picocli.CommandLine.Option;
 /// `pinfold db changes`.
 @Command(
     name = "changes",
-    description = "Prints the committed changes, in order.",
+    description = "Prints committed changes in commit order.",
     footer = {
       "",
       "Examples:",
       "  pinfold db changes --after 1000 --limit 10",
       "  pinfold db changes --follow --json",
-      "With --follow it goes on until it is interrupted. In between it closes the database, so",
-      "that other commands can write; while one of them has it open, changes are printed later."
+      "With --follow, the command runs until interrupted. It closes the database between"
+          + " polls so that other commands can write. Output is delayed while another command has"
+          + " the database open."
     })
 final class ChangesCommand extends DatabaseAction {
 
-  /// Commits that are read at once.
+  /// The number of commits read per batch.
   private static final int COMMITS = 1_000;
 
-  @Option(names = "--after", paramLabel = "N", description = "The last commit that is known.")
+  @Option(names = "--after", paramLabel = "N", description = "Start after commit number N.")
   long after;
 
   @Option(
       names = "--limit",
       paramLabel = "N",
       defaultValue = "1000",
-      description = "Print at most N commits (default 1000); with --follow there is no limit.")
+      description = "Print at most N commits (default: 1000). Ignored with --follow.")
   int limit;
 
-  @Option(names = "--follow", description = "Wait for more, until interrupted.")
+  @Option(names = "--follow", description = "Keep printing new changes until interrupted.")
   boolean follow;
 
   @Option(
       names = "--every",
       paramLabel = "SECONDS",
       defaultValue = "1",
-      description = "Look so often with --follow (default 1).")
+      description = "The polling interval for --follow (default: 1).")
   double everySeconds;
 
   @Override

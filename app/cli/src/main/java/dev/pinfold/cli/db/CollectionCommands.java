@@ -21,14 +21,14 @@ final class CollectionCommands {
   /// `pinfold db drop`.
   @Command(
       name = "drop",
-      description = "Deletes a collection, or those of its documents that satisfy a filter.",
+      description = "Drops a collection, or deletes the documents that match a filter.",
       footer = {
         "",
         "Examples:",
-        "  pinfold db drop fruit '{\"colour\": \"red\"}'     these documents",
-        "  pinfold db drop fruit '{}'                    all documents; indexes stay",
-        "  pinfold db drop fruit                         all of it, with its indexes",
-        "A collection without documents has an empty schema again."
+        "  pinfold db drop fruit '{\"colour\": \"red\"}'     matching documents",
+        "  pinfold db drop fruit '{}'                    all documents; keep indexes",
+        "  pinfold db drop fruit                         the collection and its indexes",
+        "The inferred schema is reset when a collection becomes empty."
       })
   static final class Drop extends DatabaseAction {
 
@@ -39,7 +39,7 @@ final class CollectionCommands {
         index = "1",
         arity = "0..1",
         paramLabel = "FILTER",
-        description = "Which documents, as in find.")
+        description = "The documents to delete, in the filter syntax of find.")
     @Nullable String filter;
 
     @Override
@@ -66,14 +66,14 @@ final class CollectionCommands {
   /// `pinfold db rename`.
   @Command(
       name = "rename",
-      description = "Gives a collection another name.",
+      description = "Renames a collection.",
       footer = {"", "Example:", "  pinfold db rename fruit fruits"})
   static final class Rename extends DatabaseAction {
 
     @Parameters(index = "0", paramLabel = "COLLECTION", description = "The collection.")
     String collection = "";
 
-    @Parameters(index = "1", paramLabel = "NAME", description = "Its new name.")
+    @Parameters(index = "1", paramLabel = "NAME", description = "The new name.")
     String name = "";
 
     @Override

@@ -22,7 +22,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/// A command on an open database.
+/// Base class of commands that open a database.
 abstract class DatabaseAction implements Callable<Integer> {
 
   private static final Duration TRY_EVERY = Duration.ofMillis(50);
@@ -38,15 +38,15 @@ abstract class DatabaseAction implements Callable<Integer> {
       names = "--wait",
       paramLabel = "SECONDS",
       defaultValue = "2",
-      description = "Wait so long for another process to close the database (default 2).")
+      description = "How long to wait for another process to close the database (default: 2).")
   int waitSeconds;
 
-  /// Whether the command makes the database if it is not there.
+  /// Whether the command creates the database if it does not exist.
   boolean creates() {
     return false;
   }
 
-  /// The directory that the command is about.
+  /// Returns the database directory.
   final Path directory() {
     Path named = named();
     Path ofServer = NodeConfig.databaseIn(named);
@@ -76,14 +76,14 @@ abstract class DatabaseAction implements Callable<Integer> {
     return code.number();
   }
 
-  /// Does what comes before the database is open, such as reading what the command needs from
-  /// outside: others cannot have the database while this one waits for somebody to type.
+  /// Runs before the database is opened. Read external input here, so that the database is not
+  /// locked while the command waits for it.
   void prepare() throws IOException {}
 
-  /// Does the work.
+  /// Runs the command.
   abstract ExitCode run(Database database) throws IOException;
 
-  /// Opens the database, which another command may be about to close.
+  /// Opens the database, waiting briefly if another process has it open.
   final Database open() throws InterruptedException {
     DatabaseOptions options =
         creates() ? DatabaseOptions.DEFAULT : DatabaseOptions.DEFAULT.existingOnly();
@@ -102,8 +102,8 @@ abstract class DatabaseAction implements Callable<Integer> {
     }
   }
 
-  /// The collection of that name. Unlike the database itself, refuses a name that was never written
-  /// to: at a terminal that is a misspelled one.
+  /// Returns an existing collection. Unlike the library, this rejects a name that was never written
+  /// to, because on the command line it is probably a typo.
   ///
   /// @throws ProblemException `collection_not_found`
   static Collection existing(Database database, String name) {
@@ -111,22 +111,25 @@ abstract class DatabaseAction implements Callable<Integer> {
     if (!names.contains(name)) {
       Problem problem =
           Problem.of(
-                  Problem.Kind.NOT_FOUND, "collection_not_found", "there is no collection " + name)
+                  Problem.Kind.NOT_FOUND, "collection_not_found", "collection not found: " + name)
               .with("collection", name);
       throw new ProblemException(
-          suggesting(problem, ClosestName.of(name, names), "pinfold db collections lists them"));
+          suggesting(
+              problem,
+              ClosestName.of(name, names),
+              "list collections with pinfold db collections"));
     }
     return database.collection(name);
   }
 
-  /// A problem with a next step that begins with the name that was probably meant.
+  /// Adds a hint to a problem, starting with the closest matching name if there is one.
   static Problem suggesting(Problem problem, @Nullable String closest, String otherwise) {
     return problem.with(
         NextStep.DETAIL,
         closest == null ? otherwise : "did you mean " + closest + "? " + otherwise);
   }
 
-  /// Where the command prints.
+  /// Returns the command's output.
   final Output output() {
     return common.output();
   }

@@ -5,16 +5,16 @@ import dev.pinfold.base.ProblemException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Parameters;
 
-/// A command on one document.
+/// Base class of commands that operate on one document.
 abstract class DocumentAction extends DatabaseAction {
 
   @Parameters(index = "0", paramLabel = "COLLECTION", description = "The collection.")
   String collection = "";
 
-  @Parameters(index = "1", paramLabel = "ID", description = "The document's id.")
+  @Parameters(index = "1", paramLabel = "ID", description = "The document ID.")
   String id = "";
 
-  /// The problem that the document, or that part of it, is not there.
+  /// Creates the error for a missing document or, if `path` is given, a missing path.
   final ProblemException notFound(@Nullable String path) {
     Problem problem =
         path == null
@@ -25,9 +25,9 @@ abstract class DocumentAction extends DatabaseAction {
             : Problem.of(
                     Problem.Kind.NOT_FOUND,
                     "path_not_found",
-                    "there is no "
+                    "path "
                         + path
-                        + " in document \""
+                        + " not found in document \""
                         + id
                         + "\" of collection "
                         + collection)

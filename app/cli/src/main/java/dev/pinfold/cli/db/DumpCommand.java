@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  pinfold db dump fruit",
       "  pinfold db dump | grep ':origin.country = '",
-      "Elements of arrays are named by their stable ids, as in tags[#0]."
+      "Array elements are identified by their stable IDs, as in tags[#0]."
     })
 final class DumpCommand extends DatabaseAction {
 
@@ -25,7 +25,7 @@ final class DumpCommand extends DatabaseAction {
       index = "0",
       arity = "0..1",
       paramLabel = "COLLECTION",
-      description = "The collection; all of them without it.")
+      description = "The collection (default: all collections).")
   @Nullable String collection;
 
   @Override

@@ -4,21 +4,21 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.value.Path;
 
-/// Where a new element goes.
+/// The insertion point of a new array element.
 ///
-/// @param array where the array stands in the document
-/// @param position it goes before that one, or to the end for -1
+/// @param array the path of the array
+/// @param position the index to insert before, or -1 to append
 record ElementPlace(Path array, int position) {
 
   private static final String APPENDED = "[-]";
   private static final int END = -1;
 
-  /// Whether a path ends in `[-]`, which names the place behind an array's last element.
+  /// Whether a path ends in `[-]`, which means appending to an array.
   static boolean isAppended(String path) {
     return path.endsWith(APPENDED);
   }
 
-  /// Reads `tags[-]` and `tags` as the end of an array, `tags[2]` as the place before that element.
+  /// Parses `tags[-]` or `tags` as an append, and `tags[2]` as an insert before index 2.
   ///
   /// @throws ProblemException `invalid_path`
   static ElementPlace parse(String text) {
@@ -35,7 +35,7 @@ record ElementPlace(Path array, int position) {
           Problem.of(
                   Problem.Kind.INVALID,
                   "invalid_path",
-                  "a new element goes before a position from 0, or to the end with [-]")
+                  "the insert position must be 0 or greater, or [-] to append")
               .with("path", text));
     }
     return new ElementPlace(path.parent(), position);

@@ -18,15 +18,15 @@ import picocli.CommandLine.Option;
 /// `pinfold db explain`.
 @Command(
     name = "explain",
-    description = "Prints how a query would be answered, and which locks it or a write would take.",
+    description = "Shows the plan and locks of a query, or the locks of a write.",
     footer = {
       "",
       "Examples:",
       "  pinfold db explain pins '{\"meta.kind\": \"bloom\"}'",
-      "  pinfold db explain pins --set p1:meta.size       locks of setting a part",
-      "  pinfold db explain pins --put p1                 locks of putting a document",
-      "  pinfold db explain pins --rm p1:meta             locks of removing a part",
-      "  pinfold db explain pins --rm p1                  locks of removing a document"
+      "  pinfold db explain pins --set p1:meta.size       locks to set a path",
+      "  pinfold db explain pins --put p1                 locks to put a document",
+      "  pinfold db explain pins --rm p1:meta             locks to remove a path",
+      "  pinfold db explain pins --rm p1                  locks to remove a document"
     })
 final class ExplainCommand extends DatabaseAction {
 
@@ -34,20 +34,20 @@ final class ExplainCommand extends DatabaseAction {
 
   @ArgGroup @Nullable Write write;
 
-  /// A write to be explained in the stead of the query.
+  /// A write to explain instead of a query.
   static final class Write {
     @Option(
         names = "--set",
         required = true,
         paramLabel = "ID:PATH",
-        description = "Explain setting that part.")
+        description = "Explain setting this path.")
     @Nullable String set;
 
     @Option(
         names = "--put",
         required = true,
         paramLabel = "ID",
-        description = "Explain putting that document.")
+        description = "Explain putting this document.")
     @Nullable String put;
 
     @Option(
@@ -55,12 +55,13 @@ final class ExplainCommand extends DatabaseAction {
         required = true,
         paramLabel = "ID[:PATH]",
         description =
-            "Explain removing that document or part; end an id that has a colon with one.")
+            "Explain removing this document or path. If the ID contains a colon, add a trailing"
+                + " colon.")
     @Nullable String remove;
 
-    /// Says what it touches.
+    /// Declares what the write accesses.
     ///
-    /// @return whether it could be understood
+    /// @return whether the option value was valid
     boolean describe(Access access, String collection) {
       String whole = put;
       if (whole != null) {
@@ -93,7 +94,7 @@ final class ExplainCommand extends DatabaseAction {
         output.line("locks of the same query inside a transaction:");
       }
     } else if (!given.describe(access, asked.collection)) {
-      throw common.usage("--set takes an id and a path, such as p1:meta.size");
+      throw common.usage("--set requires an ID and a path, such as p1:meta.size");
     }
     List<String> locks = access.explain();
     for (int i = 0; i < locks.size(); i++) {

@@ -3,7 +3,7 @@ package dev.pinfold.cli.db;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.documents.query.Explanation;
 
-/// Prints how a query is answered.
+/// Prints a query plan.
 final class ExplanationText {
 
   private ExplanationText() {}

@@ -24,27 +24,34 @@ import picocli.CommandLine.Parameters;
 /// `pinfold db export`.
 @Command(
     name = "export",
-    description = "Prints documents, one JSON text a line, as they were at one moment.",
+    description = "Exports a consistent snapshot of a collection as JSON lines.",
     footer = {
       "",
       "Examples:",
       "  pinfold db export pins > pins.ndjson",
       "  pinfold db export pins --out pins.ndjson.gz --no-id",
-      "Each line begins with the id as member _id, so that it can be imported again. A file",
-      "appears, or is replaced, when all of it is written."
+      "Each line starts with the document ID in the field _id, so the output can be"
+          + " imported again. The output file is created or replaced only when the export is"
+          + " complete."
     })
 final class ExportCommand extends DatabaseAction {
 
   @Parameters(index = "0", paramLabel = "COLLECTION", description = "The collection.")
   String collection = "";
 
-  @Option(names = "--filter", paramLabel = "FILTER", description = "Which documents, as in find.")
+  @Option(
+      names = "--filter",
+      paramLabel = "FILTER",
+      description = "The documents to export, in the filter syntax of find.")
   String filter = "{}";
 
-  @Option(names = "--no-id", description = "Leave the id out: the documents as they were put.")
+  @Option(names = "--no-id", description = "Omit the _id field.")
   boolean noId;
 
-  @Option(names = "--out", paramLabel = "FILE", description = "With .gz it is compressed.")
+  @Option(
+      names = "--out",
+      paramLabel = "FILE",
+      description = "The output file, compressed with gzip if its name ends in .gz.")
   @Nullable Path file;
 
   @Override

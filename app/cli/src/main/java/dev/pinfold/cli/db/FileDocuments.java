@@ -19,16 +19,16 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The documents of one file, whatever it is: JSON in lines, over several lines or in an array,
-/// what `mongoexport` writes, or a table.
+/// Reads documents from one file and detects its format: JSON lines, multi-line JSON, a JSON array,
+/// `mongoexport` output, or CSV/TSV.
 ///
-/// Used by one thread.
+/// Not thread-safe.
 final class FileDocuments implements Importer.Source {
 
-  /// The largest document of the database.
+  /// The database's maximum document size.
   private static final int DOCUMENT_BYTES_MAX = 16 << 20;
 
-  /// What is wrong with one document, not with the file.
+  /// Error codes that affect one document rather than the whole file.
   private static final Set<String> BROKEN = Set.of(JsonDocuments.TOO_LONG, JsonDocuments.CUT_OFF);
 
   private static final int LOOK_BYTES = 8 << 10;
@@ -43,8 +43,8 @@ final class FileDocuments implements Importer.Source {
 
   /// @param in the file
   /// @param charset its encoding, or null for UTF-8
-  /// @param skip leaves out what begins on so many lines
-  /// @param allText whether the cells of a table are all text
+  /// @param skip documents that start within this many leading lines are skipped
+  /// @param allText whether all CSV cells are imported as strings
   FileDocuments(Input in, @Nullable Charset charset, long skip, boolean allText) {
     this.in = new BufferedInputStream(charset == null ? in : PlainInput.recoded(in, charset));
     this.skip = skip;
@@ -69,7 +69,7 @@ final class FileDocuments implements Importer.Source {
     }
   }
 
-  /// Looks at the first lines: a table has separators, and no line that begins as JSON does.
+  /// Detects CSV/TSV from the first lines: there are separators, and no line starts like JSON.
   private boolean isTable() throws IOException {
     in.mark(LOOK_BYTES);
     String begin = new String(in.readNBytes(LOOK_BYTES), StandardCharsets.UTF_8);
@@ -88,7 +88,7 @@ final class FileDocuments implements Importer.Source {
 
   private static Importer.@Nullable Text document(@Nullable JsonDocuments from) throws IOException {
     if (from == null) {
-      throw new IllegalStateException("the form is not known yet");
+      throw new IllegalStateException("The file format has not been detected yet");
     }
     try {
       JsonDocuments.Document next = from.next();
@@ -100,7 +100,7 @@ final class FileDocuments implements Importer.Source {
       if (!BROKEN.contains(e.problem().code())) {
         throw e;
       }
-      // Too long, or cut off: the next call goes on behind it.
+      // The document is too long or truncated. The next call continues after it.
       return new Broken(from.documentLine(), e.problem());
     }
   }
@@ -142,13 +142,14 @@ final class FileDocuments implements Importer.Source {
             Problem.of(
                 Problem.Kind.INVALID,
                 "no_document",
-                "a document is an object like {\"name\": \"Ann\"}; here stands " + begin.strip()));
+                "a document must be a JSON object such as {\"name\": \"Ann\"}, but found "
+                    + begin.strip()));
       }
       return ExtendedJson.plain(bytes);
     }
   }
 
-  /// What could not be read as a document.
+  /// Input that could not be read as a document.
   private record Broken(long line, Problem problem) implements Importer.Text {
     @Override
     public byte[] bytes() {
@@ -163,12 +164,12 @@ final class FileDocuments implements Importer.Source {
               ? Problem.of(
                       Problem.Kind.LIMIT,
                       "document_too_large",
-                      "the document has more than the allowed " + DOCUMENT_BYTES_MAX + " bytes")
+                      "the document exceeds the limit of " + DOCUMENT_BYTES_MAX + " bytes")
                   .with("allowed", DOCUMENT_BYTES_MAX)
               : Problem.of(
                   Problem.Kind.INVALID,
                   "invalid_json",
-                  "the file ends inside of this document: a closing bracket is missing"));
+                  "the file ends inside this document: a closing bracket is missing"));
     }
   }
 }

@@ -14,7 +14,7 @@ import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/// The import of one file: where it ends early, says how far it came and how to go on.
+/// Imports one file. If the import stops early, reports its progress and how to resume.
 final class FileImport {
 
   private final Input in;
@@ -23,9 +23,9 @@ final class FileImport {
   private final Importer.Source documents;
   private long lines;
 
-  /// @param documents those of the file
-  /// @param skipped lines that are left out
-  /// @param report where documents go that cannot be put; null if they end the import
+  /// @param documents the documents of the file
+  /// @param skipped the number of leading lines to skip
+  /// @param report receives rejected documents, or null to abort at the first one
   FileImport(
       Input in,
       Importer.Source documents,
@@ -44,9 +44,9 @@ final class FileImport {
     return in.size();
   }
 
-  /// Puts every document, and closes the file.
+  /// Imports every document and closes the file.
   ///
-  /// @throws ProblemException `interrupted`, or what is wrong with the file or one of its lines
+  /// @throws ProblemException `interrupted`, or an error in the file or one of its lines
   Importer.Result run(Importer importer, Progress progress) throws IOException {
     try (in) {
       Importer.Result result =
@@ -93,7 +93,7 @@ final class FileImport {
     return Interruption.problem("interrupted after " + lines + " lines of " + in.name())
         .with("file", in.name())
         .with("lines", lines)
-        .with(NextStep.DETAIL, "go on from " + in.name() + " with --skip-lines " + lines);
+        .with(NextStep.DETAIL, "resume from " + in.name() + " with --skip-lines " + lines);
   }
 
   private Problem located(Problem problem) {
@@ -104,14 +104,14 @@ final class FileImport {
     if (!(problem.details().get("line") instanceof Long line)) {
       return located.with("lines_put", lines);
     }
-    // All documents before it are in.
+    // All documents before this line were imported.
     long begin = problem.details().get(Importer.DOCUMENT_LINE) instanceof Long at ? at : line;
     return located.with(
         NextStep.DETAIL,
-        (isEncoding(problem) ? "name the encoding, such as --encoding windows-1252; or " : "")
-            + "mend it and go on with --skip-lines "
+        (isEncoding(problem) ? "set the encoding, such as --encoding windows-1252; or " : "")
+            + "fix the document and resume with --skip-lines "
             + (begin - 1)
-            + ", or pass over such documents with --skip-bad REPORT");
+            + ", or skip invalid documents with --skip-bad REPORT");
   }
 
   private static boolean isEncoding(Problem problem) {

@@ -21,7 +21,7 @@ import picocli.CommandLine.Option;
 /// `pinfold db find`.
 @Command(
     name = "find",
-    description = "Prints the documents that satisfy a filter, one a line.",
+    description = "Prints the documents that match a filter, one per line.",
     footer = {
       "",
       "Examples:",
@@ -34,13 +34,16 @@ final class FindCommand extends DatabaseAction {
 
   @Mixin QueryOptions asked = new QueryOptions();
 
-  @Option(names = "--fields", paramLabel = "JSON", description = "Such as '{\"name\": 1}'.")
+  @Option(
+      names = "--fields",
+      paramLabel = "JSON",
+      description = "The fields to return, such as '{\"name\": 1}'.")
   @Nullable String fields;
 
-  @Option(names = "--count", description = "Print only how many there are.")
+  @Option(names = "--count", description = "Print only the number of matches.")
   boolean count;
 
-  @Option(names = "--explain", description = "Print how it is answered, and what that took.")
+  @Option(names = "--explain", description = "Print the query plan and execution statistics.")
   boolean explain;
 
   @Override

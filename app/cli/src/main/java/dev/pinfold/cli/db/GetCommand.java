@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 /// `pinfold db get`.
 @Command(
     name = "get",
-    description = "Prints a document, or a part of it.",
+    description = "Prints a document, or the value at a path.",
     footer = {
       "",
       "Examples:",
@@ -24,7 +24,7 @@ final class GetCommand extends DocumentAction {
       index = "2",
       arity = "0..1",
       paramLabel = "PATH",
-      description = "The part; the whole document without it.")
+      description = "The path to print (default: the whole document).")
   @Nullable String path;
 
   @Override

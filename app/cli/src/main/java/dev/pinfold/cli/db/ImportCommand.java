@@ -21,8 +21,7 @@ import picocli.CommandLine.Parameters;
 /// `pinfold db import`.
 @Command(
     name = "import",
-    description =
-        "Puts the documents of files in: JSON, what mongoexport writes, or tables (CSV, TSV).",
+    description = "Imports documents from JSON, mongoexport, CSV or TSV files.",
     footer = {
       "",
       "Examples:",
@@ -30,11 +29,13 @@ import picocli.CommandLine.Parameters;
       "  pinfold db import orders orders.csv --id number",
       "  pinfold db import pins pins.ndjson.gz --skip-bad refused.ndjson",
       "  mongoexport --collection=roles | pinfold db import roles -",
-      "JSON may have a document on a line, or over several, or all of them in an array. Files may be",
-      "packed with gzip, zstd, xz or zip. A document's id is its member _id, or what stands at --id,",
-      "or made up. One that cannot be put ends the import with its line; with --skip-bad it goes to",
-      "a report with the reason. An import that was interrupted has put what it says; --skip-lines",
-      "goes on from there."
+      "JSON input may have one document per line, multi-line documents, or one array. Files"
+          + " may be compressed with gzip, zstd, xz or zip. The document ID is taken from the"
+          + " field _id or from the path given with --id; otherwise it is generated.",
+      "",
+      "An invalid document stops the import and its line is reported. With --skip-bad, it"
+          + " is written to a report with the reason and the import continues. An interrupted"
+          + " import reports how many lines it has stored; resume with --skip-lines."
     })
 final class ImportCommand extends DatabaseAction {
 
@@ -45,34 +46,37 @@ final class ImportCommand extends DatabaseAction {
       index = "1..*",
       arity = "0..*",
       paramLabel = "FILE",
-      description = "One or several; - for standard input.")
+      description = "The files to import, or - for standard input (default).")
   List<String> files = List.of(Input.STANDARD);
 
   @Option(
       names = "--id",
       paramLabel = "PATH",
-      description = "Where in a document its id stands; _id is left out then.")
+      description =
+          "The path of the field to use as the document ID. The field _id is then dropped.")
   @Nullable String id;
 
   @Option(
       names = "--skip-bad",
       paramLabel = "FILE",
-      description = "Report bad documents and go on.")
+      description = "Write invalid documents to FILE and continue.")
   java.nio.file.@Nullable Path report;
 
   @Option(
       names = "--skip-lines",
       paramLabel = "N",
-      description = "Leave out the first N lines of the first file.")
+      description = "Skip the first N lines of the first file.")
   long skipLines;
 
   @Option(
       names = "--encoding",
       paramLabel = "NAME",
-      description = "Of files that are neither UTF-8 nor UTF-16, such as windows-1252.")
+      description = "The encoding of files that are not UTF-8 or UTF-16, such as windows-1252.")
   @Nullable Charset encoding;
 
-  @Option(names = "--all-text", description = "Take numbers in tables as text, too.")
+  @Option(
+      names = "--all-text",
+      description = "Import all CSV and TSV cells as strings, including numbers.")
   boolean allText;
 
   private @Nullable Input first;
@@ -91,7 +95,7 @@ final class ImportCommand extends DatabaseAction {
   @Override
   void prepare() {
     common.interruption().watch();
-    // A name that is wrong ends the import before it begins.
+    // Fail on a missing file before importing anything.
     names().forEach(Input::requireFile);
     first = common.open(names().getFirst());
   }
@@ -128,7 +132,7 @@ final class ImportCommand extends DatabaseAction {
     }
   }
 
-  /// @param replaced how many took the place of a document with the same id
+  /// @param replaced the number of documents that replaced one with the same ID
   private void tell(double seconds, long replaced) {
     Output output = output();
     if (output.isJson()) {
@@ -136,11 +140,11 @@ final class ImportCommand extends DatabaseAction {
     }
     output.note(
         String.format(
-            "%,d documents put in %.1f s (%,.0f/s)%s",
+            "%,d documents imported in %.1f s (%,.0f/s)%s",
             documents,
             seconds,
             documents / Math.max(1e-3, seconds),
-            (replaced == 0 ? "" : ", " + replaced + " of them in the place of one with the same id")
-                + (refused == 0 ? "" : ", " + refused + " refused")));
+            (replaced == 0 ? "" : ", " + replaced + " replaced a document with the same ID")
+                + (refused == 0 ? "" : ", " + refused + " rejected")));
   }
 }

@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
 /// `pinfold db index`: secondary indexes.
 @Command(
     name = "index",
-    description = "Makes, drops and lists indexes.",
+    description = "Creates, drops and lists indexes.",
     mixinStandardHelpOptions = true,
     versionProvider = Version.Provider.class,
     subcommands = {
@@ -47,50 +47,53 @@ final class IndexCommands implements Runnable {
 
   @Command(
       name = "create",
-      description = "Makes an index over one or several paths.",
+      description = "Creates an index on one or more paths.",
       footer = {
         "",
         "Examples:",
         "  pinfold db index create pins by-name name",
         "  pinfold db index create pins by-kind-and-size meta.kind meta.size",
-        "  pinfold db index create pins by-meta 'meta.*'  every member of meta",
+        "  pinfold db index create pins by-meta 'meta.*'  every field of meta",
         "  pinfold db index create pins by-end expire_at --sparse",
         "  pinfold db index create users by-mail mail --unique --sparse",
         "  pinfold db index create sessions end last_seen --ends-after 12h",
-        "Paths go through arrays: an index on tags has an entry for each tag.",
-        "A sparse index is smaller, and costs documents without its paths nothing. A query uses it",
-        "only where its filter makes sure that every path is there.",
-        "Documents end within seconds after their time while a program has the database open. Those",
-        "without a time that has a zone, such as 2027-01-31T18:00:00Z, stay."
+        "Paths traverse arrays: an index on tags has one entry per tag.",
+        "",
+        "A sparse index is smaller and adds no cost for documents that lack its paths. A"
+            + " query uses it only if the filter guarantees that all its paths exist.",
+        "",
+        "With a TTL index (--ends-after), documents are deleted within seconds of expiring,"
+            + " while a program has the database open. A document expires only if PATH holds a"
+            + " timestamp with a time zone, such as 2027-01-31T18:00:00Z."
       })
   static final class Create extends DatabaseAction {
     @Parameters(index = "0", paramLabel = "COLLECTION", description = "The collection.")
     String collection = "";
 
-    @Parameters(index = "1", paramLabel = "NAME", description = "The index's name.")
+    @Parameters(index = "1", paramLabel = "NAME", description = "The index name.")
     String name = "";
 
     @Parameters(
         index = "2..*",
         arity = "1..8",
         paramLabel = "PATH",
-        description = "What it is over, the most significant first.")
+        description = "The paths to index, most significant first.")
     List<String> paths = List.of();
 
-    @Option(
-        names = "--sparse",
-        description = "No entry for a document in which one of the paths reaches nothing.")
+    @Option(names = "--sparse", description = "Do not index documents that lack any of the paths.")
     boolean sparse;
 
     @Option(
         names = "--unique",
-        description = "Refuses a second document with the same values (duplicate_value).")
+        description = "Reject a second document with the same values (error duplicate_value).")
     boolean unique;
 
     @Option(
         names = "--ends-after",
         paramLabel = "DURATION",
-        description = "Documents end so long after the time at PATH; 0s: at that time.")
+        description =
+            "TTL: delete documents this long after the time at PATH; 0s deletes them at that"
+                + " time.")
     @Nullable String endsAfter;
 
     private @Nullable Duration lifetime() {
@@ -103,7 +106,7 @@ final class IndexCommands implements Runnable {
             Problem.of(
                 Problem.Kind.INVALID,
                 "invalid_duration",
-                "--ends-after takes a duration such as 30s, 12h or 7d, not " + endsAfter));
+                "--ends-after must be a duration such as 30s, 12h or 7d, not " + endsAfter));
       }
       return lifetime;
     }
@@ -112,7 +115,8 @@ final class IndexCommands implements Runnable {
     ExitCode run(Database database) {
       IndexRule rule = new IndexRule(unique, lifetime());
       if (!database.collections().contains(collection)) {
-        output().note("collection " + collection + " is new: the index is for what will be put");
+        output()
+            .note("collection " + collection + " is new: the index applies to future documents");
       }
       Collection documents = database.collection(collection);
       try (Progress progress = output().progress("documents", documents.count())) {
@@ -142,7 +146,7 @@ final class IndexCommands implements Runnable {
     @Parameters(index = "0", paramLabel = "COLLECTION", description = "The collection.")
     String collection = "";
 
-    @Parameters(index = "1", paramLabel = "NAME", description = "The index's name.")
+    @Parameters(index = "1", paramLabel = "NAME", description = "The index name.")
     String name = "";
 
     @Override
@@ -161,7 +165,7 @@ final class IndexCommands implements Runnable {
             suggesting(
                 problem,
                 ClosestName.of(name, names),
-                "pinfold db index ls " + collection + " lists them"));
+                "list indexes with pinfold db index ls " + collection));
       }
       if (output().isJson()) {
         output().json(result("dropped", collection, name));
@@ -209,7 +213,7 @@ final class IndexCommands implements Runnable {
                       + String.join(", ", paths)
                       + (index.sparse() ? "  sparse" : "")
                       + (rule.unique() ? "  unique" : "")
-                      + (after != null ? "  documents end after " + after : ""));
+                      + (after != null ? "  TTL " + after : ""));
         }
       }
       return ExitCode.DONE;

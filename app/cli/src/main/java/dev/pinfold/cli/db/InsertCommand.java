@@ -8,13 +8,14 @@ import picocli.CommandLine.Parameters;
 /// `pinfold db insert`.
 @Command(
     name = "insert",
-    description = "Puts a new element into an array: before a position, or at its end.",
+    description = "Inserts an element into an array, or appends it.",
     footer = {
       "",
       "Examples:",
-      "  pinfold db insert fruit apple 'sizes[-]' 7     at the end; so does plain sizes",
-      "  pinfold db insert fruit apple 'sizes[0]' 1     before the first",
-      "Prints the new element's id, which it keeps when others come and go."
+      "  pinfold db insert fruit apple 'sizes[-]' 7     append (same as plain sizes)",
+      "  pinfold db insert fruit apple 'sizes[0]' 1     insert at the start",
+      "Prints the stable ID of the new element, which does not change when other elements"
+          + " are added or removed."
     })
 final class InsertCommand extends WriteAction {
 
@@ -25,7 +26,7 @@ final class InsertCommand extends WriteAction {
       index = "3",
       arity = "0..1",
       paramLabel = "JSON",
-      description = "The element; - for standard input.")
+      description = "The element, or - for standard input.")
   @Nullable String text;
 
   @Override

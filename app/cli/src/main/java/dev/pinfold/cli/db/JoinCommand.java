@@ -22,8 +22,7 @@ import picocli.CommandLine.Parameters;
 /// `pinfold db join`.
 @Command(
     name = "join",
-    description =
-        "Prints pairs of documents of two collections with equal values, one pair a line.",
+    description = "Joins two collections on equal values and prints one pair per line.",
     footer = {
       "",
       "Examples:",
@@ -33,41 +32,47 @@ import picocli.CommandLine.Parameters;
     })
 final class JoinCommand extends DatabaseAction {
 
-  @Parameters(index = "0", paramLabel = "LEFT", description = "A collection.")
+  @Parameters(index = "0", paramLabel = "LEFT", description = "The left collection.")
   String left = "";
 
-  @Parameters(index = "1", paramLabel = "RIGHT", description = "Another, or the same.")
+  @Parameters(
+      index = "1",
+      paramLabel = "RIGHT",
+      description = "The right collection, which may be the same as LEFT.")
   String right = "";
 
   @Option(
       names = "--on",
       required = true,
       paramLabel = "PATH=PATH",
-      description = "What is equal: a path of the left, and one of the right; _id is the id.")
+      description =
+          "The join condition: a left path and a right path. Use _id for the document ID.")
   String on = "";
 
   @Option(
       names = "--where-left",
       paramLabel = "FILTER",
-      description = "Which of the left to look at.")
+      description = "A filter for the left collection.")
   String whereLeft = "{}";
 
   @Option(
       names = "--where-right",
       paramLabel = "FILTER",
-      description = "Which of the right to look at.")
+      description = "A filter for the right collection.")
   String whereRight = "{}";
 
-  @Option(names = "--left-join", description = "Give left documents without a partner too.")
+  @Option(
+      names = "--left-join",
+      description = "Also print left documents that have no match (left outer join).")
   boolean outer;
 
-  @Option(names = "--method", description = "One of ${COMPLETION-CANDIDATES}.")
+  @Option(names = "--method", description = "The join method: ${COMPLETION-CANDIDATES}.")
   JoinQuery.Method method = JoinQuery.Method.CHEAPEST;
 
-  @Option(names = "--limit", paramLabel = "N", description = "Print at most N.")
+  @Option(names = "--limit", paramLabel = "N", description = "Print at most N pairs.")
   int limit;
 
-  @Option(names = "--explain", description = "Print how it is answered, and what that took.")
+  @Option(names = "--explain", description = "Print the join plan and execution statistics.")
   boolean explain;
 
   @Override
@@ -98,7 +103,7 @@ final class JoinCommand extends DatabaseAction {
   private JoinQuery query() {
     int equals = on.indexOf('=');
     if (equals < 0) {
-      throw common.usage("--on takes two paths, such as customer=_id");
+      throw common.usage("--on requires two paths, such as customer=_id");
     }
     return new JoinQuery(
         FilterParser.parse(ExtendedJson.inFilter(whereLeft)),

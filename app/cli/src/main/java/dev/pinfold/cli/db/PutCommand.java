@@ -9,12 +9,12 @@ import picocli.CommandLine.Parameters;
 /// `pinfold db put`.
 @Command(
     name = "put",
-    description = "Puts a document, in the stead of one of its id if there is one.",
+    description = "Creates or replaces a document.",
     footer = {
       "",
       "Examples:",
       "  pinfold db put fruit apple '{\"colour\": \"red\"}'",
-      "  pinfold db put fruit apple '{\"colour\": \"red\"}' --new     only if there is none",
+      "  pinfold db put fruit apple '{\"colour\": \"red\"}' --new     fail if it exists",
       "  curl … | pinfold db put fruit pear -"
     })
 final class PutCommand extends WriteAction {
@@ -23,13 +23,13 @@ final class PutCommand extends WriteAction {
       index = "2",
       arity = "0..1",
       paramLabel = "JSON",
-      description = "The document; - for standard input.")
+      description = "The document, or - for standard input.")
   @Nullable String text;
 
-  @Option(names = PutCommand.NEW, description = "Refuse to replace a document.")
+  @Option(names = PutCommand.NEW, description = "Fail if the document already exists.")
   boolean isNew;
 
-  /// The option that a line of a batch may have, too.
+  /// The only option that is also allowed on a batch line.
   static final String NEW = "--new";
 
   @Override

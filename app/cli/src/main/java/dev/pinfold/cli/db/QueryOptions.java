@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// A query of one collection: a mixin.
+/// Mixin with the arguments of a query on one collection.
 final class QueryOptions {
 
   @Parameters(index = "0", paramLabel = "COLLECTION", description = "The collection.")
@@ -19,16 +19,22 @@ final class QueryOptions {
       arity = "0..1",
       paramLabel = "FILTER",
       defaultValue = "{}",
-      description = "MongoDB's query syntax, with $prefix and $contains for strings.")
+      description = "A filter in MongoDB query syntax, plus $prefix and $contains for strings.")
   String filter = "{}";
 
-  @Option(names = "--sort", paramLabel = "JSON", description = "Such as '{\"size\": -1}'.")
+  @Option(
+      names = "--sort",
+      paramLabel = "JSON",
+      description = "The sort order, such as '{\"size\": -1}'.")
   @Nullable String sort;
 
-  @Option(names = "--limit", paramLabel = "N", description = "Print at most N.")
+  @Option(names = "--limit", paramLabel = "N", description = "Print at most N documents.")
   int limit;
 
-  @Option(names = "--page", paramLabel = "TOKEN", description = "Go on behind an earlier page.")
+  @Option(
+      names = "--page",
+      paramLabel = "TOKEN",
+      description = "Continue from the page token of an earlier query.")
   @Nullable String page;
 
   Query query() {

@@ -14,13 +14,15 @@ import picocli.CommandLine.Command;
 /// `pinfold db recover`.
 @Command(
     name = "recover",
-    description = "Makes a database open again whose log is damaged, without what is lost.",
+    description =
+        "Recovers a database with a corrupt write-ahead log, discarding the lost commits.",
     footer = {
       "",
       "Example:",
       "  pinfold db recover --db /var/lib/pinfold/pins",
-      "All commits before the damage are kept, none behind it. The damaged files stay in the",
-      "directory, with .damaged behind their names: delete them when nobody needs them."
+      "Commits before the corruption are kept, and all later commits are discarded. The"
+          + " corrupt files stay in the directory with the suffix .damaged. Delete them when you"
+          + " no longer need them."
     })
 final class RecoverCommand extends DatabaseAction {
 
@@ -45,12 +47,12 @@ final class RecoverCommand extends DatabaseAction {
       return ExitCode.DONE;
     }
     if (damage == null) {
-      output.line("nothing of the log is lost");
+      output.line("the log is intact");
     } else {
-      output.line("what was wrong: " + damage.message());
+      output.line("damage: " + damage.message());
       kept.forEach(file -> output.line("kept: " + file));
     }
-    output.line("the database opens, with the commits up to " + database.sequence());
+    output.line("the database can be opened and contains the commits up to " + database.sequence());
     return ExitCode.DONE;
   }
 }

@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
 /// `pinfold db rm`.
 @Command(
     name = "rm",
-    description = "Removes a document, or a part of it.",
+    description = "Removes a document, or the value at a path.",
     footer = {
       "",
       "Examples:",
@@ -24,7 +24,7 @@ final class RemoveCommand extends WriteAction {
       index = "2",
       arity = "0..1",
       paramLabel = "PATH",
-      description = "The part; the whole document without it.")
+      description = "The path to remove (default: the whole document).")
   @Nullable String path;
 
   @Override

@@ -15,13 +15,13 @@ import picocli.CommandLine.Parameters;
 /// `pinfold db schema`.
 @Command(
     name = "schema",
-    description = "Prints every path that a collection's documents have, its types and counts.",
+    description = "Shows the inferred schema of a collection: paths, types and counts.",
     footer = {
       "",
       "Example:",
       "  pinfold db schema pins",
-      "A path is a union if its values have several types, a map if its members are not counted",
-      "one by one, as they are too many."
+      "A path is marked \"union\" if its values have several types, and \"map\" if it has too"
+          + " many distinct fields to track individually."
     })
 final class SchemaCommand extends DatabaseAction {
 

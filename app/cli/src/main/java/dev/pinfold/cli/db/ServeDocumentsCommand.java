@@ -18,13 +18,13 @@ import picocli.CommandLine.Option;
 /// `pinfold db serve`.
 @Command(
     name = "serve",
-    description = "Lets MongoDB's drivers and mongosh use the database.",
+    description = "Serves the database over the MongoDB wire protocol.",
     footer = {
       "",
       "Examples:",
       "  pinfold db serve",
       "  mongosh mongodb://127.0.0.1:27017",
-      "Beyond this machine it listens only with a certificate and a password."
+      "Listening on a non-loopback address requires a certificate and a password."
     })
 final class ServeDocumentsCommand extends DatabaseAction {
   private static final Duration LOOK = Duration.ofSeconds(1);
@@ -33,19 +33,25 @@ final class ServeDocumentsCommand extends DatabaseAction {
   @Option(
       names = "--listen",
       paramLabel = "HOST:PORT",
-      description = "Where (default 127.0.0.1:27017).")
+      description = "The listen address (default: 127.0.0.1:27017).")
   String listen = "127.0.0.1:27017";
 
   @Option(
       names = "--password-file",
       paramLabel = "FILE",
-      description = "Has the password of the user root.")
+      description = "A file that contains the password of the user root.")
   @Nullable Path passwordFile;
 
-  @Option(names = "--certificate-file", paramLabel = "FILE", description = "For TLS, as PEM.")
+  @Option(
+      names = "--certificate-file",
+      paramLabel = "FILE",
+      description = "The TLS certificate, in PEM format.")
   @Nullable Path certificateFile;
 
-  @Option(names = "--key-file", paramLabel = "FILE", description = "Its key, as PEM.")
+  @Option(
+      names = "--key-file",
+      paramLabel = "FILE",
+      description = "The TLS private key, in PEM format.")
   @Nullable Path keyFile;
 
   @Override
@@ -56,13 +62,13 @@ final class ServeDocumentsCommand extends DatabaseAction {
   private MongoServer.Options options() {
     ListenAddress address = ListenAddress.parse(listen);
     if (address == null) {
-      throw common.usage("--listen takes HOST:PORT");
+      throw common.usage("--listen must be HOST:PORT");
     }
     if ((certificateFile == null) != (keyFile == null)) {
-      throw common.usage("--certificate-file and --key-file go together");
+      throw common.usage("--certificate-file and --key-file must be used together");
     }
     if (passwordFile != null && passwordFile.toString().isEmpty()) {
-      throw common.usage("--password-file names no file");
+      throw common.usage("--password-file must not be empty");
     }
     return MongoServer.Options.at(address.socketAddress())
         .secured(
@@ -78,7 +84,7 @@ final class ServeDocumentsCommand extends DatabaseAction {
           .thing(
               Json.object("ready", true, "mongodb", server.uri()),
               server.uri(),
-              "The documents of " + directory() + " are at " + server.uri());
+              "Serving " + directory() + " at " + server.uri());
       output().flush();
       while (!common.interruption().await(LOOK)) {
         Problem failure = database.failure();

@@ -10,25 +10,25 @@ import picocli.CommandLine.Parameters;
 /// `pinfold db set`.
 @Command(
     name = "set",
-    description = "Sets a part of a document; objects that are missing on the way are made.",
+    description = "Sets the value at a path, creating missing parent objects.",
     footer = {
       "",
       "Examples:",
       "  pinfold db set fruit apple colour '\"green\"'",
       "  pinfold db set fruit apple origin.country '\"DE\"'",
-      "  pinfold db set fruit apple 'sizes[0]' 4     the first element, which is there",
-      "  pinfold db set fruit apple 'sizes[-]' 7     a new last element"
+      "  pinfold db set fruit apple 'sizes[0]' 4     replace the first element",
+      "  pinfold db set fruit apple 'sizes[-]' 7     append an element"
     })
 final class SetCommand extends WriteAction {
 
-  @Parameters(index = "2", paramLabel = "PATH", description = "The part.")
+  @Parameters(index = "2", paramLabel = "PATH", description = "The path to set.")
   String path = "";
 
   @Parameters(
       index = "3",
       arity = "0..1",
       paramLabel = "JSON",
-      description = "Its value; - for standard input.")
+      description = "The value, or - for standard input.")
   @Nullable String text;
 
   @Override

@@ -11,25 +11,26 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A command that writes one document: alone, in a transaction of its own, or as a line of a batch.
+/// Base class of commands that write one document, either in their own transaction or as a line of
+/// a batch.
 abstract class WriteAction extends DocumentAction {
 
   private byte[] value = {};
 
-  /// What was written.
+  /// The result of a write.
   ///
-  /// @param result for programs
-  /// @param line the result for people, or empty
-  /// @param note what else people are told, or empty
+  /// @param result the JSON form
+  /// @param line the text for standard output, or empty
+  /// @param note the text for standard error, or empty
   record Written(Map<String, Object> result, String line, String note) {}
 
-  /// Writes. May be called several times, if the transaction begins again.
+  /// Performs the write. Called again if the transaction is retried.
   abstract Written apply(DatabaseTransaction transaction);
 
-  /// The value as it was given, or null.
+  /// Returns the value argument, or null if it was omitted.
   abstract @Nullable String given();
 
-  /// Whether the value is to come from standard input.
+  /// Whether the value is read from standard input.
   boolean isValuePiped() {
     String text = given();
     return text == null || text.equals(Input.STANDARD);
@@ -68,7 +69,7 @@ abstract class WriteAction extends DocumentAction {
     return ExitCode.DONE;
   }
 
-  /// Puts the value into an array.
+  /// Inserts the value into an array.
   final Written insert(DatabaseTransaction transaction, ElementPlace place) {
     int element =
         transaction.insertElement(collection, id, place.array(), place.position(), value());
@@ -78,7 +79,7 @@ abstract class WriteAction extends DocumentAction {
     return new Written(result, "#" + element, "");
   }
 
-  /// What programs are told of every write.
+  /// Returns the JSON fields common to all write results.
   final Map<String, Object> result(String what) {
     return Json.object("result", what, "collection", collection, "id", id);
   }

@@ -1,6 +1,6 @@
 /// `pinfold db`: the commands that work on the documents of a database directory.
 ///
-/// This package does not know pins, owners or nodes.
+/// This package is independent of pins and owners.
 @NullMarked
 package dev.pinfold.cli.db;
 

@@ -28,17 +28,18 @@ import picocli.CommandLine.Option;
 @Command(
     name = "check",
     description = {
-      "Goes through all pins and compares what is derived from them: lists, counts, sums.",
-      "Servers may go on meanwhile. Counts are compared only if nothing is changed while it runs."
+      "Verifies the lists, counts and sums against a full scan of the pins.",
+      "Servers can keep running. Counts are compared only if nothing changes during the" + " check."
     },
     footer = {
       "",
       "Examples:",
-      "  pinfold cql check                       tells what is wrong, a line each",
-      "  pinfold cql check --repair --rate 2000  mends it, gently",
-      "  pinfold cql check --from-part 317       goes on where another ended",
-      "  pinfold cql check --repair              before a server starts on a backup",
-      "Its exit code is 0 if nothing is wrong, or all was mended."
+      "  pinfold cql check                       print one line per problem",
+      "  pinfold cql check --repair --rate 2000  repair, at a limited rate",
+      "  pinfold cql check --from-part 317       resume an interrupted check",
+      "  pinfold cql check --repair              run this after restoring a backup",
+      "Exits with 0 if there are no problems or all were repaired. After a restore, run it"
+          + " before you start a server."
     })
 final class CqlCheckCommand implements Callable<Integer> {
 
@@ -47,21 +48,21 @@ final class CqlCheckCommand implements Callable<Integer> {
   @Mixin CommonOptions common = new CommonOptions();
   @Mixin NodeOptions node = new NodeOptions();
 
-  @Option(names = "--repair", description = "Mends what can be mended.")
+  @Option(names = "--repair", description = "Repair the problems that can be repaired.")
   boolean repair;
 
   @Option(
       names = "--rate",
       paramLabel = "PINS",
       defaultValue = "20000",
-      description = "How many pins are looked at in a second, at most (default: 20000).")
+      description = "Maximum pins to check per second (default: 20000).")
   int rate;
 
   @Option(
       names = "--from-part",
       paramLabel = "N",
       defaultValue = "0",
-      description = "The part to begin with; there are " + Check.PARTS + " (default: 0).")
+      description = "The first part to check, out of " + Check.PARTS + " (default: 0).")
   int firstPart;
 
   private long wrong;
@@ -94,7 +95,7 @@ final class CqlCheckCommand implements Callable<Integer> {
   private static void require(String option, int value, int min, int max) {
     if (value < min || value > max) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.INVALID, "usage", option + " is out of bounds")
+          Problem.of(Problem.Kind.INVALID, "usage", option + " is out of range")
               .with("found", value)
               .with("allowed", "from " + min + " to " + max));
     }
@@ -128,20 +129,19 @@ final class CqlCheckCommand implements Callable<Integer> {
       print(report, output);
     } catch (ProblemException e) {
       if (next[0] < Check.PARTS) {
-        output.note("to go on from here: pinfold cql check --from-part " + next[0]);
+        output.note("resume with: pinfold cql check --from-part " + next[0]);
       }
       throw e;
     }
     return wrong == 0 ? ExitCode.DONE : ExitCode.NOT_FOUND;
   }
 
-  /// Servers that were killed, or were writing when a backup was taken, have left changes half
-  /// done.
+  /// Waits for incomplete changes left by servers that were killed or were writing during a backup.
   private static void settle(CqlPinStore store, Output output) {
     try {
       store.awaitSettled();
     } catch (ProblemException e) {
-      output.note("some changes are still under way: " + e.problem().message());
+      output.note("some changes are still in flight: " + e.problem().message());
     }
   }
 
@@ -159,7 +159,7 @@ final class CqlCheckCommand implements Callable<Integer> {
             + (finding.cid() == null ? "-" : finding.cid())
             + "  "
             + finding.details()
-            + (finding.mended() ? "  (mended)" : ""));
+            + (finding.mended() ? "  (repaired)" : ""));
   }
 
   private static void print(Check.Report report, Output output) {
@@ -172,7 +172,7 @@ final class CqlCheckCommand implements Callable<Integer> {
             "%,d pins, %,d requests: %,d findings",
             report.pins(), report.requests(), report.findings()));
     if (!report.counted()) {
-      output.note("counts were not compared: something was changed meanwhile");
+      output.note("counts were not compared because the data changed during the check");
     }
   }
 }

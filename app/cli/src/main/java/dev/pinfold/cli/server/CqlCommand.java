@@ -36,7 +36,7 @@ public final class CqlCommand {
 
   private CqlCommand() {}
 
-  /// The group, for the arguments behind its name.
+  /// Builds the group from the arguments after its name.
   public static CommandLine commandLine(List<String> arguments) {
     Subcommands commands =
         new Subcommands()
@@ -48,7 +48,7 @@ public final class CqlCommand {
         NAME,
         commands,
         arguments,
-        "Makes the keyspace and the tables of a store on ScyllaDB or Cassandra, and checks them.",
+        "Creates and checks the keyspace on ScyllaDB or Cassandra.",
         "",
         "Examples:",
         "  pinfold cql plan --cql-hosts 10.0.0.1,10.0.0.2 --replication dc1=3",
@@ -57,23 +57,24 @@ public final class CqlCommand {
         "  pinfold cql check --repair");
   }
 
-  /// How the keyspace is to be: a mixin.
+  /// Mixin with the desired keyspace settings.
   static final class WantedOptions {
     @Option(
         names = "--replication",
         paramLabel = "DC=N,...",
-        description = "How many replicas each data centre has (default: cql.replication).")
+        description = "The replication factor per data centre (default: cql.replication).")
     @Nullable String replication;
 
     @Option(
         names = "--development",
-        description = "One replica will do, to try things out (default: cql.development).")
+        description = "Allow a single replica, for development only (default: cql.development).")
     boolean development;
 
     @Option(
         names = "--all-nodes-stopped",
         description =
-            "Conditional writes may be agreed on among others than before: no Pinfold runs.")
+            "Confirm that all Pinfold servers are stopped. This allows changing the serial"
+                + " consistency level.")
     boolean allNodesStopped;
 
     Wanted wanted(CqlStoreConfig config) {
@@ -102,13 +103,14 @@ public final class CqlCommand {
       output.line("");
     }
     if (plan.steps().isEmpty()) {
-      output.note("the keyspace " + plan.keyspace() + " is as it should be");
+      output.note("the keyspace " + plan.keyspace() + " is up to date");
     }
   }
 
   @Command(
       name = "plan",
-      description = "Prints the statements that \"apply\" would execute. Changes nothing.",
+      description =
+          "Prints the statements that \"apply\" would execute, without changing anything.",
       footer = {"", "Example:", "  pinfold cql plan --replication dc1=3,dc2=3"})
   static final class Plan implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
@@ -127,15 +129,17 @@ public final class CqlCommand {
   @Command(
       name = "apply",
       description = {
-        "Makes the keyspace and its tables, or brings them up to this version.",
-        "May be run again, and by several at once; one that was ended is finished by the next."
+        "Creates the keyspace and its tables, or upgrades them to this version.",
+        "It is safe to run repeatedly or concurrently. The next run completes an interrupted"
+            + " one."
       },
       footer = {
         "",
         "Examples:",
         "  pinfold cql apply --replication dc1=3",
         "  pinfold cql apply --development",
-        "Replicas of a keyspace that is there change by one at a time: repair it in between."
+        "Change the replication factor of an existing keyspace by one at a time, and run a"
+            + " repair after each step."
       })
   static final class Apply implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
@@ -153,7 +157,7 @@ public final class CqlCommand {
       }
       for (SchemaPlan.Step step : done.steps()) {
         if (!step.advice().isEmpty()) {
-          output.line("now, " + step.advice());
+          output.line("next: " + step.advice());
         }
       }
       output.note("the keyspace " + done.keyspace() + " is ready");
@@ -164,9 +168,8 @@ public final class CqlCommand {
   @Command(
       name = "status",
       description = {
-        "Prints how the keyspace is: version, replicas, agreement, sizes; and what is to be done"
-            + " about",
-        "it: rights, settings, nodes that are down, repairs."
+        "Shows the schema version, replication, schema agreement and table sizes.",
+        "Also reports problems with permissions, settings, unavailable nodes and repairs."
       },
       footer = {"", "Example:", "  pinfold cql status --json | jq .version"})
   static final class Status implements Callable<Integer> {
@@ -197,15 +200,15 @@ public final class CqlCommand {
     }
 
     private static void print(SchemaStatus status, Output output) {
-      line(output, "keyspace", status.keyspace() + (status.exists() ? "" : " (not there)"));
+      line(output, "keyspace", status.keyspace() + (status.exists() ? "" : " (does not exist)"));
       line(output, "database", status.engine());
       line(output, "nodes", text(status.nodes()));
       line(output, "replicas", text(status.replicas()));
       line(output, "schema", status.version() + " of " + status.known());
-      line(output, "agreement", status.agreed() ? "all nodes" : "the nodes differ");
-      line(output, "conditional", status.scope() == null ? "not noted" : status.scope());
+      line(output, "agreement", status.agreed() ? "all nodes" : "schema mismatch");
+      line(output, "serial consistency", status.scope() == null ? "not recorded" : status.scope());
       for (SchemaStatus.TableSize table : status.tables()) {
-        // Cassandra tells whole mebibytes.
+        // Cassandra reports sizes in whole mebibytes.
         line(
             output,
             table.table(),

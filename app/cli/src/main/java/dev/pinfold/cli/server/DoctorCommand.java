@@ -17,7 +17,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "doctor",
     description =
-        "Checks configuration, ports, disk, clock and IPFS daemon, and says what to do about them.",
+        "Diagnoses problems with a server's setup. Checks the configuration, ports, disk,"
+            + " clock and IPFS daemon, and suggests fixes.",
     footer = {
       "",
       "Examples:",
@@ -32,13 +33,13 @@ public final class DoctorCommand implements Callable<Integer> {
 
   @Option(
       names = "--print-config",
-      description = "Print a configuration file with every key, its default and its meaning.")
+      description = "Print a configuration file with every key, its default and its description.")
   boolean printConfig;
 
   @Option(
       names = "--effective",
       description =
-          "Print every key with the value that counts, and who says so: file, environment, command"
+          "Print the effective value of every key and its source: file, environment or command"
               + " line.")
   boolean effective;
 

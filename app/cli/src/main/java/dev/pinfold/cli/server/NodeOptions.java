@@ -7,8 +7,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// How a server is configured: a mixin. What stands on the command line counts most, then the
-/// environment, then the file.
+/// Mixin with the server configuration options. The command line overrides the environment, which
+/// overrides the file.
 public final class NodeOptions {
 
   @Option(
@@ -21,31 +21,31 @@ public final class NodeOptions {
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      description = "Where everything is kept (default: ./pinfold-data).")
+      description = "The data directory (default: ./pinfold-data).")
   @Nullable Path data;
 
   @Option(
       names = "--cluster-listen",
       paramLabel = "HOST:PORT",
-      description = "Where the IPFS Cluster API listens (default: 127.0.0.1:9094).")
+      description = "The listen address of the IPFS Cluster API (default: 127.0.0.1:9094).")
   @Nullable String clusterListen;
 
   @Option(
       names = "--pinning-listen",
       paramLabel = "HOST:PORT",
-      description = "Where the Pinning Service API listens (default: 127.0.0.1:9097).")
+      description = "The listen address of the Pinning Service API (default: 127.0.0.1:9097).")
   @Nullable String pinningListen;
 
   @Option(
       names = "--admin-listen",
       paramLabel = "HOST:PORT",
-      description = "Where Pinfold's own API listens (default: 127.0.0.1:9096).")
+      description = "The listen address of the admin API (default: 127.0.0.1:9096).")
   @Nullable String adminListen;
 
   @Option(
       names = "--store",
       paramLabel = "KIND",
-      description = "Where pins are kept: embedded, replicated or cql (default: embedded).")
+      description = "The pin store: embedded, replicated or cql (default: embedded).")
   @Nullable String store;
 
   @Option(
@@ -57,39 +57,40 @@ public final class NodeOptions {
   @Option(
       names = "--member",
       paramLabel = "NAME",
-      description = "Which of them this is (default: the one at an address of this machine).")
+      description = "This server's member name (default: the member whose address is local).")
   @Nullable String member;
 
   @Option(
       names = "--member-tls",
       paramLabel = "DIR",
-      description = "Its certificate, as \"pinfold cluster certify\" makes it.")
+      description =
+          "The directory with this member's certificate, from \"pinfold cluster certify\".")
   @Nullable String memberTls;
 
   @Option(
       names = "--cql-hosts",
       paramLabel = "HOST,...",
-      description = "Some nodes of ScyllaDB or Cassandra (default: 127.0.0.1).")
+      description = "ScyllaDB or Cassandra contact points (default: 127.0.0.1).")
   @Nullable String cqlHosts;
 
   @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
-      description = "Any other key, such as replication.min=2; may be given several times.")
+      description = "Set any configuration key, such as replication.min=2. May be repeated.")
   Map<String, String> others = Map.of();
 
-  /// The configuration.
+  /// Reads the configuration.
   public NodeConfig read() {
     return NodeConfig.read(file(), overrides());
   }
 
-  /// Its file; null for none.
+  /// Returns the configuration file, or null if none was given.
   public @Nullable Path file() {
     Path file = config;
     return file == null || file.toString().isEmpty() ? null : file;
   }
 
-  /// What the command line says, by key.
+  /// Returns the settings from the command line, by key.
   public Map<String, String> overrides() {
     Map<String, String> overrides = new LinkedHashMap<>(others);
     put("data", data == null ? null : data.toString(), overrides);

@@ -19,13 +19,14 @@ import picocli.CommandLine.Option;
 @Command(
     name = "plan",
     description = {
-      "Prints what a store of pins on ScyllaDB or Cassandra takes: disk, nodes, writes, the size of",
-      "partitions, and what is beyond a bound. Reckons with bytes that were measured; asks no",
-      "cluster. Ends with 3 if a bound breaks."
+      "Estimates the capacity needed for a CQL store or for shards.",
+      "Prints disk space, node count, write load and partition sizes, and any exceeded limits.",
+      "The estimate uses measured row sizes and does not contact a cluster.",
+      "Exits with 3 if a hard limit is exceeded."
     },
     footer = {
       "",
-      "Numbers are like 1000, 1e12, 10k, 1T; bytes like 8TB.",
+      "Write numbers as 1000, 1e12, 10k or 1T, and sizes as 8TB.",
       "",
       "Examples:",
       "  pinfold plan --pins 100M --peers 50 --owners 10k",
@@ -43,37 +44,38 @@ public final class PlanCommand implements Callable<Integer> {
 
   @Mixin CommonOptions common = new CommonOptions();
 
-  @Option(names = "--pins", paramLabel = "N", description = "CIDs.")
+  @Option(names = "--pins", paramLabel = "N", description = "The number of pinned CIDs.")
   String pins = "";
 
-  @Option(names = "--peers", paramLabel = "N", description = "IPFS peers.")
+  @Option(names = "--peers", paramLabel = "N", description = "The number of IPFS peers.")
   String peers = "";
 
   @Option(
       names = "--replication",
       paramLabel = "N",
       defaultValue = "3",
-      description = "Replicas of each row in a data centre (default: ${DEFAULT-VALUE}).")
+      description = "The database replication factor per data centre (default: ${DEFAULT-VALUE}).")
   String replication = "";
 
   @Option(
       names = "--data-centres",
       paramLabel = "N",
       defaultValue = "1",
-      description = "That have replicas (default: ${DEFAULT-VALUE}).")
+      description = "The number of data centres with replicas (default: ${DEFAULT-VALUE}).")
   String dataCentres = "";
 
   @Option(
       names = "--copies",
       paramLabel = "N",
-      description = "On how many peers a pin is (default: 3, or all peers if fewer).")
+      description =
+          "The number of IPFS peers per pin (default: 3, or all peers if there are fewer).")
   @Nullable String copies;
 
   @Option(
       names = "--requests-per-pin",
       paramLabel = "N",
       defaultValue = "1",
-      description = "Requests on a CID, in the mean (default: ${DEFAULT-VALUE}).")
+      description = "The mean number of requests per CID (default: ${DEFAULT-VALUE}).")
   String requestsPerPin = "";
 
   @Option(
@@ -81,79 +83,91 @@ public final class PlanCommand implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "100",
       description =
-          "Requests on the CID that has most, made within three days (default: ${DEFAULT-VALUE}).")
+          "The number of requests for the most requested CID within three days (default:"
+              + " ${DEFAULT-VALUE}).")
   String busiestPin = "";
 
   @Option(
       names = "--owners",
       paramLabel = "N",
-      description = "Who have requests (default: 1000, or as many as requests).")
+      description =
+          "The number of owners with requests (default: 1000, or the number of requests if that"
+              + " is lower).")
   @Nullable String owners;
 
   @Option(
       names = "--largest-owner",
       paramLabel = "N",
-      description = "Requests of the largest owner (default: a tenth of all, or an even share).")
+      description =
+          "The number of requests of the largest owner (default: a tenth of all requests, or an"
+              + " even share if that is larger).")
   @Nullable String largestOwner;
 
   @Option(
       names = "--name-bytes",
       paramLabel = "N",
-      description = "Of a request's name (default: as measured).")
+      description = "The mean length of a pin name in bytes (default: as in the measured sample).")
   @Nullable String nameBytes;
 
   @Option(
       names = "--metadata-entries",
       paramLabel = "N",
-      description = "Of a request (default: as measured).")
+      description =
+          "The mean number of metadata entries per request (default: as in the measured"
+              + " sample).")
   @Nullable String metadataEntries;
 
   @Option(
       names = "--changes-per-second",
       paramLabel = "N",
       description =
-          "Requests made and taken back, half each (default: each request stays for a year).")
+          "Requests created or removed per second, half of each (default: assumes that a"
+              + " request lives for one year).")
   @Nullable String changesPerSecond;
 
   @Option(
       names = "--expiring",
       paramLabel = "SHARE",
       defaultValue = "0",
-      description = "Share of requests that end by themselves, 0 to 1 (default: 0).")
+      description = "The fraction of requests with a TTL, from 0 to 1 (default: 0).")
   String expiring = "";
 
   @Option(
       names = "--operation-ids",
       paramLabel = "SHARE",
       defaultValue = "0",
-      description = "Share of changes with an Idempotency-Key, 0 to 1 (default: 0).")
+      description = "The fraction of changes with an Idempotency-Key, from 0 to 1 (default: 0).")
   String operationIds = "";
 
   @Option(
       names = "--servers",
       paramLabel = "N",
-      description = "Servers of Pinfold (default: one for 1,000 changes a second, at least 2).")
+      description =
+          "The number of Pinfold servers (default: one per 1,000 changes per second, at least"
+              + " 2).")
   @Nullable String servers;
 
   @Option(
       names = "--node-disk",
       paramLabel = "BYTES",
       defaultValue = "8TB",
-      description = "Of a node of the cluster (default: ${DEFAULT-VALUE}).")
+      description = "The disk size of each database node (default: ${DEFAULT-VALUE}).")
   String nodeDisk = "";
 
   @Option(
       names = "--utilisation",
       paramLabel = "SHARE",
       defaultValue = "0.5",
-      description = "Of the disk, by data; the rest is for compaction (default: ${DEFAULT-VALUE}).")
+      description =
+          "The fraction of each disk used for data; the rest is reserved for compaction"
+              + " (default: ${DEFAULT-VALUE}).")
   String utilisation = "";
 
   @Option(
       names = "--node-writes",
       paramLabel = "N",
       defaultValue = "20k",
-      description = "Rows that a node can write a second (default: ${DEFAULT-VALUE}).")
+      description = "The rows that one node can write per second (default: ${DEFAULT-VALUE}).")
   String nodeWrites = "";
 
   @Option(
@@ -161,20 +175,23 @@ public final class PlanCommand implements Callable<Integer> {
       paramLabel = "BYTES",
       defaultValue = "50MB",
       description =
-          "What a node can send or compare a second beside its work (default: ${DEFAULT-VALUE}).")
+          "The bytes per second that one node can stream or repair in addition to its normal"
+              + " load (default: ${DEFAULT-VALUE}).")
   String nodeStream = "";
 
   @Option(
       names = "--documents",
       paramLabel = "BYTES",
       description =
-          "In the place of --pins: shards of documents, of so many bytes with their indexes. Takes --replication, --node-disk and --node-stream.")
+          "Plan a sharded document database of this size, including indexes, instead of --pins."
+              + " Uses --replication, --node-disk and --node-stream.")
   @Nullable String documents;
 
   @Option(
       names = "--shard-size",
       paramLabel = "BYTES",
-      description = "From which those are split (default: as shards.split-size).")
+      description =
+          "The size at which a shard is split (default: the default of shards.split-size).")
   @Nullable String shardSize;
 
   private Sizing.Demand ofDocuments(String bytes) {
@@ -204,7 +221,7 @@ public final class PlanCommand implements Callable<Integer> {
   public Integer call() {
     Output output = common.output();
     if (documents == null ? pins.isEmpty() || peers.isEmpty() : !pins.isEmpty()) {
-      throw common.usage("it needs --pins and --peers, or --documents");
+      throw common.usage("specify either --pins and --peers, or --documents");
     }
     if (documents != null) {
       return SizingPrinter.print(ofDocuments(documents), output).number();

@@ -18,10 +18,10 @@ final class PlanPrinter {
 
   private static final List<String> BASIS =
       List.of(
-          "Bytes of rows were measured on Cassandra, whose files ScyllaDB reads: for ScyllaDB they,",
-          "and its warnings (10 MB, 100,000 rows a partition), rest on its documentation alone.",
-          "Writes and streams of a node, and 1,000 changes a second of a server, are assumptions:",
-          "measure yours. Statements are counted from the program; Paxos as three rows a replica.");
+          "Row sizes were measured on Cassandra, whose file format ScyllaDB reads. For ScyllaDB, sizes",
+          "and warning thresholds (10 MB or 100,000 rows per partition) are based on its documentation.",
+          "Node write and streaming rates, and 1,000 changes/s per server, are assumptions: measure",
+          "your own. Statements are counted from the code, and Paxos counts as three rows per replica.");
 
   private static final int DRIVERS = 6;
   private static final double PERCENT = 100;
@@ -34,7 +34,7 @@ final class PlanPrinter {
     this.sizes = sizes;
   }
 
-  /// As one line of JSON: numbers as they are, bytes and seconds.
+  /// Prints the plan as one line of JSON, with unrounded numbers in bytes and seconds.
   void json(CapacityPlan plan) {
     output.json(
         Json.object(
@@ -56,7 +56,7 @@ final class PlanPrinter {
             sizes.engine()));
   }
 
-  /// As tables for people.
+  /// Prints the plan as human-readable tables.
   void text(CapacityPlan plan) {
     cluster(plan);
     tables(plan.tables());
@@ -82,15 +82,15 @@ final class PlanPrinter {
         "nodes",
         String.format(
             Locale.ROOT,
-            "%s (a data centre: %s for disk, %s for writes)",
+            "%s (per data centre: %s for disk, %s for writes)",
             Quantity.count(cluster.nodes()),
             Quantity.count(cluster.nodesForDisk()),
             Quantity.count(cluster.nodesForWrites())));
-    fact("each node has", Quantity.bytes(cluster.bytesOfNode()));
-    fact("each node writes", Quantity.count(cluster.writesOfNode()) + " rows/s");
-    fact("servers of Pinfold", Quantity.count(plan.workload().servers()));
-    fact("to add a node", Quantity.time(cluster.addSeconds()));
-    fact("to repair all", Quantity.time(cluster.repairSeconds()));
+    fact("data per node", Quantity.bytes(cluster.bytesOfNode()));
+    fact("writes per node", Quantity.count(cluster.writesOfNode()) + " rows/s");
+    fact("Pinfold servers", Quantity.count(plan.workload().servers()));
+    fact("time to add a node", Quantity.time(cluster.addSeconds()));
+    fact("full repair time", Quantity.time(cluster.repairSeconds()));
     output.line("");
   }
 
@@ -117,7 +117,7 @@ final class PlanPrinter {
       }
     }
     output.line("");
-    output.line("What bounds a partition:");
+    output.line("Partition size is limited by:");
     for (TableLoad table : tables) {
       if (table.rows() > 0) {
         line("  %-24s %s", table.table(), table.bound());
@@ -127,7 +127,7 @@ final class PlanPrinter {
   }
 
   private void work(CapacityPlan plan) {
-    line("%-24s %8s %8s %8s %8s %10s", "work", "a second", "reads", "writes", "LWT", "replica/s");
+    line("%-24s %8s %8s %8s %8s %10s", "operation", "ops/s", "reads", "writes", "LWT", "replica/s");
     for (Work work : plan.workload().all()) {
       line(
           "%-24s %8s %8s %8s %8s %10s",
@@ -139,7 +139,7 @@ final class PlanPrinter {
           Quantity.count(work.replicaRows(plan.demand().replication())));
     }
     line(
-        "in all: %s statements/s, of them %s LWT/s; %s rows/s on replicas of a data centre",
+        "total: %s statements/s, including %s LWT/s; %s replica rows/s per data centre",
         Quantity.count(plan.workload().statements()),
         Quantity.count(plan.workload().conditional()),
         Quantity.count(plan.workload().replicaRows(plan.demand().replication())));
@@ -151,7 +151,7 @@ final class PlanPrinter {
   }
 
   private void drivers(List<CapacityPlan.Driver> drivers) {
-    output.line("What disk is used for:");
+    output.line("Disk usage by purpose:");
     for (CapacityPlan.Driver driver : drivers.subList(0, Math.min(DRIVERS, drivers.size()))) {
       line(
           "  %-24s %8s %5.1f %%",
@@ -162,11 +162,11 @@ final class PlanPrinter {
 
   private void findings(List<Finding> findings) {
     if (findings.isEmpty()) {
-      output.line("No bound is exceeded.");
+      output.line("No limit is exceeded.");
     }
     for (Finding finding : findings) {
       line(
-          "%s %s: %s; the bound is %s",
+          "%s %s: %s; the limit is %s",
           finding.severity(), finding.subject(), finding.found(), finding.bound());
       line("    %s", finding.advice());
     }

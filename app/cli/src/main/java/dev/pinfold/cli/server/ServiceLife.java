@@ -7,18 +7,18 @@ import dev.pinfold.node.SystemdNotice;
 import java.time.Duration;
 import java.util.List;
 
-/// The life of a command that runs until it is told to end: that is success, not a failure. Java's
-/// own answer to a signal ends the process with a status that says otherwise, however orderly it
-/// was.
+/// Handles signals and systemd notifications for a long-running command. SIGTERM and SIGINT lead to
+/// an orderly shutdown with exit code 0, whereas Java's default handling would exit with a failure
+/// code.
 final class ServiceLife {
 
   private static final List<String> SIGNALS = List.of("TERM", "INT");
 
   private final SystemdNotice systemd = new SystemdNotice(System.getenv("NOTIFY_SOCKET"));
 
-  /// From now on a signal is a request to end.
+  /// Turns signals into shutdown requests.
   ///
-  /// @param patience after which the process ends all the same
+  /// @param patience the shutdown timeout, after which the process is halted
   void begin(Interruption interruption, Duration patience) {
     interruption.watch(patience);
     Runnable end =
@@ -32,7 +32,7 @@ final class ServiceLife {
     }
   }
 
-  /// It does its work from now on.
+  /// Notifies systemd that the service is ready.
   void ready() {
     systemd.ready();
   }

@@ -7,7 +7,7 @@ import dev.pinfold.cql.capacity.Quantity;
 import dev.pinfold.shards.plan.Policy;
 import dev.pinfold.shards.plan.Sizing;
 
-/// Prints what shards of documents take, for `pinfold plan`.
+/// Prints the capacity estimate for sharded documents, for `pinfold plan`.
 final class SizingPrinter {
   private SizingPrinter() {}
 
@@ -34,9 +34,9 @@ final class SizingPrinter {
     } else {
       output.line(
           Quantity.bytes(demand.bytes())
-              + " of documents and indexes, in "
+              + " of documents and indexes, with "
               + policy.copies()
-              + " copies:");
+              + " replicas:");
       output.line(
           "  shards      "
               + Quantity.count((double) sizing.shards())
@@ -49,21 +49,21 @@ final class SizingPrinter {
               + Quantity.bytes(demand.capacity())
               + ", in "
               + policy.copies()
-              + " zones or more of each region");
+              + " or more zones per region");
       output.line(
-          "  on a node   "
+          "  per node    "
               + sizing.copiesPerNode()
-              + " copies of "
+              + " replicas (limit "
               + demand.copiesMax()
-              + " at most, "
+              + "), using "
               + Quantity.bytes((double) sizing.memoryPerNode())
-              + " of memory for them");
+              + " of memory");
       output.line(
           "  directory   " + Quantity.bytes((double) sizing.directoryBytes()) + ", on each node");
       output.line(
           "  a lost node is replaced in "
               + Quantity.time((double) sizing.repairSeconds())
-              + ", behind shards.lost-after");
+              + ", in addition to shards.lost-after");
     }
     if (!sizing.isPossible()) {
       output.note("there are more shards than slots: raise --shard-size");

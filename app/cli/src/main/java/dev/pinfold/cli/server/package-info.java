@@ -1,5 +1,5 @@
-/// Commands that are servers: the node itself, the agent beside an IPFS daemon, and what helps to
-/// set them up.
+/// Commands that run a server or an agent, and commands that plan, prepare and diagnose a
+/// deployment.
 @NullMarked
 package dev.pinfold.cli.server;
 

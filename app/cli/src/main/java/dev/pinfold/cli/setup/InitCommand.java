@@ -35,9 +35,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "init",
     description = {
-      "Writes the configuration for a server in the place of a cluster, which other machines reach:"
-          + " addresses, secrets, certificates.",
-      "Prints what to type next, here and beside each IPFS daemon."
+      "Creates the configuration, secrets and certificates for a server. The server is"
+          + " reachable from other machines and can replace an IPFS Cluster.",
+      "Prints the commands to run next, on this machine and on each IPFS host."
     },
     footer = {
       "",
@@ -45,15 +45,16 @@ import picocli.CommandLine.Parameters;
       "  pinfold init pins.example.org",
       "  pinfold init pins.example.org 10.0.0.5 --tls",
       "  pinfold init --config pins/pinfold.yaml --data /srv/pins",
-      "It writes to ./pinfold-server, or to /etc/pinfold where a package is installed. Secrets"
-          + " and the authority that are there are kept: remove the configuration to have"
-          + " another one written with them, say for more names."
+      "Files are written to ./pinfold-server, or to /etc/pinfold if the package is"
+          + " installed. Existing secrets and an existing CA are kept. To generate a new"
+          + " configuration with them, for example for more host names, remove the configuration"
+          + " file and run the command again."
     })
 public final class InitCommand implements Callable<Integer> {
 
   private static final Path USUAL = Path.of("pinfold-server", "pinfold.yaml");
 
-  /// What a package has for its service.
+  /// The configuration file of the packaged service.
   private static final Path PACKAGED = Path.of("/etc/pinfold/pinfold.yaml");
 
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9]([A-Za-z0-9.-]{0,252})");
@@ -66,13 +67,11 @@ public final class InitCommand implements Callable<Integer> {
       paramLabel = "NAME",
       arity = "0..*",
       description =
-          "The names or addresses by which other machines reach this one (default: what it calls"
-              + " itself).")
+          "The host names or IP addresses that other machines use to reach this one (default:"
+              + " the host name).")
   List<String> names = List.of();
 
-  @Option(
-      names = "--tls",
-      description = "Speak TLS, with an authority of its own that vouches for the server.")
+  @Option(names = "--tls", description = "Enable TLS with a generated CA and server certificate.")
   boolean tls;
 
   @Override
@@ -80,7 +79,7 @@ public final class InitCommand implements Callable<Integer> {
     List<String> reached = names.isEmpty() ? List.of(ownName()) : names;
     for (String name : reached) {
       if (!NAME.matcher(name).matches() && !isAddress(name)) {
-        throw common.usage(name + " is no name or address of a machine");
+        throw common.usage("invalid host name or IP address: " + name);
       }
     }
     Path file = file();
@@ -110,7 +109,7 @@ public final class InitCommand implements Callable<Integer> {
     return ExitCode.DONE.number();
   }
 
-  /// What was made.
+  /// The files and settings that were written.
   private record Written(
       Path file,
       ServerFolder server,
@@ -133,7 +132,7 @@ public final class InitCommand implements Callable<Integer> {
     return named != null ? named : Files.isWritable(PACKAGED) ? PACKAGED : USUAL;
   }
 
-  /// What a configuration says that is there already: no more than where its data are.
+  /// Reads an existing configuration, which may set only `data`.
   private static Map<String, String> given(Path file) {
     if (!Files.exists(file)) {
       return Map.of();
@@ -144,15 +143,15 @@ public final class InitCommand implements Callable<Integer> {
           Problem.of(
                   Problem.Kind.CONFLICT,
                   "configuration_exists",
-                  "there is a configuration already: " + file)
+                  "a configuration already exists: " + file)
               .with(
                   NextStep.DETAIL,
-                  "name another file with --config, or remove this one; secrets beside it are kept"));
+                  "choose another file with --config, or remove this one; existing secrets are kept"));
     }
     return given;
   }
 
-  /// Writes the configuration, unless it cannot be obeyed: then all is as before.
+  /// Writes the configuration, and restores the previous state if it is invalid.
   private static NodeConfig write(ServerFolder server, Map<String, String> keys)
       throws IOException {
     Path file = server.configuration();
@@ -170,7 +169,7 @@ public final class InitCommand implements Callable<Integer> {
     }
   }
 
-  /// What the command line says, with places that hold wherever the file is.
+  /// Returns the settings from the command line, with `data` as an absolute path.
   private Map<String, String> overrides() {
     Map<String, String> overrides = node.overrides();
     overrides.computeIfPresent("data", (_, data) -> Path.of(data).toAbsolutePath().toString());
@@ -181,7 +180,7 @@ public final class InitCommand implements Callable<Integer> {
     try {
       return InetAddress.getLocalHost().getHostName();
     } catch (UnknownHostException _) {
-      // Then it has no name that others could use either.
+      // The host name does not resolve, so other machines could not use it either.
       return "localhost";
     }
   }
@@ -195,7 +194,7 @@ public final class InitCommand implements Callable<Integer> {
     }
   }
 
-  /// Where this machine reaches an API of its own.
+  /// Returns the URL at which this machine reaches one of its own APIs.
   private static String here(Endpoint endpoint) {
     String host = endpoint.listen().host();
     boolean isAnywhere = isAddress(host) && InetAddress.ofLiteral(host).isAnyLocalAddress();
@@ -227,7 +226,7 @@ public final class InitCommand implements Callable<Integer> {
     String file = ProgramName.quoted(made.file());
     String authority = ProgramName.quoted(made.server().authority());
     List<String> lines = new ArrayList<>();
-    lines.add(made.file() + " is written, with secrets beside it that only you can read.");
+    lines.add("Wrote " + made.file() + ". The secrets next to it are readable only by you.");
     lines.add("");
     lines.add("Next, on this machine:");
     if (!made.profile().equals("default")) {
@@ -242,9 +241,9 @@ public final class InitCommand implements Callable<Integer> {
     lines.add("  " + program + " token create --right pin --label agents --to agent.token");
     lines.add("");
     lines.add(
-        "Beside each IPFS daemon, where agent.token"
-            + (tls ? " and " + made.server().authority().getFileName() + " are" : " is")
-            + " copied to:");
+        "On each IPFS host, copy agent.token"
+            + (tls ? " and " + made.server().authority().getFileName() : "")
+            + " there and run:");
     lines.add(
         "  "
             + program
@@ -253,9 +252,9 @@ public final class InitCommand implements Callable<Integer> {
             + " --token-file agent.token"
             + (tls ? " --ca authority.pem" : "")
             + " --peer 12D3KooW...");
-    lines.add("--peer is the id that the daemon's peer had in the old cluster.");
+    lines.add("Set --peer to the ID of that host's peer in the old cluster.");
     lines.add("");
-    lines.add("Clients of the old cluster use");
+    lines.add("Point clients of the old cluster to");
     lines.add("  " + made.url(made.config().cluster().endpoint()));
     lines.add(
         "with the user and password in "
@@ -264,7 +263,7 @@ public final class InitCommand implements Callable<Integer> {
     if (tls) {
       lines.add("and trust " + authority + ".");
     } else {
-      lines.add("Passwords and tokens can be read on the way: --tls prevents that.");
+      lines.add("Credentials are sent unencrypted. Use --tls to enable TLS.");
     }
     return lines;
   }

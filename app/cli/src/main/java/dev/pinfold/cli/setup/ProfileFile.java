@@ -11,20 +11,20 @@ import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Adds servers to the profiles of the user who makes them.
+/// Adds servers to the user's `profiles.yaml`.
 record ProfileFile(Path file) {
 
   private static final String DEFAULT = "default";
   private static final String OPENING =
       """
-      # Servers that the pinfold command knows. --profile or PINFOLD_PROFILE names one; without,
-      # "default" is asked.
+      # Servers for the pinfold command. Select one with --profile or PINFOLD_PROFILE.
+      # Without either, the profile "default" is used.
       """;
 
-  /// Adds a server under a name that is free, or finds it.
+  /// Adds a server under an unused name, unless it is already listed.
   ///
-  /// @param name for it if there is a default already
-  /// @return its name
+  /// @param name the preferred name if `default` is taken
+  /// @return the name of the profile
   String add(ClientProfile server, String name) {
     Map<String, ClientProfile> known = ClientProfile.read(file);
     String free = DEFAULT;

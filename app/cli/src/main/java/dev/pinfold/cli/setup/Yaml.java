@@ -3,10 +3,10 @@ package dev.pinfold.cli.setup;
 import dev.pinfold.cli.command.Json;
 import java.util.regex.Pattern;
 
-/// Texts as values of YAML.
+/// Formats strings as YAML values.
 final class Yaml {
 
-  /// What YAML reads as the text that it is; a list or map in one line stays one.
+  /// Matches values that need no quotes: plain scalars, and flow-style lists and maps.
   private static final Pattern PLAIN =
       Pattern.compile("[A-Za-z0-9./_-][A-Za-z0-9./_-]*(:[A-Za-z0-9./_-]+)*|[\\[{].*");
 

@@ -1,6 +1,6 @@
-/// `pinfold init`: what a server in the place of a cluster needs before it starts.
+/// `pinfold init`: generates the configuration, secrets and certificates of a new server.
 ///
-/// This package does not start anything.
+/// This package does not start any process.
 @NullMarked
 package dev.pinfold.cli.setup;
 

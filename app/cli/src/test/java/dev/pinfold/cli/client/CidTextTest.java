@@ -51,7 +51,7 @@ class CidTextTest {
   void whatIsNoneIsSaidToBeNone(String text) {
     ProblemException refused = assertThrows(ProblemException.class, () -> CidText.pathOf(text));
     assertEquals("invalid_cid", refused.problem().code());
-    assertTrue(refused.problem().message().startsWith(text + " is no CID: "));
+    assertTrue(refused.problem().message().startsWith("invalid CID " + text + ": "));
   }
 
   @Test

@@ -194,8 +194,8 @@ class ClientCommandsTest {
     assertEquals(1, unknown.code());
     assertEquals(
         """
-        pinfold: peer_not_found: there is no peer instant-9
-          next: pinfold peer ls -o wide lists names and ids
+        pinfold: peer_not_found: peer not found: instant-9
+          next: list peer names and IDs with pinfold peer ls -o wide
         """,
         unknown.err());
   }
@@ -234,12 +234,12 @@ class ClientCommandsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "pin ls --limmit 3 | there is no --limmit here; similar: --limit",
-        "pin ls --limit 0 | --limit is at least 1",
-        "pin lss | there is no lss here; similar: ls",
-        "--json=x pni ls | there is no pni here; similar: pin",
+        "pin ls --limmit 3 | unknown option --limmit; did you mean --limit?",
+        "pin ls --limit 0 | --limit must be at least 1",
+        "pin lss | unknown command lss; did you mean ls?",
+        "--json=x pni ls | unknown command pni; did you mean pin?",
         "peer rm | Missing required parameter: 'PEER'",
-        "pin ls -o yaml | option '--output': 'yaml' is none of text, table, wide, name, json"
+        "pin ls -o yaml | option '--output': 'yaml' is not one of text, table, wide, name, json"
       })
   void aTypoIsToldWithWhatWasMeant(String line, String told) {
     CommandRun run = server.run(line.split(" "));

@@ -123,7 +123,7 @@ class LoadCommandTest {
     CommandRun broken =
         CommandRun.run(
             InputStream.nullInputStream(), out, interrupt::set, words(export, later, table));
-    assertSays(130, "give the command again", broken);
+    assertSays(130, "run the command again", broken);
     assertFalse(Files.exists(data().resolve("pins")));
     ProblemException early =
         assertThrows(ProblemException.class, () -> RunningServer.start(data(), Map.of(), 0));
@@ -131,7 +131,7 @@ class LoadCommandTest {
     assertSays(4, "a load of something else", CommandRun.of(words(export)));
 
     CommandRun run = CommandRun.of(words(export, later, table));
-    assertSays(3, "going on", run);
+    assertSays(3, "resuming an interrupted load", run);
     assertSays(3, "later.json: line 2: none: This is no CID", run);
     assertSays(3, "has 601 pins", run);
     assertSays(0, "", CommandRun.of("db", "check", "--db", data().resolve("pins").toString()));
@@ -145,7 +145,7 @@ class LoadCommandTest {
       assertTrue(
           Objects.requireNonNull(loaded.server().service().store().pin(cid(1))).version() > before);
     }
-    assertSays(4, "pinfold import adds", CommandRun.of(words(export)));
+    assertSays(4, "use pinfold import to add", CommandRun.of(words(export)));
   }
 
   @Test
@@ -179,7 +179,7 @@ class LoadCommandTest {
 
   @Test
   void whatFailsLeavesNothingInTheWay() throws IOException {
-    assertSays(3, "no store was made", CommandRun.of(words(file("empty.json", ""))));
+    assertSays(3, "no store was created", CommandRun.of(words(file("empty.json", ""))));
     assertSays(3, "name", CommandRun.of(words("--name-from", "name", export())));
     assertSays(3, "embedded", CommandRun.of(words("--store", "cql", export())));
     try (Stream<Path> left = Files.list(data())) {

@@ -130,7 +130,7 @@ class ServerOptionsTest {
             "pin",
             "ls");
     assertEquals(
-        new CommandRun(0, "", "the certificate of the server is not checked\n"), unchecked);
+        new CommandRun(0, "", "warning: the server's certificate is not verified\n"), unchecked);
   }
 
   @Test
@@ -166,7 +166,7 @@ class ServerOptionsTest {
         "--ca FILE",
         with(profiles, "--profile", "other", "pin", "ls"));
     assertTold(
-        "there is no profile othre",
+        "profile not found: othre",
         "did you mean other?",
         new CommandRun(3, "", with(profiles, "--profile", "othre", "pin", "ls").err()));
   }
@@ -176,10 +176,12 @@ class ServerOptionsTest {
     Map<String, String> trusting = Map.of("PINFOLD_CA", file("authority.pem"));
     String plain = cluster.replace("https:", "http:");
     assertTold(
-        "it speaks TLS only", "--host " + cluster, with(trusting, "pin", "ls", "--host", plain));
+        "the server requires TLS",
+        "--host " + cluster,
+        with(trusting, "pin", "ls", "--host", plain));
     assertTold(
         "its certificate is for other names",
-        "name the server as its certificate does",
+        "use a host name from the server's certificate",
         with(trusting, "pin", "ls", "--host", cluster.replace("127.0.0.1", "localhost")));
     assertTold(
         "unauthorized", "--credentials-file FILE", with(trusting, "pin", "ls", "--host", cluster));
@@ -194,9 +196,7 @@ class ServerOptionsTest {
       free = socket.getLocalPort();
     }
     assertTold(
-        "nothing listens there",
-        "pinfold serve",
-        with(trusting, "pin", "ls", "--host", ":" + free));
+        "connection refused", "pinfold serve", with(trusting, "pin", "ls", "--host", ":" + free));
     assertTold(
         "it speaks HTTP without TLS",
         "--host http://127.0.0.1",
@@ -208,7 +208,7 @@ class ServerOptionsTest {
             server.server().pinningUri().toString().replace("http:", "https:")));
     assertTold(
         "is \"Pinfold, Pinning Service API\"",
-        "at port 9094",
+        "the default port is 9094",
         with(trusting, "pin", "ls", "--host", server.server().pinningUri().toString()));
   }
 }

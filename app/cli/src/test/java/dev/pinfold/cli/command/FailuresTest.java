@@ -43,7 +43,8 @@ class FailuresTest {
   @Test
   void aNextStepOfTheCommandComesBeforeThatOfTheCode() {
     Problem problem = Problem.of(Problem.Kind.NOT_FOUND, "collection_not_found", "none");
-    assertTrue(told(problem(problem)).contains("\n  next: pinfold db collections"));
+    assertTrue(
+        told(problem(problem)).contains("\n  next: list collections with pinfold db collections"));
     assertTrue(
         told(problem(problem.with(NextStep.DETAIL, "do this"))).endsWith("\n  next: do this\n"));
   }

@@ -40,7 +40,7 @@ class BatchCommandTest {
     Files.writeString(file, CHANGES);
     CommandRun run = database.good("batch", file.toString());
     assertEquals("#1\n", run.out());
-    assertEquals("5 commands done, as commit 2\n", run.err());
+    assertEquals("5 commands applied in commit 2\n", run.err());
     assertEquals("{\"sizes\":[3,7]}\n", database.good("get", "fruit", "apple").out());
     assertEquals("\"Conference pear\"\n", database.good("get", "fruit", "pear", "name").out());
     assertEquals(5, database.good("changes", "--after", "1").out().lines().count());
@@ -65,11 +65,11 @@ class BatchCommandTest {
 
   @Test
   void wrongLinesAreNamed() {
-    assertWrong("find fruit", "a line is a put, set, insert or rm, not find");
+    assertWrong("find fruit", "expected put, set, insert or rm, but found find");
     assertWrong("put fruit", "Missing required parameter: 'ID'");
-    assertWrong("put fruit fig", "the value must stand in the line");
-    assertWrong("put fruit fig '{}", "a closing quote");
-    assertWrong("rm fruit apple --db x", "--db belongs to the batch");
+    assertWrong("put fruit fig", "the value must be given on the line");
+    assertWrong("put fruit fig '{}", "unterminated quote");
+    assertWrong("rm fruit apple --db x", "--db applies to the whole batch");
   }
 
   private void assertWrong(String line, String message) {

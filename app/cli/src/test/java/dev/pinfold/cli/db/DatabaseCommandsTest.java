@@ -205,9 +205,7 @@ class DatabaseCommandsTest {
     good("put", "users", "0", "{}");
     good("index", "create", "users", "mail", "mail", "--unique");
     good("index", "create", "users", "end", "seen", "--ends-after", "1d12h");
-    assertEquals(
-        "mail  mail  unique\nend  seen  documents end after 1d12h\n",
-        good("index", "ls", "users").out());
+    assertEquals("mail  mail  unique\nend  seen  TTL 1d12h\n", good("index", "ls", "users").out());
     good("put", "users", "a", "{\"mail\":1,\"seen\":\"2001-01-01T00:00:00Z\"}");
     while (run("get", "users", "a").code() != ExitCode.NOT_FOUND.number()) {
       Thread.sleep(10);

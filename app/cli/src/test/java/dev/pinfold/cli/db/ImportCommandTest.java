@@ -64,9 +64,9 @@ class ImportCommandTest {
     CommandRun run = database.run("import", "docs", there, missing);
     assertEquals(ExitCode.NOT_FOUND.number(), run.code());
     assertEquals(
-        "pinfold: file_not_found: there is no file "
+        "pinfold: file_not_found: file not found: "
             + missing
-            + "\n  next: check the name, and who may read it\n",
+            + "\n  next: check the file name and its permissions\n",
         run.err());
     assertFalse(Files.exists(directory.resolve("db")));
   }
@@ -161,7 +161,7 @@ class ImportCommandTest {
     assertTrue(run.err().startsWith("pinfold: interrupted: interrupted after "), run.err());
     assertTrue(run.err().contains(" lines of standard input"), run.err());
     assertTrue(
-        run.err().contains("  next: go on from standard input with --skip-lines "), run.err());
+        run.err().contains("  next: resume from standard input with --skip-lines "), run.err());
     // The database was closed in good order, with whole batches.
     assertTrue(database.good("check").out().contains("clean"));
   }

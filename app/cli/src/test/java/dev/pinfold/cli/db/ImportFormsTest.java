@@ -86,15 +86,15 @@ class ImportFormsTest {
   @Test
   void whatIsNoDocumentIsNamedWithItsLine() throws Exception {
     String[][] wrong = {
-      {"[1,\n2]", "line 1: a document is an object"},
-      {ANN + "\n5\n", "line 2: a document is an object"},
+      {"[1,\n2]", "line 1: a document must be a JSON object"},
+      {ANN + "\n5\n", "line 2: a document must be a JSON object"},
       {ANN + "\n{\"a\":NaN}\n", "line 2: not valid JSON: JSON has no number NaN"},
       {"[" + ANN + ",\n{'a':1}]", "line 2: not valid JSON: names and strings stand in straight"},
       {"{\"a\":1,}", "line 1: not valid JSON: a comma stands before }"},
       {"{\n\"a\":1\n\"b\":2}", "line 3: not valid JSON: a comma is missing before"},
       {"{\"a\":1 // one\n}", "JSON has no comments"},
-      {"{\"a\":[1,2", "line 1: the file ends inside of this document"},
-      {"```json\n" + ANN + "\n```", "line 1: a document is an object"},
+      {"{\"a\":[1,2", "line 1: the file ends inside this document"},
+      {"```json\n" + ANN + "\n```", "line 1: a document must be a JSON object"},
     };
     for (String[] one : wrong) {
       CommandRun run = database.run("import", "docs", file("wrong", one[0]));

@@ -51,8 +51,8 @@ class UnknownCollectionTest {
       assertEquals("", run.out(), command.toString());
       assertEquals(
           """
-          pinfold: collection_not_found: there is no collection fruits
-            next: did you mean fruit? pinfold db collections lists them
+          pinfold: collection_not_found: collection not found: fruits
+            next: did you mean fruit? list collections with pinfold db collections
           """,
           run.err(),
           command.toString());
@@ -62,7 +62,8 @@ class UnknownCollectionTest {
   @Test
   void withoutACloseNameAllCanBeListed() {
     CommandRun run = database.run("find", "vegetables");
-    assertTrue(run.err().endsWith("next: pinfold db collections lists them\n"), run.err());
+    assertTrue(
+        run.err().endsWith("next: list collections with pinfold db collections\n"), run.err());
   }
 
   @Test
@@ -70,6 +71,8 @@ class UnknownCollectionTest {
     database.good("index", "create", "fruit", "by-colour", "colour");
     CommandRun run = database.run("index", "drop", "fruit", "by-color");
     assertEquals(ExitCode.NOT_FOUND.number(), run.code());
-    assertTrue(run.err().contains("did you mean by-colour? pinfold db index ls fruit"), run.err());
+    assertTrue(
+        run.err().contains("did you mean by-colour? list indexes with pinfold db index ls fruit"),
+        run.err());
   }
 }

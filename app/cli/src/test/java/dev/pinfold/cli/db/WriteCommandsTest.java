@@ -79,7 +79,7 @@ class WriteCommandsTest {
   void aNewElementHasNoPlaceCountedFromTheEnd() {
     CommandRun run = database.run("insert", "fruit", "apple", "sizes[-1]", "7");
     assertEquals(ExitCode.INVALID.number(), run.code());
-    assertTrue(run.err().contains("to the end with [-]"), run.err());
+    assertTrue(run.err().contains("or [-] to append"), run.err());
   }
 
   @Test
@@ -93,7 +93,7 @@ class WriteCommandsTest {
   void aNewDocumentReplacesNone() {
     CommandRun run = database.run("put", "fruit", "apple", "{}", "--new");
     assertEquals(ExitCode.CONFLICT.number(), run.code());
-    assertTrue(run.err().contains("leave out --new"), run.err());
+    assertTrue(run.err().contains("omit --new"), run.err());
     database.good("put", "fruit", "quince", "{}", "--new");
   }
 

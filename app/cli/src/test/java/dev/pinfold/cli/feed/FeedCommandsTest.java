@@ -85,10 +85,10 @@ class FeedCommandsTest {
                 "feeds: {books: {to: parquet, url: lake, what: documents/books}}")
             .toString();
     assertSays(0, "", db("put", "books", "old", "{\"n\": 1}"));
-    assertSays(0, "1 rows carried", db("feed", file));
+    assertSays(0, "1 rows delivered", db("feed", file));
     assertSays(0, "", db("drop", "books"));
     assertSays(0, "", db("put", "books", "new", "{\"n\": 2}"));
     assertSays(4, "--yes", db("feed", file));
-    assertSays(0, "2 rows carried", db("feed", file, "--yes"));
+    assertSays(0, "2 rows delivered", db("feed", file, "--yes"));
   }
 }

@@ -73,7 +73,7 @@ class FirstUseTest {
   @Test
   void adviceNamesOptionsThatAreThere() throws IOException {
     Path data = directory.resolve("data");
-    String inUse = "one process has a database open at a time: end the other";
+    String inUse = "only one process can open a database at a time: stop the other process";
     try (Database _ = Database.open(data.resolve("pins"), DatabaseOptions.DEFAULT)) {
       assertTrue(serve("--data", data.toString()).err().endsWith("next: " + inUse + "\n"));
       String db = CommandRun.of("db", "--db", data.toString(), "stats", "--wait", "0").err();
@@ -81,7 +81,7 @@ class FirstUseTest {
     }
     Path file = write("", StandardCharsets.UTF_8);
     String unwritable = serve("--data", file.resolve("below").toString()).err();
-    assertTrue(unwritable.contains("next: name another directory with --data"), unwritable);
+    assertTrue(unwritable.contains("next: choose another directory with --data"), unwritable);
   }
 
   @Test
@@ -96,7 +96,8 @@ class FirstUseTest {
       assertEquals(5, run.code(), run.err());
       assertTrue(
           run.err()
-              .contains("next: ss -ltnp tells who uses the port; cluster.listen names another"),
+              .contains(
+                  "next: find the process that uses the port with ss -ltnp, or change cluster.listen"),
           run.err());
     }
   }

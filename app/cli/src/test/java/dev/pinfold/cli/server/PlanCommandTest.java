@@ -22,9 +22,9 @@ class PlanCommandTest {
           "nodes                3 ",
           "requests_by_owner.names",
           "acknowledge: pinned",
-          "What disk is used for:",
-          "No bound is exceeded.",
-          "documentation alone"
+          "Disk usage by purpose:",
+          "No limit is exceeded.",
+          "based on its documentation"
         }) {
       assertTrue(run.out().contains(expected), expected + " in " + run.out());
     }

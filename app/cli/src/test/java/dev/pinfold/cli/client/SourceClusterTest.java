@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /// Listings of old clusters, whole and broken.
-class OldClusterTest {
+class SourceClusterTest {
 
   /// What a cluster was asked, and what came of it.
   private record Listed(List<String> request, List<String> pins) {}
@@ -31,7 +31,7 @@ class OldClusterTest {
           CompletableFuture.supplyAsync(() -> answer(server, answer));
       List<String> pins = new ArrayList<>();
       URI base = URI.create("http://127.0.0.1:" + server.getLocalPort());
-      new OldCluster(base, "user:word").pins((cid, pin) -> pins.add(cid + " " + pin));
+      new SourceCluster(base, "user:word").pins((cid, pin) -> pins.add(cid + " " + pin));
       return new Listed(request.get(), pins);
     }
   }

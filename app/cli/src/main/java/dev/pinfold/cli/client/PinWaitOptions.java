@@ -9,24 +9,25 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// Prints a pin that was changed, at once or when it is where it should be: a mixin.
-final class PinWaiting {
+/// Mixin that prints a changed pin, either immediately or after it reaches its target status.
+final class PinWaitOptions {
 
   private static final Duration EVERY = Duration.ofMillis(500);
 
   @Option(
       names = {"-w", "--wait"},
-      description = "Wait until it is done on all its peers, or has failed on one.")
+      description = "Wait until the operation succeeds on all allocated peers or fails on one.")
   boolean wait;
 
   @Option(
       names = {"--wt", "--wait-timeout"},
       paramLabel = "TIME",
       defaultValue = "0",
-      description = "Wait so long at most, in seconds or as 5m (default 0: for ever).")
+      description =
+          "Timeout for --wait, in seconds or as a duration such as 5m (default: 0, no timeout).")
   String timeout = "0";
 
-  /// Pinfold never prints it without being asked, but for who speaks ipfs-cluster-ctl's words.
+  /// Suppresses the status that is printed for callers that use ipfs-cluster-ctl's `--enc` option.
   @Option(
       names = {"--ns", "--no-status"},
       hidden = true)
@@ -34,9 +35,9 @@ final class PinWaiting {
 
   /// Prints a pin that was changed.
   ///
-  /// @param pin what the server answered; null for nothing
-  /// @param wanted how it should be: `pinned` or `unpinned`
-  /// @return the code so far, or that it has failed
+  /// @param pin the server's response, or null if it was empty
+  /// @param wanted the target status: `pinned` or `unpinned`
+  /// @return `code`, or a failure code if waiting failed
   ExitCode print(
       ApiClient cluster, @Nullable JsonNode pin, String wanted, CommonOptions common, ExitCode code)
       throws InterruptedException {
@@ -76,7 +77,7 @@ final class PinWaiting {
       if (info != null) {
         for (JsonNode peer : info.path("peer_map")) {
           String status = peer.path("status").asText();
-          // A peer that is away may come back.
+          // An unavailable peer may recover, so keep waiting.
           failed |= status.endsWith("_error") && !status.equals("cluster_error");
           done &= status.equals(wanted) || status.equals("remote") || status.equals("sharded");
         }
@@ -96,7 +97,7 @@ final class PinWaiting {
     try {
       return GoDuration.parse(timeout.matches("\\d+") ? timeout + "s" : timeout);
     } catch (ProblemException e) {
-      throw common.usage("--wait-timeout is a number of seconds, or a time such as 5m");
+      throw common.usage("--wait-timeout must be a number of seconds or a duration such as 5m");
     }
   }
 }

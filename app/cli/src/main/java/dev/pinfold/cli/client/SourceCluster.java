@@ -19,16 +19,16 @@ import java.util.Base64;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// The REST API of a running IPFS Cluster, of any version.
+/// A client for the REST API of the IPFS Cluster, of any version, that pins are imported from.
 ///
-/// A listing counts only if it is whole: a cluster that fails in the middle of one says so in the
-/// trailer of the answer, which `java.net.http` does not give.
-final class OldCluster {
+/// Only a complete listing is accepted. A cluster reports a mid-stream failure in an HTTP trailer,
+/// which `java.net.http` does not expose.
+final class SourceCluster {
 
   private static final JsonMapper JSON = new JsonMapper();
   private static final Duration CONNECT = Duration.ofSeconds(10);
 
-  /// The longest pause in a listing.
+  /// The read timeout during a listing.
   private static final Duration SILENCE = Duration.ofMinutes(5);
 
   private static final String FAILED = "X-Stream-Error";
@@ -37,16 +37,16 @@ final class OldCluster {
   private final URI base;
   private final @Nullable String credentials;
 
-  /// @param credentials `USER:PASSWORD`; null if it asks for none
-  OldCluster(URI base, @Nullable String credentials) {
+  /// @param credentials `USER:PASSWORD`, or null if the cluster needs none
+  SourceCluster(URI base, @Nullable String credentials) {
     this.base = base;
     this.credentials = credentials;
   }
 
   /// Lists the pinset.
   ///
-  /// @param each takes the CID and the pin, as one line of JSON
-  /// @throws ProblemException if the listing is not whole
+  /// @param each receives each CID and its pin as one line of JSON
+  /// @throws ProblemException if the listing is incomplete
   void pins(BiConsumer<String, String> each) {
     try {
       HttpURLConnection connection =
@@ -71,7 +71,7 @@ final class OldCluster {
       }
       String failure = connection.getHeaderField(FAILED);
       if (failure != null && !failure.isEmpty()) {
-        throw failed("its listing broke off: " + failure);
+        throw failed("the listing was interrupted: " + failure);
       }
     } catch (IOException e) {
       throw new ProblemException(failed(String.valueOf(e.getMessage())).problem(), e);
@@ -96,7 +96,7 @@ final class OldCluster {
 
   private static Problem notAPin() {
     return Problem.of(
-        Problem.Kind.UNAVAILABLE, "not_a_pin", "what answers does not list pins as a cluster does");
+        Problem.Kind.UNAVAILABLE, "not_a_pin", "the response is not an IPFS Cluster pin listing");
   }
 
   private ProblemException refused(int status, @Nullable InputStream answer) throws IOException {
@@ -110,14 +110,16 @@ final class OldCluster {
     try {
       message = JSON.readTree(text).path("message").asText(text);
     } catch (JsonProcessingException _) {
-      // A proxy answers in its own words.
+      // Not JSON, probably from a proxy: report the body as it is.
     }
-    ProblemException failed = failed("it answers " + status + " " + message);
+    ProblemException failed = failed("HTTP " + status + " " + message);
     return status == 401 || status == 403
         ? new ProblemException(
             failed
                 .problem()
-                .with(NextStep.DETAIL, "name a file with USER:PASSWORD: --basic-auth-file FILE"))
+                .with(
+                    NextStep.DETAIL,
+                    "pass a file that contains USER:PASSWORD with --basic-auth-file FILE"))
         : failed;
   }
 
@@ -126,6 +128,6 @@ final class OldCluster {
         Problem.of(
             Problem.Kind.UNAVAILABLE,
             "old_cluster_failed",
-            "the pins of " + base + " cannot be listed: " + why));
+            "cannot list the pins of " + base + ": " + why));
   }
 }

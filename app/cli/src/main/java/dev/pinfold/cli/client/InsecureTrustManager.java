@@ -8,20 +8,20 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/// Trusts whoever answers, for those who ask for that.
-final class Anybody extends X509ExtendedTrustManager {
+/// Accepts any server certificate. Used only with `--no-check-certificate`.
+final class InsecureTrustManager extends X509ExtendedTrustManager {
 
   private static final X509Certificate[] NONE = {};
 
-  private Anybody() {}
+  private InsecureTrustManager() {}
 
   static SSLContext trusted() {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, new TrustManager[] {new Anybody()}, null);
+      context.init(null, new TrustManager[] {new InsecureTrustManager()}, null);
       return context;
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("Every Java has TLS", e);
+      throw new IllegalStateException("TLS is not available in this Java runtime", e);
     }
   }
 
@@ -36,17 +36,17 @@ final class Anybody extends X509ExtendedTrustManager {
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type) {
-    throw new UnsupportedOperationException("it is no server");
+    throw new UnsupportedOperationException("Client certificates are not supported");
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) {
-    throw new UnsupportedOperationException("it is no server");
+    throw new UnsupportedOperationException("Client certificates are not supported");
   }
 
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) {
-    throw new UnsupportedOperationException("it is no server");
+    throw new UnsupportedOperationException("Client certificates are not supported");
   }
 
   @Override

@@ -16,33 +16,33 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reads what an API says when it refuses; finds out whether it is the API that was meant.
-final class Refusal {
+/// Converts error responses to problems, and detects when the address belongs to a different API.
+final class ErrorResponses {
 
   private static final int BYTES_MAX = 64 << 10;
 
-  /// Each API of Pinfold describes itself, to everybody.
+  /// Every Pinfold API serves its OpenAPI document here without authentication.
   private static final String DESCRIPTION = "/openapi.yaml";
 
   private static final Pattern TITLE = Pattern.compile("(?m)^ +title: *(.+?) *$");
 
-  /// With these a server refuses what it does not know, whatever it is.
+  /// The statuses that any HTTP server may return for an unknown route.
   private static final Set<Integer> UNKNOWN_ROUTE = Set.of(400, 404, 405);
 
   private final Access access;
 
-  Refusal(Access access) {
+  ErrorResponses(Access access) {
     this.access = access;
   }
 
-  /// What an answer of 400 or more means.
+  /// Converts a response with status 400 or higher.
   ProblemException of(int status, InputStream answer) throws IOException {
     String text = new String(answer.readNBytes(BYTES_MAX), StandardCharsets.UTF_8).strip();
     JsonNode json = json(text);
     if (json == null ? UNKNOWN_ROUTE.contains(status) : isStranger(status, json)) {
       return new ProblemException(otherApi());
     }
-    String message = "it answers with status " + status;
+    String message = "the server returned HTTP " + status;
     if (json == null) {
       return refused(status, "refused", message);
     }
@@ -66,8 +66,9 @@ final class Refusal {
   private String credentials() {
     return switch (access.api()) {
       case CLUSTER ->
-          "name a file with USER:PASSWORD: --credentials-file FILE or PINFOLD_CREDENTIALS_FILE";
-      case ADMIN -> "name a file with a token: --token-file FILE or PINFOLD_TOKEN_FILE";
+          "pass a file that contains USER:PASSWORD with --credentials-file FILE or"
+              + " PINFOLD_CREDENTIALS_FILE";
+      case ADMIN -> "pass a token file with --token-file FILE or PINFOLD_TOKEN_FILE";
     };
   }
 
@@ -79,13 +80,13 @@ final class Refusal {
     }
   }
 
-  /// Whether an API answers that has no such route, or that speaks otherwise.
+  /// Whether the response reports an unknown route or has another API's error format.
   private boolean isStranger(int status, JsonNode json) {
     boolean unknownRoute =
         status == 404
             && (json.path("code").asText().equals("not_found")
                 || json.path("message").asText().equals("not found"));
-    // Each has errors of its own form.
+    // Each API has its own error format.
     boolean isOwnForm =
         switch (access.api()) {
           case CLUSTER -> json.path("code").isNumber();
@@ -94,14 +95,16 @@ final class Refusal {
     return status < 500 && (unknownRoute || !isOwnForm);
   }
 
-  /// What is wrong if something else answers than was asked for.
+  /// Returns the problem for a response from an unexpected API or version.
   Problem otherApi() {
     String who = title();
     String meant = access.api().words();
     if (access.api().title().equals(who)) {
       return Problem.of(
-              Problem.Kind.NOT_FOUND, "other_version", "the server does not know this request")
-          .with(NextStep.DETAIL, "it is of another version than this program: see pinfold version");
+              Problem.Kind.NOT_FOUND, "other_version", "the server does not support this request")
+          .with(
+              NextStep.DETAIL,
+              "the server and this program have different versions; see pinfold version");
     }
     return Problem.of(
             Problem.Kind.INVALID,
@@ -111,22 +114,22 @@ final class Refusal {
                 + (who == null ? "not " + meant : "\"" + who + "\", not " + meant))
         .with(
             NextStep.DETAIL,
-            access.api().option()
+            "set the correct address with "
+                + access.api().option()
                 + " or "
                 + access.api().variable()
-                + " says where that is: at port "
-                + access.api().port()
-                + " if nobody changed it");
+                + "; the default port is "
+                + access.api().port());
   }
 
-  /// What the API calls itself; null if it does not say.
+  /// Returns the title of the server's OpenAPI document, or null if it has none.
   private @Nullable String title() {
     try (DuplexExchange exchange = access.connect();
         InputStream in = exchange.send("GET", DESCRIPTION, List.of(), new byte[0])) {
       Matcher title = TITLE.matcher(new String(in.readNBytes(BYTES_MAX), StandardCharsets.UTF_8));
       return exchange.status() == 200 && title.find() ? title.group(1) : null;
     } catch (IOException _) {
-      // It has answered before, in a way that is no answer of an API.
+      // The title only improves the message. The caller already has an error to report.
       return null;
     }
   }

@@ -14,12 +14,12 @@ import dev.pinfold.cli.command.Output;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// What a server tells of one import, line by line.
+/// Consumes the streamed response of one import and reports its result.
 ///
-/// Used by one thread.
-final class ImportAnswer {
+/// Not thread-safe.
+final class ImportResponse {
 
-  /// Reasons for an end that are mistakes of the file or the options.
+  /// Failure codes that are caused by the file or the options, not by the server.
   private static final Set<String> MISTAKES =
       Set.of("unknown_compression", "unusable_archive", "unknown_column", "no_columns");
 
@@ -27,15 +27,15 @@ final class ImportAnswer {
   private final ImportReport report;
   private final Consumer<JsonNode> refused;
 
-  /// The newest line that has counts.
+  /// The most recent progress line.
   private JsonNode counts = MissingNode.getInstance();
 
   private final long skipped;
 
   /// @param source the name of the file
-  /// @param skipped how many lines of it are left out
-  /// @param refused takes what was refused, after it was told
-  ImportAnswer(String source, long skipped, ImportReport report, Consumer<JsonNode> refused) {
+  /// @param skipped the number of leading lines that were skipped
+  /// @param refused receives each rejected entry after it has been reported
+  ImportResponse(String source, long skipped, ImportReport report, Consumer<JsonNode> refused) {
     this.source = source;
     this.skipped = skipped;
     this.report = report;
@@ -47,37 +47,37 @@ final class ImportAnswer {
       report.refused(source, line.path("refused"));
       refused.accept(line.path("refused"));
     } else if (line.path("different").isObject()) {
-      report.different(source, line.path("different"), "was changed here");
+      report.different(source, line.path("different"), "was changed in Pinfold");
     } else if (line.path("missing").isObject()) {
-      report.different(source, line.path("missing"), "was removed here");
+      report.different(source, line.path("missing"), "was removed in Pinfold");
     } else {
       counts = line;
     }
   }
 
-  /// A count of the newest line.
+  /// Returns a counter from the most recent progress line.
   long count(String name) {
     return counts.path(name).asLong();
   }
 
-  /// The newest line that has counts.
+  /// Returns the most recent progress line.
   JsonNode counts() {
     return counts;
   }
 
-  /// How many lines are done.
+  /// Returns the number of input lines processed.
   long lines() {
     return Math.max(skipped, count("lines"));
   }
 
-  /// What to do after a failure.
+  /// Returns the hint to show after a failure.
   private String next(Object otherwise) {
     return lines() > skipped
-        ? "the first " + lines() + " lines are in: go on with --skip " + lines()
+        ? "the first " + lines() + " lines were imported: resume with --skip " + lines()
         : otherwise.toString();
   }
 
-  /// The failure of a request, with where to go on.
+  /// Adds a hint on how to resume to a request failure.
   ProblemException brokenOff(ProblemException e) {
     Problem problem = e.problem();
     Object known =
@@ -86,27 +86,30 @@ final class ImportAnswer {
             .getOrDefault(
                 NextStep.DETAIL,
                 problem.kind() == Problem.Kind.CANCELLED
-                    ? "nothing is known to be in"
-                        + (skipped > 0 ? " behind line " + skipped : "")
-                        + ": give the same command again"
+                    ? "no lines are confirmed as imported"
+                        + (skipped > 0 ? " after line " + skipped : "")
+                        + ": run the same command again"
                     : "try again");
     return new ProblemException(problem.with(NextStep.DETAIL, next(known)), e);
   }
 
-  /// Throws why the import did not come to its end, if it did not.
+  /// Throws if the import did not complete.
   void requireDone() {
-    requireDone("go on with --skip " + lines());
+    requireDone("resume with --skip " + lines());
   }
 
-  /// Likewise.
+  /// Throws if the import did not complete.
   ///
-  /// @param usually what to do then, unless the reason says
+  /// @param usually the hint to show unless the server supplied one
   void requireDone(String usually) {
     if (counts.path("done").asBoolean()) {
       return;
     }
     String reason = counts.path("reason").asText("import_cut_off");
-    String why = counts.path("message").asText("the server ended before the import");
+    String why =
+        counts
+            .path("message")
+            .asText("the server closed the connection before the import finished");
     String next = usually;
     if (counts.path("details") instanceof ObjectNode details) {
       JsonNode known = details.remove(NextStep.DETAIL);
@@ -119,13 +122,14 @@ final class ImportAnswer {
             .with(NextStep.DETAIL, next));
   }
 
-  /// Prints what came of a file.
+  /// Prints the result for one file.
   ///
-  /// @return whether it had pins, and none was refused
+  /// @return whether the file contained pins and none was rejected
   boolean print(Output output, boolean dryRun) {
     boolean isEmpty = skipped == 0 && entries() == 0;
     if (isEmpty) {
-      String message = source + " has no pins: an export that failed leaves such a file";
+      String message =
+          source + " contains no pins; check whether the export that created it failed";
       output.note(Json.object("file", source, "reason", "no_pins", "message", message), message);
     }
     printCounts(output, dryRun);
@@ -169,8 +173,8 @@ final class ImportAnswer {
     output.line(
         String.format(
             dryRun
-                ? "%s: %,d pins would be imported, %,d refused"
-                : "%s: %,d pins imported, %,d refused",
+                ? "%s: %,d pins would be imported, %,d rejected"
+                : "%s: %,d pins imported, %,d rejected",
             source,
             imported,
             refused));
@@ -181,16 +185,20 @@ final class ImportAnswer {
               form ->
                   output.line(String.format("  %,d %s", form.getValue().asLong(), form.getKey())));
     }
-    tell(output, count("unchanged"), "were there already, and are left as they are");
+    tell(output, count("unchanged"), "already existed and were left unchanged");
     tell(
         output,
         leftOut.path("indirect").asLong(),
-        "indirect pins left out: the pins above hold them");
-    tell(output, leftOut.path("unpinned").asLong(), "left out that the service has unpinned");
+        "indirect pins skipped: recursive pins cover them");
+    tell(
+        output,
+        leftOut.path("unpinned").asLong(),
+        "skipped because the source service has unpinned them");
     tell(
         output,
         count("without_metadata"),
-        "with metadata that this form does not tell: ipfs-cluster-ctl --enc=json pin ls does");
+        "have metadata that this format omits; export with ipfs-cluster-ctl --enc=json pin ls"
+            + " to keep it");
   }
 
   private static Json.Raw raw(JsonNode counts) {

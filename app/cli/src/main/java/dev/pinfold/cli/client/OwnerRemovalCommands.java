@@ -16,17 +16,19 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// The commands that remove owners, and show how far that is.
-final class OwnerLeaving {
+/// The commands that remove an owner and report the progress of the removal.
+final class OwnerRemovalCommands {
 
   private static final Duration EVERY = Duration.ofMillis(500);
 
-  private OwnerLeaving() {}
+  private OwnerRemovalCommands() {}
 
-  /// Follows a removal that has begun until the owner has no pins: a mixin.
+  /// Mixin that waits until a removed owner has no pins left.
   static final class Following {
 
-    @Option(names = "--no-wait", description = "Does not wait until all pins are gone.")
+    @Option(
+        names = "--no-wait",
+        description = "Return without waiting for all pins to be processed.")
     boolean noWait;
 
     int follow(ApiClient admin, @Nullable JsonNode begun, CommonOptions common)
@@ -42,7 +44,10 @@ final class OwnerLeaving {
       String to = begun.at("/departure/to").textValue();
       long all = begun.at("/departure/requests").asLong();
       common.interruption().watch();
-      output.note("the server goes on by itself if you leave: pinfold owner show " + name);
+      output.note(
+          "the operation continues if you interrupt this command; check it with pinfold owner"
+              + " show "
+              + name);
       try (Progress progress = output.progress("pins", all)) {
         for (long left = left(begun); left > 0; left = left(found(admin, name))) {
           long done = Math.max(0, all - left);
@@ -57,7 +62,7 @@ final class OwnerLeaving {
       } else if (to == null) {
         output.line(String.format("removed %s and its %,d pins", name, all));
       } else {
-        output.line(String.format("%s has the %,d pins of %s, which is gone", to, all, name));
+        output.line(String.format("transferred %,d pins to %s and removed %s", all, to, name));
       }
       return ExitCode.DONE.number();
     }
@@ -86,8 +91,8 @@ final class OwnerLeaving {
   @Command(
       name = "rm",
       description = {
-        "Removes an owner. Its tokens hold no more at once.",
-        "Pins that others have, too, stay for them."
+        "Removes an owner. Its tokens are revoked immediately.",
+        "CIDs that other owners have also pinned stay pinned for them."
       },
       footer = {"", "Example:", "  pinfold owner rm alice --with-pins"})
   static final class Rm implements Callable<Integer> {
@@ -95,12 +100,14 @@ final class OwnerLeaving {
     @Mixin ServerOptions server = new ServerOptions();
     @Mixin Following following = new Following();
 
-    @Parameters(paramLabel = "OWNER", description = "Its name.")
+    @Parameters(paramLabel = "OWNER", description = "The owner's name.")
     String owner = "";
 
     @Option(
         names = "--with-pins",
-        description = "Removes its pins, too. Without this, an owner who has some stays.")
+        description =
+            "Also remove the owner's pins. Without this option, an owner that has pins is not"
+                + " removed.")
     boolean withPins;
 
     @Override
@@ -114,17 +121,17 @@ final class OwnerLeaving {
   /// `pinfold owner hand-over`.
   @Command(
       name = "hand-over",
-      description = "Gives all pins of an owner to another one, and removes the owner.",
+      description = "Transfers all pins to another owner, then removes the owner.",
       footer = {"", "Example:", "  pinfold owner hand-over alice bob"})
   static final class HandOver implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
     @Mixin ServerOptions server = new ServerOptions();
     @Mixin Following following = new Following();
 
-    @Parameters(index = "0", paramLabel = "OWNER", description = "Who goes.")
+    @Parameters(index = "0", paramLabel = "OWNER", description = "The owner to remove.")
     String owner = "";
 
-    @Parameters(index = "1", paramLabel = "TO", description = "Who gets the pins.")
+    @Parameters(index = "1", paramLabel = "TO", description = "The owner that receives the pins.")
     String to = "";
 
     @Override

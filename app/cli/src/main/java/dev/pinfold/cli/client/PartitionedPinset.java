@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// A pinset on disk, in parts that fit into memory: pins of one CID are in the same part of all
-/// pinsets, so that two can be compared part by part.
+/// A pinset on disk, hash-partitioned by CID into parts that fit in memory. Two pinsets can be
+/// compared one part at a time.
 ///
-/// @param directory has a file for each part that has pins, with a CID and its pin in each line
-record PinParts(Path directory) {
+/// @param directory contains one file per non-empty part, with a CID and its pin on each line
+record PartitionedPinset(Path directory) {
 
   static final int COUNT = 256;
 
@@ -44,8 +44,8 @@ record PinParts(Path directory) {
     return pins;
   }
 
-  /// Replaces single pins by those of another pinset, or removes them if it has none.
-  void revert(Iterable<String> cids, PinParts to) throws IOException {
+  /// Resets the given CIDs to their state in another pinset, removing those that it lacks.
+  void revert(Iterable<String> cids, PartitionedPinset to) throws IOException {
     Map<Integer, List<String>> byPart = new LinkedHashMap<>();
     cids.forEach(cid -> byPart.computeIfAbsent(partOf(cid), _ -> new ArrayList<>()).add(cid));
     for (Map.Entry<Integer, List<String>> part : byPart.entrySet()) {
@@ -67,7 +67,7 @@ record PinParts(Path directory) {
     }
   }
 
-  /// Removes all of it.
+  /// Deletes the pinset's files.
   void delete() throws IOException {
     if (Files.exists(directory)) {
       for (int part = 0; part < COUNT; part++) {
@@ -80,12 +80,12 @@ record PinParts(Path directory) {
   /// A pinset that is being written.
   static final class Writer implements AutoCloseable {
 
-    private final PinParts parts;
+    private final PartitionedPinset parts;
     private final BufferedWriter[] files = new BufferedWriter[COUNT];
     private long count;
 
-    /// Begins anew in the directory of `parts`.
-    Writer(PinParts parts) throws IOException {
+    /// Starts an empty pinset, replacing any existing one.
+    Writer(PartitionedPinset parts) throws IOException {
       this.parts = parts;
       parts.delete();
       Files.createDirectories(parts.directory());

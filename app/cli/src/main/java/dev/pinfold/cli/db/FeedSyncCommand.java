@@ -24,41 +24,45 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `pinfold db feed`. One process has a database open at a time, so it carries what has changed
-/// since its last run, and ends.
+/// `pinfold db feed`. Only one process can open a database at a time, so the command delivers the
+/// changes since its last run and then exits.
 @Command(
     name = "feed",
-    description = "Brings other systems up to date with collections.",
+    description = "Syncs collections to external systems.",
     footer = {
       "",
       "Examples:",
       "  pinfold db feed feeds.yaml",
-      "where the file has",
+      "where feeds.yaml contains",
       "  feeds:",
       "    books: {to: opensearch, url: \"http://127.0.0.1:9200\", what: documents/books}",
-      "The exit code is 1 if rows differed, or are refused."
+      "Exits with 1 if any rows differed or were rejected."
     })
-final class CarryCommand extends DatabaseAction {
+final class FeedSyncCommand extends DatabaseAction {
   @Parameters(
       index = "0",
       paramLabel = "FILE",
-      description = "A configuration with feeds of documents.")
+      description = "A configuration file that defines document feeds.")
   Path file = Path.of("");
 
-  @Parameters(index = "1", arity = "0..1", paramLabel = "FEED", description = "Only this one.")
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "FEED",
+      description = "Sync only this feed.")
   @Nullable String only;
 
-  @Option(names = "--check", description = "Compare all rows, and mend those that differ.")
+  @Option(names = "--check", description = "Compare all rows and repair those that differ.")
   boolean check;
 
   @Option(
       names = "--rebuild",
-      description = "Make a new copy beside the old one, and switch to it.")
+      description = "Build a new copy next to the old one, then switch to it.")
   boolean rebuild;
 
   @Option(
       names = "--yes",
-      description = "Remove all that a sink has, if the collection has none of it.")
+      description = "Confirm deleting the sink's rows when the collection has almost none of them.")
   boolean yes;
 
   @Override
@@ -68,7 +72,7 @@ final class CarryCommand extends DatabaseAction {
             .filter(feed -> feed.collection() != null && (only == null || only.equals(feed.name())))
             .toList();
     if (feeds.isEmpty()) {
-      throw common.usage(file + " has no such feed with what: documents/COLLECTION");
+      throw common.usage(file + " defines no matching feed with what: documents/COLLECTION");
     }
     List<ExitCode> codes = new ArrayList<>();
     for (FeedConfig feed : feeds) {
@@ -112,7 +116,8 @@ final class CarryCommand extends DatabaseAction {
       String why =
           Objects.requireNonNullElse(
               status.failure(),
-              "the collection has hardly any of the rows in the sink; --yes removes them");
+              "the collection has almost none of the sink's rows; pass --yes to delete them from"
+                  + " the sink");
       output().note(Json.object("name", name, "failure", why), name + ": " + why);
       return status.failure() == null ? ExitCode.CONFLICT : ExitCode.FAILED;
     }
@@ -129,7 +134,7 @@ final class CarryCommand extends DatabaseAction {
                 status.differences()),
             name,
             String.format(
-                "%s: %,d rows carried, %,d refused, %,d mended by the last check",
+                "%s: %,d rows delivered, %,d rejected, %,d repaired by the last check",
                 name, status.carried(), status.refused(), status.differences()));
     feed.refused()
         .forEach(
@@ -145,7 +150,7 @@ final class CarryCommand extends DatabaseAction {
                           "document",
                           new Json.Raw(content)),
                       refused.key(),
-                      "refused: " + refused.key() + ": " + refused.reason() + " " + content);
+                      "rejected: " + refused.key() + ": " + refused.reason() + " " + content);
             });
     return status.refused() + status.differences() == 0 ? ExitCode.DONE : ExitCode.NOT_FOUND;
   }

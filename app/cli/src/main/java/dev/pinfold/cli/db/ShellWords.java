@@ -5,11 +5,11 @@ import dev.pinfold.base.ProblemException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Cuts a line into words as a shell does: between blanks; `'…'` as it stands; `"…"` with `\"` and
-/// `\\`; `\` before any other character outside of quotes; `#` begins a comment.
+/// Splits a line into words as a shell does. Blanks separate words, `'…'` is literal, `"…"` allows
+/// `\"` and `\\`, an unquoted `\` escapes the next character, and `#` starts a comment.
 ///
 /// Nothing is expanded.
-final class CommandWords {
+final class ShellWords {
 
   private final String line;
   private final List<String> words = new ArrayList<>();
@@ -17,13 +17,13 @@ final class CommandWords {
   private boolean inWord;
   private int at;
 
-  private CommandWords(String line) {
+  private ShellWords(String line) {
     this.line = line;
   }
 
   /// @throws ProblemException `invalid_batch` if a quote is not closed
   static List<String> of(String line) {
-    CommandWords words = new CommandWords(line);
+    ShellWords words = new ShellWords(line);
     words.read();
     return words.words;
   }
@@ -69,7 +69,7 @@ final class CommandWords {
     if (at == line.length()) {
       throw new ProblemException(
           Problem.of(
-              Problem.Kind.INVALID, "invalid_batch", "a closing quote or a character is missing"));
+              Problem.Kind.INVALID, "invalid_batch", "unterminated quote or trailing backslash"));
     }
     return line.charAt(at++);
   }

@@ -6,16 +6,16 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Answers in the lines that ipfs-cluster-ctl prints, for scripts that look for words in them.
-final class ClusterText {
+/// Prints responses in the text format of ipfs-cluster-ctl, for scripts that parse it.
+final class ClusterCtlPrinter {
 
   private final Output output;
 
-  ClusterText(Output output) {
+  ClusterCtlPrinter(Output output) {
     this.output = output;
   }
 
-  /// How a pin is on each peer.
+  /// Prints the status of a pin on each peer.
   void info(JsonNode info) {
     String name = info.path("name").asText();
     output.line(info.path("cid").asText() + (name.isEmpty() ? "" : " | " + name) + ":");
@@ -37,7 +37,7 @@ final class ClusterText {
         });
   }
 
-  /// A peer.
+  /// Prints a peer.
   void id(JsonNode peer) {
     String id = peer.path("id").asText();
     String error = peer.path("error").asText();

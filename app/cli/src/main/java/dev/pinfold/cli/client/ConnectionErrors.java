@@ -12,10 +12,10 @@ import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
 
-/// Says in words why an API did not answer, and what to do.
-final class NoAnswer {
+/// Converts connection failures to problems with a cause and a hint.
+final class ConnectionErrors {
 
-  private NoAnswer() {}
+  private ConnectionErrors() {}
 
   static ProblemException of(Access access, IOException e) {
     URI base = access.base();
@@ -29,39 +29,36 @@ final class NoAnswer {
     String next;
     if (wantsTls || tls == TlsFailure.PLAIN) {
       String scheme = wantsTls ? "https:" : "http:";
-      why = wantsTls ? "it speaks TLS only" : TlsFailure.PLAIN.words();
+      why = wantsTls ? "the server requires TLS" : TlsFailure.PLAIN.words();
       next =
-          "name it so: "
-              + access.api().option()
-              + " "
-              + base.toString().replaceFirst("^https?:", scheme);
+          "use " + access.api().option() + " " + base.toString().replaceFirst("^https?:", scheme);
     } else if (tls != null) {
       why = tls == TlsFailure.OTHER ? tls.words() + ": " + e.getMessage() : tls.words();
       next =
           switch (tls) {
-            case UNTRUSTED -> "name the authority's certificate: --ca FILE or PINFOLD_CA";
-            case OTHER_NAME -> "name the server as its certificate does: " + named;
-            default -> "pinfold doctor on the server tells how its certificates are";
+            case UNTRUSTED -> "pass the CA certificate with --ca FILE or PINFOLD_CA";
+            case OTHER_NAME -> "use a host name from the server's certificate in " + named;
+            default -> "run pinfold doctor on the server to check its certificates";
           };
     } else {
       why =
           switch (e) {
-            case ConnectException _ -> "nothing listens there";
-            case UnknownHostException _ -> "there is no host of that name";
-            case NoRouteToHostException _ -> "that host cannot be reached from here";
-            case SocketTimeoutException _ -> "it is silent for too long";
+            case ConnectException _ -> "connection refused";
+            case UnknownHostException _ -> "unknown host";
+            case NoRouteToHostException _ -> "no route to host";
+            case SocketTimeoutException _ -> "timed out";
             default -> String.valueOf(e.getMessage());
           };
       next =
           e instanceof ConnectException
-              ? "start one with: pinfold serve; or say where it is: " + named
-              : "see that the address is right: " + named;
+              ? "start a server with pinfold serve, or set its address with " + named
+              : "check the address in " + named;
     }
     return new ProblemException(
         Problem.of(
                 Problem.Kind.UNAVAILABLE,
                 "server_unreachable",
-                "no server answers at " + base + ": " + why)
+                "cannot reach the server at " + base + ": " + why)
             .with(NextStep.DETAIL, next),
         e);
   }

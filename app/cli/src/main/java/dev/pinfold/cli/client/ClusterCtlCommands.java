@@ -18,20 +18,21 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// The commands of ipfs-cluster-ctl that Pinfold has under other names, so that scripts go on. What
-/// they print into a pipe is in its form.
-public final class ClusterWords {
+/// Commands with the names that ipfs-cluster-ctl uses, so that existing scripts keep working. Piped
+/// output has the format of ipfs-cluster-ctl.
+public final class ClusterCtlCommands {
 
   private static final String PEERS = "peers";
 
-  private ClusterWords() {}
+  private ClusterCtlCommands() {}
 
-  /// Adds them to the commands of the program.
+  /// Adds these commands to the top-level command.
   public static Subcommands addTo(Subcommands commands) {
     return commands
+        .heading("Compatibility with ipfs-cluster-ctl")
         .with("status", Status::new)
         .with("recover", Recover::new)
-        .withGroup(PEERS, ClusterWords::peers)
+        .withGroup(PEERS, ClusterCtlCommands::peers)
         .with("id", Id::new)
         .withGroup(HealthCommands.NAME, HealthCommands::commandLine)
         .withGroup(DaemonCommands.NAME, DaemonCommands::commandLine);
@@ -42,14 +43,14 @@ public final class ClusterWords {
         PEERS,
         new Subcommands().with("ls", Peers::new).with("rm", RemovePeer::new),
         arguments,
-        "Lists and removes peers, as ipfs-cluster-ctl does.",
+        "Lists and removes peers.",
         "",
         "Example:",
         "  pinfold peers ls",
-        "\"pinfold peer\" tells more.");
+        "This group follows ipfs-cluster-ctl. \"pinfold peer\" shows more detail.");
   }
 
-  /// There is one pinset, whoever is asked: a mixin.
+  /// Mixin that accepts and ignores `--local`, because all peers share one pinset.
   static final class LocalOption {
     @Option(names = "--local", hidden = true)
     boolean local;
@@ -58,12 +59,12 @@ public final class ClusterWords {
   /// `pinfold status`.
   @Command(
       name = "status",
-      description = "Tells how pins are on each peer, as ipfs-cluster-ctl does.",
+      description = "Shows pin status per peer.",
       footer = {
         "",
         "Example:",
         "  pinfold status --filter error",
-        "\"pinfold pin status\" is the same."
+        "Same as \"pinfold pin status\", but piped output has the format of ipfs-cluster-ctl."
       })
   static final class Status extends PinStatusCommand {
     @Mixin LocalOption local = new LocalOption();
@@ -75,20 +76,25 @@ public final class ClusterWords {
   }
 
   private static Consumer<JsonNode> infos(Output output) {
-    return output.isForScripts() ? new ClusterText(output)::info : new PinPrinter(output)::info;
+    return output.isForScripts()
+        ? new ClusterCtlPrinter(output)::info
+        : new PinPrinter(output)::info;
   }
 
   /// `pinfold recover`.
   @Command(
       name = "recover",
-      description = "Tries again what has failed: one CID, or all.",
+      description = "Retries one failed pin, or all failed pins.",
       footer = {"", "Examples:", "  pinfold recover CID", "  pinfold recover"})
   static final class Recover implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
     @Mixin ServerOptions server = new ServerOptions();
     @Mixin LocalOption local = new LocalOption();
 
-    @Parameters(paramLabel = "CID", arity = "0..1", description = "Only this one.")
+    @Parameters(
+        paramLabel = "CID",
+        arity = "0..1",
+        description = "The CID to retry (default: all failed pins).")
     @Nullable String cid;
 
     @Override
@@ -102,7 +108,7 @@ public final class ClusterWords {
   /// `pinfold id`.
   @Command(
       name = "id",
-      description = "Tells who the server is, as a peer of a cluster.",
+      description = "Shows the server's identity as a cluster peer.",
       footer = {"", "Example:", "  pinfold id --enc json"})
   static final class Id implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
@@ -133,7 +139,7 @@ public final class ClusterWords {
 
   private static void list(String path, ServerOptions server, Output output) {
     if (output.isForScripts()) {
-      server.cluster().lines("GET", path, new ClusterText(output)::id);
+      server.cluster().lines("GET", path, new ClusterCtlPrinter(output)::id);
       return;
     }
     try (Table peers =
@@ -155,13 +161,16 @@ public final class ClusterWords {
   /// `pinfold peers rm`.
   @Command(
       name = "rm",
-      description = "Removes a peer: others take its pins where the replication wants it.",
+      description =
+          "Removes a peer. Its pins are reallocated as their replication factors require.",
       footer = {"", "Example:", "  pinfold peers rm 12D3KooW..."})
   static final class RemovePeer implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
     @Mixin ServerOptions server = new ServerOptions();
 
-    @Parameters(paramLabel = "PEER", description = "Its id or name, or a part of either.")
+    @Parameters(
+        paramLabel = "PEER",
+        description = "The peer's ID or name, or a unique part of either.")
     String peer = "";
 
     @Override
@@ -170,7 +179,7 @@ public final class ClusterWords {
       PeerNames peers = PeerNames.ofCluster(cluster);
       String id = peers.id(peer);
       cluster.ask("DELETE", "/peers/" + ApiClient.segment(id), null);
-      common.output().note("peer " + peers.shown(id) + " is removed");
+      common.output().note("removed peer " + peers.shown(id));
       return ExitCode.DONE.number();
     }
   }
