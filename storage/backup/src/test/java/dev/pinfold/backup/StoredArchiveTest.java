@@ -4,8 +4,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.pinfold.backup.targets.DirectoryTarget;
+import dev.pinfold.documents.Collection;
+import dev.pinfold.documents.Database;
+import dev.pinfold.documents.query.IndexDefinition;
+import dev.pinfold.documents.query.IndexRule;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.ZipEntry;
@@ -14,24 +22,17 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Archives of each format come back. Those here are never made again: each has a base with the
-/// document `d0`, and `d1` to `d34` in a merged piece and two others.
+/// Restores backups that earlier releases wrote. Never regenerate the fixtures.
 class StoredArchiveTest {
 
   @TempDir Path directory;
 
+  /// Each archive has the document `d0` in a base backup, and `d1` to `d34` in three journal
+  /// segments, one of them merged.
   @ParameterizedTest
   @CsvSource({"format-1.zip, plain,", "format-1.zip, encrypted, kkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkk"})
   void comesBackWhole(String file, String folder, String key) throws Exception {
-    try (ZipInputStream zip = new ZipInputStream(getClass().getResourceAsStream("/" + file))) {
-      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-        if (entry.isDirectory()) {
-          Files.createDirectories(directory.resolve(entry.getName()));
-        } else {
-          Files.copy(zip, directory.resolve(entry.getName()));
-        }
-      }
-    }
+    unzip(file);
     try (Ledger ledger =
         new Ledger(
             directory,
@@ -45,6 +46,55 @@ class StoredArchiveTest {
       ledger.write(1);
       ledger.archive();
       ledger.assertNewest();
+    }
+  }
+
+  /// Release e2df7b64 wrote these document backups.
+  @ParameterizedTest
+  @CsvSource({"plain,", "encrypted, kkkkkkkkkkkkkkkkkkkkkkkkkkkkkkkk"})
+  void restoresDocumentsIndexesAndCounters(String folder, String key) throws IOException {
+    unzip("documents-format-1.zip");
+    try (Archive archive =
+            new Archive(
+                new DirectoryTarget(directory.resolve(folder)),
+                key == null ? null : key.getBytes(UTF_8));
+        Database into = Database.open(directory.resolve("restored"))) {
+      String name = "20261201T000000000Z";
+      assertEquals(List.of(name), DocumentBackup.moments(archive));
+      assertEquals(
+          new DocumentBackup.Done(name, 3),
+          new DocumentBackup(_ -> {}).restore(archive, name, into, (_, id, _) -> id));
+
+      Collection people = into.collection("people");
+      assertEquals(
+          "{\"mail\":\"a@b\",\"tags\":[1,{\"ü\":null}]}", new String(people.get("alice"), UTF_8));
+      assertEquals(
+          "{\"mail\":\"b@b\",\"ok\":true,\"x\":-1.5}", new String(people.get("bob"), UTF_8));
+      assertEquals("{\"sum\":12}", new String(into.collection("orders").get("{alice}1"), UTF_8));
+      assertEquals(
+          Map.of(
+              "mail", List.of("[mail]", false, IndexRule.UNIQUE),
+              "end", List.of("[seen]", false, IndexRule.endingAfter(Duration.ofHours(1))),
+              "odd", List.of("[\"a.b\", c.d]", true, IndexRule.NONE)),
+          people.indexes().stream()
+              .collect(
+                  Collectors.toMap(
+                      IndexDefinition::name,
+                      index ->
+                          List.of(index.paths().toString(), index.sparse(), people.rule(index)))));
+      assertEquals(7, into.counter("visits"));
+    }
+  }
+
+  private void unzip(String file) throws IOException {
+    try (ZipInputStream zip = new ZipInputStream(getClass().getResourceAsStream("/" + file))) {
+      for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+        if (entry.isDirectory()) {
+          Files.createDirectories(directory.resolve(entry.getName()));
+        } else {
+          Files.copy(zip, directory.resolve(entry.getName()));
+        }
+      }
     }
   }
 }

@@ -1,0 +1,6 @@
+<configuration>
+  <appender name="out" class="ch.qos.logback.core.ConsoleAppender">
+    <encoder><pattern>%d{HH:mm:ss.SSS} %level %logger{0}: %msg%n%ex{3}</pattern></encoder>
+  </appender>
+  <root level="${log:-WARN}"><appender-ref ref="out" /></root>
+</configuration>
