@@ -9,36 +9,40 @@ import dev.pinfold.shards.map.Node;
 import dev.pinfold.shards.map.Shard;
 import dev.pinfold.shards.map.Transfer;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// The records of a map in the directory's database.
 record MapStore(Database database) {
+  // The names of the collections are part of the stored format.
   private static final String HEADER = "header";
+  private static final String NODES = "node";
+  private static final String SHARDS = "shard";
+  private static final String TRANSFERS = "transfer";
+  private static final String COLLECTIONS = "listing";
 
-  private Ledger ledger(Class<?> kind) {
-    return new Ledger(database, kind.getSimpleName().toLowerCase(Locale.ROOT));
+  private Ledger ledger(String collection) {
+    return new Ledger(database, collection);
   }
 
   /// Null if it has none yet.
   @Nullable Amendment load() {
-    Header header = ledger(Header.class).get(HEADER, Header.class);
+    Header header = ledger(HEADER).get(HEADER, Header.class);
     return header == null
         ? null
         : new Amendment(
             true,
             header,
-            all(Node.class),
-            all(Shard.class),
-            all(Transfer.class),
-            all(Listing.class),
+            all(NODES, Node.class),
+            all(SHARDS, Shard.class),
+            all(TRANSFERS, Transfer.class),
+            all(COLLECTIONS, Listing.class),
             Amendment.Removed.NONE);
   }
 
-  private <T> List<T> all(Class<T> kind) {
-    Ledger ledger = ledger(kind);
+  private <T> List<T> all(String collection, Class<T> kind) {
+    Ledger ledger = ledger(collection);
     return ledger.ids().stream().map(id -> Objects.requireNonNull(ledger.get(id, kind))).toList();
   }
 
@@ -47,32 +51,22 @@ record MapStore(Database database) {
     Amendment.Removed removed = amendment.removed();
     database.transact(
         transaction -> {
-          ledger(Header.class).put(transaction, HEADER, amendment.header());
-          save(transaction, Node.class, amendment.nodes(), Node::name, removed.nodes());
-          save(transaction, Shard.class, amendment.shards(), Shard::id, removed.shards());
-          save(
-              transaction,
-              Transfer.class,
-              amendment.transfers(),
-              Transfer::id,
-              removed.transfers());
-          save(
-              transaction,
-              Listing.class,
-              amendment.listings(),
-              Listing::number,
-              removed.listings());
+          ledger(HEADER).put(transaction, HEADER, amendment.header());
+          save(transaction, NODES, amendment.nodes(), Node::name, removed.nodes());
+          save(transaction, SHARDS, amendment.shards(), Shard::id, removed.shards());
+          save(transaction, TRANSFERS, amendment.transfers(), Transfer::id, removed.transfers());
+          save(transaction, COLLECTIONS, amendment.listings(), Listing::number, removed.listings());
           return true;
         });
   }
 
   private <T extends Record> void save(
       DatabaseTransaction transaction,
-      Class<T> kind,
+      String collection,
       List<T> records,
       Function<T, Object> id,
       List<?> removed) {
-    Ledger ledger = ledger(kind);
+    Ledger ledger = ledger(collection);
     records.forEach(each -> ledger.put(transaction, id.apply(each).toString(), each));
     removed.forEach(each -> transaction.delete(ledger.collection(), each.toString()));
   }

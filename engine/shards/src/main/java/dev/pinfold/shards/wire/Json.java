@@ -3,20 +3,25 @@ package dev.pinfold.shards.wire;
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.jsontype.NamedType;
 import dev.pinfold.shards.map.Event;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.stream.Stream;
 
-/// Records as JSON. One of a sealed kind has its name with it. Members that a later version adds
-/// are passed over.
+/// Encodes and decodes records as JSON. Unknown fields, such as those of a later version, are
+/// ignored.
+///
+/// A record that implements a sealed interface has a type tag in the field `is`. The tag is the
+/// record's [JsonTypeName]. It is stored and sent, so it stays the same if the class is renamed.
 public final class Json {
-  @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, property = "is")
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "is")
   private interface Named {}
 
   private static final JsonMapper MAPPER =
@@ -37,7 +42,9 @@ public final class Json {
                 JsonInclude.Value.construct(
                     JsonInclude.Include.NON_NULL, JsonInclude.Include.ALWAYS));
     for (Class<?> kind : sealed) {
-      mapper.addMixIn(kind, Named.class).registerSubtypes(records(kind).toArray(Class<?>[]::new));
+      mapper
+          .addMixIn(kind, Named.class)
+          .registerSubtypes(records(kind).map(Json::tagged).toArray(NamedType[]::new));
     }
     return mapper.build();
   }
@@ -46,6 +53,14 @@ public final class Json {
     return kind.isSealed()
         ? Stream.of(kind.getPermittedSubclasses()).flatMap(Json::records)
         : Stream.of(kind);
+  }
+
+  private static NamedType tagged(Class<?> type) {
+    JsonTypeName tag = type.getAnnotation(JsonTypeName.class);
+    if (tag == null) {
+      throw new IllegalStateException(type + " needs a type tag: add @JsonTypeName");
+    }
+    return new NamedType(type, tag.value());
   }
 
   public static byte[] encode(Object value) {

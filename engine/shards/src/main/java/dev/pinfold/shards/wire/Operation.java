@@ -1,5 +1,6 @@
 package dev.pinfold.shards.wire;
 
+import com.fasterxml.jackson.annotation.JsonTypeName;
 import dev.pinfold.documents.transaction.UniqueValues;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ public sealed interface Operation {
   }
 
   /// Acquires declared locks, before anything else.
+  @JsonTypeName("Acquire")
   record Acquire(List<Wanted> accesses) implements Operation {}
 
   /// An access to a path of a document, or to what a query may match.
@@ -27,30 +29,41 @@ public sealed interface Operation {
   /// Reads under a lock.
   ///
   /// @param path null for the whole document in its portable form
+  @JsonTypeName("Fetch")
   record Fetch(int collection, String id, @Nullable String path) implements OnDocument {}
 
+  @JsonTypeName("Put")
   record Put(int collection, String id, byte[] json, boolean insert) implements OnDocument {}
 
   /// Puts documents in their portable form, and counts those that are new.
+  @JsonTypeName("PutAll")
   record PutAll(int collection, Map<String, byte[]> documents) implements OnCollection {}
 
+  @JsonTypeName("Delete")
   record Delete(int collection, String id) implements OnDocument {}
 
+  @JsonTypeName("SetPart")
   record SetPart(int collection, String id, String path, byte[] json) implements OnDocument {}
 
+  @JsonTypeName("RemovePart")
   record RemovePart(int collection, String id, String path) implements OnDocument {}
 
+  @JsonTypeName("InsertElement")
   record InsertElement(int collection, String id, String path, int position, byte[] json)
       implements OnDocument {}
 
   /// Adds to counters.
+  @JsonTypeName("Add")
   record Add(Map<String, Long> deltas) implements Operation {}
 
+  @JsonTypeName("LockColumns")
   record LockColumns(int collection, byte[] query) implements OnCollection {}
 
+  @JsonTypeName("LockDocuments")
   record LockDocuments(int collection, List<String> ids, boolean update) implements OnCollection {}
 
   /// Locks values of a unique index, and fails if another document has them.
+  @JsonTypeName("RequireUnique")
   record RequireUnique(int collection, List<UniqueValues.Given> values) implements OnCollection {}
 
   /// Whether it may need room.
