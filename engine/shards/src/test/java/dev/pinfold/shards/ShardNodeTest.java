@@ -1,0 +1,81 @@
+package dev.pinfold.shards;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.pinfold.documents.Collection;
+import dev.pinfold.documents.Database;
+import dev.pinfold.documents.DatabaseTransaction;
+import dev.pinfold.documents.DocumentCursor;
+import dev.pinfold.documents.ReadView;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Runs the router and the leaders on one node. The tests with several nodes and with failures are
+/// in `engine/verify`.
+class ShardNodeTest {
+
+  /// Enough that a random hash key leaves no half of the slots empty.
+  private static final int DOCUMENTS = 64;
+
+  @Test
+  void splitsAShardAndCommitsACrossShardTransaction(@TempDir Path directory) throws IOException {
+    try (TestNode node = new TestNode(directory, 1);
+        Cluster cluster = node.connect()) {
+      Database database = cluster.database();
+      Collection accounts = database.collection("accounts");
+      database.transact(transaction -> setAll(transaction, 1));
+      assertEquals(0, node.status().tally().decided.sum(), "two-phase commits on one shard");
+
+      cluster.split(1, null);
+      node.awaitShards(2);
+      assertEquals(DOCUMENTS, accounts.count());
+      assertEquals(Collections.nCopies(DOCUMENTS, balance(1)), balances(database));
+
+      database.transact(transaction -> setAll(transaction, 2));
+      assertEquals(1, node.status().tally().decided.sum(), "two-phase commits");
+      assertThrows(
+          IllegalStateException.class,
+          () ->
+              database.transact(
+                  transaction -> {
+                    setAll(transaction, 3);
+                    throw new IllegalStateException("roll back");
+                  }));
+
+      assertEquals(Collections.nCopies(DOCUMENTS, balance(2)), balances(database));
+      assertEquals(2, database.counter("commits"));
+      assertEquals(List.of(), database.check(true, _ -> {}).findings());
+    }
+  }
+
+  private static String balance(int value) {
+    return "{\"balance\":" + value + "}";
+  }
+
+  private static boolean setAll(DatabaseTransaction transaction, int value) {
+    for (int i = 0; i < DOCUMENTS; i++) {
+      transaction.put("accounts", "a" + i, balance(value).getBytes(UTF_8));
+    }
+    transaction.add("commits", 1);
+    return true;
+  }
+
+  /// Reads all accounts from one snapshot of all shards.
+  private static List<String> balances(Database database) {
+    List<String> found = new ArrayList<>();
+    try (ReadView view = database.readView();
+        DocumentCursor all = view.scan("accounts", null)) {
+      while (all.next()) {
+        found.add(new String(all.read().json(), UTF_8));
+      }
+    }
+    return found;
+  }
+}
