@@ -12,7 +12,7 @@
 
   <artifactId>pinfold-http</artifactId>
   <name>Pinfold api</name>
-  <description>The HTTP interfaces: IPFS Cluster, Pinning Service, and Pinfold's own. With them comes their kernel, pinfold-http-kernel.</description>
+  <description>The IPFS Cluster API, the Pinning Service API and the admin API, built on pinfold-http-kernel.</description>
 
   <dependencies>
     <dependency>

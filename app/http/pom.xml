@@ -12,7 +12,7 @@
 
   <artifactId>pinfold-http-kernel</artifactId>
   <name>Pinfold http</name>
-  <description>The kernel of HTTP interfaces: routes, credentials, errors, JSON, listeners. It knows none of the interfaces, and no pins.</description>
+  <description>The HTTP framework: routing, authentication, error formats, JSON and listeners. It is independent of pins and of any specific API.</description>
 
   <dependencies>
     <dependency>

@@ -4,14 +4,14 @@ import java.time.InstantSource;
 import java.util.Locale;
 import java.util.function.Consumer;
 
-/// Writes a line for each request that is over: time, API, who, what, and how it went. The query is
-/// left out, as names and tokens may stand in it.
+/// Writes one access log line per completed request: time, API, caller, request line and result.
+/// The query string is omitted because it may contain names and tokens.
 public final class AccessLog implements RequestObserver {
 
   private final InstantSource clock;
   private final Consumer<String> lines;
 
-  /// @param lines takes a line without its line break
+  /// @param lines receives each line, without a line break
   public AccessLog(InstantSource clock, Consumer<String> lines) {
     this.clock = clock;
     this.lines = lines;
@@ -35,7 +35,7 @@ public final class AccessLog implements RequestObserver {
             request.requestId()));
   }
 
-  /// What a client chose must not look like another field, or another line.
+  /// Sanitizes client input so that it cannot forge another field or line.
   private static String visible(String text) {
     StringBuilder visible = new StringBuilder(text.length());
     text.chars()

@@ -14,17 +14,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The routes of one interface and the manners that all of its answers share.
-///
-/// A request goes through, in this order: its id, CORS, which page asks, who asks, how often, the
-/// route, whether
-/// they may, the bound on requests in flight, the handler, and the shape of errors. Open routes,
-/// such as those of health, have no bound.
+/// One HTTP API: its routes and the policies that apply to all of its requests.
+/// A request passes through these steps in order: request ID, CORS, origin checks, authentication,
+/// rate limit, routing, authorization, the in-flight limit, the handler, and error formatting. Open
+/// routes, such as health checks, are exempt from the limits.
 public final class Api {
 
   private static final Logger LOG = LoggerFactory.getLogger(Api.class);
 
-  /// What is noted for a client that went before its answer was whole. It is never sent.
+  /// The status logged when a client disconnects before the response is complete. It is never sent.
   private static final int CLIENT_CLOSED_REQUEST = 499;
 
   private final String name;
@@ -60,7 +58,7 @@ public final class Api {
     this.relay = from.relay;
   }
 
-  /// An API without manners yet.
+  /// Returns a builder for an API with the given name.
   public static Builder named(String name) {
     return new Builder(name);
   }
@@ -70,17 +68,17 @@ public final class Api {
     return name;
   }
 
-  /// The shape of errors, also of those that are found before there is a request to handle.
+  /// Returns the error format, which also applies to requests that cannot be parsed.
   public ErrorShape errors() {
     return errors;
   }
 
-  /// Whether requests without credentials are let in.
+  /// Returns whether the API accepts requests without credentials.
   public boolean open() {
     return authenticator.open();
   }
 
-  /// Answers one request. It throws nothing but what is beyond repair.
+  /// Handles one request. Only fatal errors propagate.
   public void handle(Transport transport) {
     long startNanos = System.nanoTime();
     RuntimeException unrelayed = null;
@@ -114,14 +112,13 @@ public final class Api {
         && router.find(transport.method(), segments) instanceof Router.Found.Route;
   }
 
-  /// The time that a client gives its request; null if it sets no limit.
-  ///
+  /// Returns the timeout that the client set for its request, or null.
   /// @throws ProblemException `invalid_timeout`
   public static @Nullable Duration timeGiven(Transport transport) {
     return TimeLimit.parse(transport.header(TimeLimit.HEADER));
   }
 
-  /// What is known of a request so far.
+  /// The state of a request, for logging and metrics.
   private static final class Progress {
     final String requestId;
     int status;
@@ -149,7 +146,7 @@ public final class Api {
           && (transport.method().equals("GET") || transport.method().equals("HEAD"))) {
         transport.setHeader("Cache-Control", "no-store");
       }
-      // An API that passes all on leaves that to the one behind it, as preflights.
+      // A catch-all proxy leaves origin checks and preflights to its upstream server.
       Failure refusal = router.takesAll() ? null : pages.refusal(transport, authenticator.open());
       if (refusal != null) {
         fail(transport, progress, refusal);
@@ -177,7 +174,7 @@ public final class Api {
       fail(
           transport,
           progress,
-          Failure.of(400, "malformed_path", "The path holds a malformed escape."));
+          Failure.of(400, "malformed_path", "The request path contains invalid percent-encoding."));
       return;
     }
     String shorter = withoutTrailingSlash(transport, segments);
@@ -214,31 +211,32 @@ public final class Api {
       Progress progress,
       Router.Found.Route route,
       @Nullable Principal principal) {
-    Stay stay = new Stay(sharer(principal, route.match()), inFlight, memory);
+    RequestPermit permit = new RequestPermit(sharer(principal, route.match()), inFlight, memory);
     Exchange exchange =
-        new Exchange(transport, progress.requestId, Query.parse(transport.rawQuery()), stay);
+        new Exchange(transport, progress.requestId, Query.parse(transport.rawQuery()), permit);
     exchange.matched(route.match());
     exchange.sharedFor(sharedFor);
     try (TimeLimit limit = TimeLimit.of(transport.header(TimeLimit.HEADER))) {
       try {
         if (principal != null) {
           exchange.authenticated(principal, () -> authenticatedAgain(transport));
-          stay.enter();
+          permit.enter();
         }
         route.handler().handle(exchange);
       } catch (RuntimeException e) {
         throw limit.told(e);
       }
     } finally {
-      stay.end();
+      permit.end();
       progress.status = exchange.status();
     }
     if (progress.status == 0) {
-      throw new IllegalStateException("The handler of " + progress.route + " gave no answer");
+      throw new IllegalStateException("The handler of " + progress.route + " sent no response");
     }
   }
 
-  /// Of whose share a request takes: the caller's, or that of whom its path is about.
+  /// Returns the key of the fair share that a request counts against: the caller, or the subject
+  /// named in the path.
   private String sharer(@Nullable Principal principal, PathMatch match) {
     String named = sharer == null ? null : match.values().get(sharer);
     if (named != null) {
@@ -250,7 +248,7 @@ public final class Api {
     return principal.confined() ? "owner " + principal.owner() : principal.owner();
   }
 
-  /// Who asks, if the credentials still hold.
+  /// Authenticates the request again and fails if its credentials are no longer valid.
   private Principal authenticatedAgain(Transport transport) {
     return switch (authenticator.ofRequest(transport::headers)) {
       case Authentication.Granted granted -> granted.principal();
@@ -258,7 +256,7 @@ public final class Api {
     };
   }
 
-  /// Whether nobody needs to be asked for: OPTIONS, and routes that say so.
+  /// Returns whether the request needs no authentication: OPTIONS requests and open routes.
   private static boolean isOpen(Transport transport, Router.Found found) {
     return transport.method().equals("OPTIONS")
         || (found instanceof Router.Found.Route route && route.needs() == Right.NONE);
@@ -272,23 +270,25 @@ public final class Api {
     return failure;
   }
 
-  /// Why somebody may not take a route; null if she may.
+  /// Returns the failure if the principal may not use the route, otherwise null.
   private @Nullable Failure forbidden(
       Principal principal, String method, Router.Found.Route route) {
     if (principal.confined()
         && !ofConfined.contains(
             (method.equals("HEAD") ? "GET" : method) + " " + route.match().pattern())) {
-      return Failure.of(403, "right_missing", "An owner's token is not good for this.");
+      return Failure.of(
+          403, "right_missing", "An owner's token cannot be used for this operation.");
     }
     return principal.right().compareTo(route.needs()) >= 0
         ? null
-        : Failure.of(403, "right_missing", "The token is not good for this.")
+        : Failure.of(
+                403, "right_missing", "The token lacks the permission required for this operation.")
             .with("needed", route.needs().word())
             .with("given", principal.right().word());
   }
 
-  /// Where to send a request whose path ends in a slash, or null if it does not, or if it would
-  /// lead nowhere: a redirect only ever goes to a path of this API.
+  /// Returns the redirect target for a path with a trailing slash, or null. Redirects only ever
+  /// point to a route of this API.
   private @Nullable String withoutTrailingSlash(Transport transport, List<String> segments) {
     String path = transport.rawPath();
     if (path.length() < 2 || !path.endsWith("/") || router.takesAll()) {
@@ -311,7 +311,7 @@ public final class Api {
     transport.answer(failure.status(), errors.body(failure, progress.requestId));
   }
 
-  /// Answers what was thrown, if it can still be answered.
+  /// Sends an error response for an exception, if the response has not started yet.
   private void recover(Transport transport, Progress progress, RuntimeException thrown) {
     if (isClientGone(thrown)) {
       progress.status = CLIENT_CLOSED_REQUEST;
@@ -325,10 +325,10 @@ public final class Api {
           .addKeyValue("request_id", progress.requestId)
           .addKeyValue("method", transport.method())
           .addKeyValue("route", progress.route)
-          .log("A request failed by a defect; request_id={}", progress.requestId);
+          .log("Request failed with an internal error; request_id={}", progress.requestId);
     }
     if (transport.begun()) {
-      // A stream has told the reason in its trailer; what else has begun must not look whole.
+      // A stream reports the error in its trailer. Abort any other response so it looks incomplete.
       if (!transport.ended()) {
         transport.abort();
       }
@@ -340,7 +340,7 @@ public final class Api {
       progress.status = CLIENT_CLOSED_REQUEST;
       transport.abort();
       if (!isClientGone(e)) {
-        LOG.error("An error answer failed; request_id={}", progress.requestId, e);
+        LOG.error("Cannot send the error response; request_id={}", progress.requestId, e);
       }
     }
   }
@@ -364,11 +364,11 @@ public final class Api {
               progress.requestId,
               transport.remoteAddress()));
     } catch (RuntimeException e) {
-      LOG.error("An observer of requests failed; request_id={}", progress.requestId, e);
+      LOG.error("A request observer failed; request_id={}", progress.requestId, e);
     }
   }
 
-  /// Gathers what an API is made of. Routes, error shape and authenticator have no default.
+  /// Builds an [Api]. The router, error format and authenticator are required.
   public static final class Builder {
 
     private static final int IN_FLIGHT_MAX = 1024;
@@ -392,89 +392,89 @@ public final class Api {
       this.name = name;
     }
 
-    /// What it answers.
+    /// Sets the routes.
     public Builder router(Router value) {
       router = value;
       return this;
     }
 
-    /// How it answers errors.
+    /// Sets the error format.
     public Builder errors(ErrorShape value) {
       errors = value;
       return this;
     }
 
-    /// Whom it answers.
+    /// Sets the authenticator.
     public Builder authenticator(Authenticator value) {
       authenticator = value;
       return this;
     }
 
-    /// The routes, such as `GET /pins/{cid}`, whose handlers keep a confined [Principal] to what is
-    /// hers. All others refuse her.
+    /// Sets the routes, such as `GET /pins/{cid}`, whose handlers restrict a confined [Principal]
+    /// to its own data. All other routes reject such principals.
     public Builder ofConfined(Set<String> routes) {
       ofConfined = Set.copyOf(routes);
       return this;
     }
 
-    /// Which pages may ask; none, unless this is called.
+    /// Sets the CORS policy. By default no cross-origin request is allowed.
     public Builder cors(Cors value) {
       cors = value;
       return this;
     }
 
-    /// The names that it answers to besides addresses and `localhost` while it asks for no
-    /// credentials, in lower case; all, unless this is called.
+    /// Sets the lower-case host names that are accepted, in addition to IP addresses and
+    /// `localhost`, while authentication is disabled. By default all names are accepted.
     public Builder hostNames(Set<String> value) {
       hostNames = Set.copyOf(value);
       return this;
     }
 
-    /// How many requests it works on at a time.
+    /// Sets the limit on concurrent requests.
     public Builder inFlight(RequestsInFlight value) {
       inFlight = value;
       return this;
     }
 
-    /// What its requests may hold in memory together; a part of the heap, unless this is called.
+    /// Sets the memory budget shared by requests. The default is a fraction of the heap.
     public Builder memory(RequestMemory value) {
       memory = value;
       return this;
     }
 
-    /// Which name of a path stands for somebody with a share of its own, whoever asks: many agents
-    /// may have one token.
+    /// Sets the path parameter whose value gets its own fair share regardless of the caller. Many
+    /// agents may use the same token.
     public Builder sharer(String name) {
       sharer = name;
       return this;
     }
 
-    /// How often an owner may ask; without end, unless this is called.
+    /// Sets the rate limit per owner. By default there is no limit.
     public Builder rateLimit(OwnerRateLimit value) {
       rateLimit = value;
       return this;
     }
 
-    /// How long shared caches may keep the answers that [Exchange#mayBeKept].
+    /// Sets how long shared caches may serve responses marked with [Exchange#mayBeKept].
     public Builder sharedFor(Duration time) {
       sharedFor = time;
       return this;
     }
 
-    /// Who learns of its requests.
+    /// Sets the observer of completed requests.
     public Builder observer(RequestObserver value) {
       observer = value;
       return this;
     }
 
-    /// Who has the requests answered for which it has no route. Its manners are not applied to
-    /// those, but what the relay throws is answered.
+    /// Sets the relay for requests that match no route. This API's policies do not apply to them,
+    /// but exceptions from the relay become error responses.
     public Builder relay(BiConsumer<Api, Transport> value) {
       relay = value;
       return this;
     }
 
-    /// The API.
+    /// Builds the API.
     public Api build() {
       return new Api(
           this,

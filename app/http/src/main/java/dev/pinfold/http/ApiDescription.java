@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 
-/// Answers with the OpenAPI description of an API, which is a resource of this module.
+/// Serves an API's OpenAPI document from a classpath resource.
 public final class ApiDescription implements Handler {
 
   private final byte[] yaml;
@@ -13,14 +13,13 @@ public final class ApiDescription implements Handler {
     this.yaml = yaml;
   }
 
-  /// The description in `<api>-openapi.yaml`.
-  ///
-  /// @throws IllegalStateException if there is none
+  /// Loads `<api>-openapi.yaml`.
+  /// @throws IllegalStateException if the resource is missing
   public static ApiDescription of(String api) {
     String name = api + "-openapi.yaml";
     try (InputStream in = ApiDescription.class.getResourceAsStream(name)) {
       if (in == null) {
-        throw new IllegalStateException("The program lacks its resource " + name);
+        throw new IllegalStateException("Missing resource " + name);
       }
       return new ApiDescription(in.readAllBytes());
     } catch (IOException e) {

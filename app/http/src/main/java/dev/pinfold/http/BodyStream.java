@@ -4,7 +4,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// A body as a stream of bytes, read while the client sends it.
+/// An input stream that reads a request body as it arrives.
 final class BodyStream extends InputStream {
 
   private final Transport transport;
@@ -15,7 +15,7 @@ final class BodyStream extends InputStream {
     this.transport = transport;
   }
 
-  /// Whether it was read to its end. Any thread may ask.
+  /// Returns whether the body was read completely. May be called from any thread.
   boolean ended() {
     return ended;
   }

@@ -2,7 +2,8 @@ package dev.pinfold.http;
 
 import dev.pinfold.http.json.Json;
 
-/// The errors of the IPFS Cluster API. Its clients show the message, so details are part of it.
+/// The error format of the IPFS Cluster API. Its clients show only the message, so details are
+/// appended to it.
 final class ClusterErrors implements ErrorShape {
 
   @Override

@@ -6,16 +6,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Which pages of other origins may ask, and what for.
-///
-/// Browsers are never allowed to add credentials of their own, such as cookies. A page sends a
-/// token in the header `Authorization` if that is among the allowed ones.
-///
-/// @param origins allowed origins, or `*` alone
-/// @param methods what they may do
-/// @param requestHeaders request headers they may set beyond the simple ones, in lower case
-/// @param exposedHeaders answer headers they may read beyond the simple ones
-/// @param maxAgeSeconds how long a browser may remember; 0 leaves it to the browser
+/// The CORS policy of an API.
+/// Browsers are never allowed to attach ambient credentials such as cookies. A page can send a
+/// token if `Authorization` is among the allowed request headers.
+/// @param origins the allowed origins, or only `*`
+/// @param methods the allowed methods
+/// @param requestHeaders the allowed request headers beyond the safelisted ones, in lower case
+/// @param exposedHeaders the readable response headers beyond the safelisted ones
+/// @param maxAgeSeconds how long a browser may cache a preflight; 0 uses the browser's default
 public record Cors(
     Set<String> origins,
     Set<String> methods,
@@ -23,7 +21,7 @@ public record Cors(
     List<String> exposedHeaders,
     int maxAgeSeconds) {
 
-  /// As IPFS Cluster has it: every origin may read.
+  /// IPFS Cluster's default policy: any origin may read.
   public static final Cors READING =
       new Cors(
           Set.of("*"),
@@ -32,7 +30,7 @@ public record Cors(
           List.of("Content-Type", "X-Stream-Output", "X-Chunked-Output", "X-Content-Length"),
           0);
 
-  /// Pages that send tokens may do all that their owners may.
+  /// Returns a policy under which pages with a token may do everything that its owner may.
   public static Cors withTokens(Set<String> origins) {
     return new Cors(
         origins,
@@ -42,10 +40,10 @@ public record Cors(
         600);
   }
 
-  /// Nobody.
+  /// Allows no cross-origin requests.
   public static final Cors NONE = new Cors(Set.of(), Set.of(), Set.of(), List.of(), 0);
 
-  /// Keeps copies.
+  /// Copies the collections.
   public Cors {
     origins = Set.copyOf(origins);
     methods = Set.copyOf(methods);
@@ -53,14 +51,14 @@ public record Cors(
     exposedHeaders = List.copyOf(exposedHeaders);
   }
 
-  /// Whether the request asks what it may ask, and not for anything itself.
+  /// Returns whether the request is a CORS preflight.
   static boolean isPreflight(Transport transport) {
     return transport.method().equals("OPTIONS")
         && transport.header("Origin") != null
         && transport.header("Access-Control-Request-Method") != null;
   }
 
-  /// Answers a preflight: with permission, or without it.
+  /// Responds to a preflight, with the CORS headers only if the request is allowed.
   void preflight(Transport transport) {
     String method = transport.header("Access-Control-Request-Method");
     String headers = transport.header("Access-Control-Request-Headers");
@@ -81,7 +79,7 @@ public record Cors(
     transport.answer(204, null);
   }
 
-  /// Marks the answer to an ordinary request.
+  /// Adds the CORS headers to a regular response.
   void mark(Transport transport) {
     if (origins.isEmpty()) {
       return;
@@ -96,9 +94,8 @@ public record Cors(
     }
   }
 
-  /// Whether a page may do something that browsers ask no permission for.
-  ///
-  /// @param origin of the page, in lower case; empty if the browser does not tell
+  /// Returns whether a page may send a simple request, which has no preflight.
+  /// @param origin the page's origin in lower case; empty if the browser did not send it
   boolean lets(String origin, String method) {
     return origins.contains(origin)
         || (origins.contains("*") && methods.contains(method.equals("HEAD") ? "GET" : method));

@@ -2,10 +2,10 @@ package dev.pinfold.http;
 
 import dev.pinfold.base.Problem;
 
-/// How one API answers errors: the status of each kind of problem, and the body.
+/// The error format of an API: the status for each kind of problem, and the response body.
 public interface ErrorShape {
 
-  /// The status that `kind` deserves.
+  /// Returns the HTTP status for a kind of problem.
   default int status(Problem.Kind kind) {
     return switch (kind) {
       case INVALID -> 400;
@@ -21,9 +21,8 @@ public interface ErrorShape {
   /// The content type of [#body].
   String contentType();
 
-  /// What the answer says.
-  ///
-  /// @param requestId named in answers to defects of this program, so that its log can be searched
+  /// Returns the response body.
+  /// @param requestId included for internal errors, so that the log entry can be found
   byte[] body(Failure failure, String requestId);
 
   /// `{"code":404,"message":"..."}`

@@ -2,7 +2,7 @@ package dev.pinfold.http;
 
 import java.util.StringJoiner;
 
-/// A failure in one line of text, for shapes that have no other place for its details.
+/// Formats a failure as one line, for error formats that have no field for details.
 final class ErrorText {
 
   private ErrorText() {}

@@ -14,22 +14,21 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// One request as a handler sees it, and the one answer to it.
-///
-/// An exchange belongs to the thread of its handler. Headers may be set until the answer begins;
-/// answering twice is a defect, and so is not answering.
+/// A request and its response, as a handler sees them.
+/// An exchange is confined to the handler's thread. Headers may be set until the response starts.
+/// The handler must respond exactly once.
 public final class Exchange {
 
   private static final byte[] NOTHING = new byte[0];
 
-  /// What is passed on at a time.
+  /// The buffer size for proxied responses.
   private static final int PASSED_BYTES = 64 << 10;
 
-  /// What a body takes in memory for each of its bytes, with the document that is made of it.
+  /// The memory used per body byte, including the parsed document.
   private static final int BODY_COPIES = 3;
 
   private final Transport transport;
-  private final Stay stay;
+  private final RequestPermit permit;
   private final String requestId;
   private final Query query;
   private @Nullable Principal principal;
@@ -37,17 +36,17 @@ public final class Exchange {
   private PathMatch match = PathMatch.NONE;
   private int status;
   private Duration sharedFor = Duration.ZERO;
-  private @Nullable Keeping keeping;
+  private @Nullable CacheHeaders cacheHeaders;
   private @Nullable BodyStream body;
 
-  Exchange(Transport transport, String requestId, Query query, Stay stay) {
+  Exchange(Transport transport, String requestId, Query query, RequestPermit permit) {
     this.transport = transport;
-    this.stay = stay;
+    this.permit = permit;
     this.requestId = requestId;
     this.query = query;
   }
 
-  /// @param again authenticates once more, or throws
+  /// @param again authenticates the request again, or throws
   void authenticated(Principal asking, Supplier<Principal> again) {
     principal = asking;
     authentication = again;
@@ -57,18 +56,18 @@ public final class Exchange {
     match = found;
   }
 
-  /// The status that was answered, or 0.
+  /// Returns the response status, or 0 before the response starts.
   int status() {
     return status;
   }
 
-  /// The method in upper case. A HEAD request is answered by the handler of GET, and the body
-  /// stays away.
+  /// Returns the method in upper case. HEAD requests go to the GET handler, and the response body
+  /// is dropped.
   public String method() {
     return transport.method();
   }
 
-  /// The path as it was sent, escapes and all.
+  /// Returns the path as sent, without decoding.
   public String rawPath() {
     return transport.rawPath();
   }
@@ -78,17 +77,15 @@ public final class Exchange {
     return match.pattern();
   }
 
-  /// The value of `{name}` in the pattern of the route, decoded.
-  ///
-  /// @throws IllegalArgumentException if the pattern has no such name
+  /// Returns the decoded value of the path parameter `{name}`.
+  /// @throws IllegalArgumentException if the route has no such parameter
   public String path(String name) {
     return match.value(name);
   }
 
-  /// The segments that `{name...}` stands for, each decoded: an escaped slash in one is part of
-  /// it. There is at least one.
-  ///
-  /// @throws IllegalArgumentException if the pattern has no such name
+  /// Returns the one or more decoded segments that match `{name...}`. An encoded slash stays within
+  /// its segment.
+  /// @throws IllegalArgumentException if the route has no such parameter
   public List<String> pathRest(String name) {
     return match.rest(name);
   }
@@ -113,89 +110,82 @@ public final class Exchange {
     return transport.requestHeaders();
   }
 
-  /// What stands behind the question mark, as it was sent.
+  /// Returns the query string as sent.
   public @Nullable String rawQuery() {
     return transport.rawQuery();
   }
 
-  /// Who asks.
-  ///
-  /// @throws IllegalStateException on a route that needs nobody
+  /// Returns the authenticated caller.
+  /// @throws IllegalStateException on an open route
   public Principal principal() {
     if (principal == null) {
-      throw new IllegalStateException("The route " + route() + " is open: nobody was asked for");
+      throw new IllegalStateException("The route " + route() + " is open and has no principal");
     }
     return principal;
   }
 
-  /// Who asks, if the credentials still hold: for streams, which may be open for longer than a
-  /// token is good.
-  ///
-  /// @throws FailureException 401 if they hold no more
+  /// Authenticates the caller again. Streams use this because they may outlive a token.
+  /// @throws FailureException 401 if the credentials are no longer valid
   public Principal principalNow() {
     return authentication.get();
   }
 
-  /// Makes sure of memory for what is read next, such as a page of pins. It is free again when this
-  /// request has ended.
-  ///
-  /// @throws FailureException 503 if other requests have all of it for a while
+  /// Reserves memory for data about to be read, such as a page of pins, until the request ends.
+  /// @throws FailureException 503 if the memory does not become available in time
   public void hold(long bytes) {
-    stay.hold(bytes);
+    permit.hold(bytes);
   }
 
-  /// Waits until this request may compute for long, as for a large page: such ones take turns, and
-  /// leave processors to all others. The turn ends when the answer begins, or by [#endTurn].
+  /// Waits for a CPU slot before long computation, such as rendering a large page. The slots are
+  /// limited so that other requests keep some processors. The slot is released when the response
+  /// starts, or by [#endTurn].
   public void takeTurn() {
-    stay.takeTurn();
+    permit.takeTurn();
   }
 
-  /// Gives the turn back: what is computed waits to be sent.
+  /// Releases the CPU slot, typically before waiting to send.
   public void endTurn() {
-    stay.endTurn();
+    permit.endTurn();
   }
 
-  /// Says that this request does nothing but wait from here on: it is no more one of those that are
-  /// worked on at a time.
+  /// Removes this request from the in-flight count, because it only waits from now on.
   public void waits() {
-    stay.leave();
+    permit.leave();
   }
 
-  /// Names this request in logs and in its answer.
+  /// Returns the ID that identifies this request in logs and in the response.
   public String requestId() {
     return requestId;
   }
 
-  /// The id under which a member of a cluster may ask this again; null if none will.
+  /// Returns the ID under which a cluster member may retry this request, or null.
   public @Nullable String operationId() {
     return transport.operationId();
   }
 
-  /// Address and port of the other end.
+  /// Returns the client's address and port.
   public String remoteAddress() {
     return transport.remoteAddress();
   }
 
-  /// The whole body, which may be as long as the listener allows.
-  ///
-  /// @throws FailureException 413 if it is longer, 408 if it takes too long, 400 if it is broken
+  /// Reads the whole body, up to the listener's size limit.
+  /// @throws FailureException 413 if it is too large, 408 on timeout, 400 if it is malformed
   public byte[] bytes() {
     return bytes(transport.bodyBytesMax());
   }
 
-  /// The whole body, which may be `bytesMax` long, whatever the listener allows. While it arrives,
-  /// the request is not one of those that are worked on.
-  ///
-  /// @throws FailureException 413 if it is longer, 408 if it takes too long, 400 if it is broken,
-  ///     503 if too many others are worked on when it is there
+  /// Reads the whole body, up to `bytesMax` instead of the listener's limit. The request does not
+  /// count as in flight while the body arrives.
+  /// @throws FailureException 413 if it is too large, 408 on timeout, 400 if it is malformed, 503
+  ///     if the in-flight limit is reached afterwards
   public byte[] bytes(int bytesMax) {
     if (transport.contentLength() > bytesMax) {
       throw tooLong(bytesMax);
     }
-    boolean hadPlace = stay.leave();
+    boolean hadPlace = permit.leave();
     byte[] whole = readAll(bytesMax);
     if (hadPlace) {
-      stay.enter();
+      permit.enter();
     }
     return whole;
   }
@@ -209,52 +199,51 @@ public final class Exchange {
       if (body.size() + (long) part.remaining() > bytesMax) {
         throw tooLong(bytesMax);
       }
-      stay.hold((long) BODY_COPIES * part.remaining());
+      permit.hold((long) BODY_COPIES * part.remaining());
       body.write(part.array(), part.arrayOffset() + part.position(), part.remaining());
     }
     return body.size() == 0 ? NOTHING : body.toByteArray();
   }
 
   private static FailureException tooLong(int bytesMax) {
-    return Failure.of(413, "body_too_long", "The body of the request is too long.")
+    return Failure.of(413, "body_too_long", "The request body is too large.")
         .with("bytes_max", bytesMax)
         .raise();
   }
 
-  /// The body while the client sends it; it may be of any length.
-  ///
-  /// Each read waits for the listener's read time-out at most.
+  /// Returns the body as a stream of unlimited length.
+  /// The listener's read timeout applies to each read.
   public InputStream body() {
     BodyStream stream = new BodyStream(transport);
     body = stream;
     return stream;
   }
 
-  /// Whether the client sends a body.
+  /// Returns whether the request has a body.
   public boolean hasBody() {
     return transport.contentLength() > 0 || transport.header("Transfer-Encoding") != null;
   }
 
-  /// Whether the client is known to have left. While its body is still read, the reader finds out.
+  /// Returns whether the client is known to have disconnected. While the body is being read, its
+  /// reader detects that instead.
   public boolean clientGone() {
     BodyStream stream = body;
     return (stream == null ? !hasBody() : stream.ended()) && transport.clientGone();
   }
 
-  /// The body line by line while the client sends it; there may be any number of lines.
-  ///
-  /// @param lineBytesMax length of one line
+  /// Returns the body as a stream of any number of lines.
+  /// @param lineBytesMax the maximum length of one line
   public Lines lines(int lineBytesMax) {
     return new Lines(transport, lineBytesMax);
   }
 
-  /// Sets a header of the answer.
+  /// Sets a response header.
   public void setHeader(String name, String value) {
     Header header = new Header(name, value);
     transport.setHeader(header.name(), header.value());
   }
 
-  /// Adds a header to the answer, which may have others of that name.
+  /// Adds a response header, cacheHeaders others with the same name.
   public void addHeader(String name, String value) {
     Header header = new Header(name, value);
     transport.addHeader(header.name(), header.value());
@@ -264,35 +253,33 @@ public final class Exchange {
     sharedFor = time;
   }
 
-  /// Lets caches keep the answer of a `GET`, if it is a success and sent as a whole.
-  ///
-  /// @param tag by which it is purged
+  /// Makes a `GET` response cacheable if it has status 200 and is not streamed.
+  /// @param tag the cache tag for purging
   public void mayBeKept(String tag) {
-    keeping = new Keeping(sharedFor, tag);
+    cacheHeaders = new CacheHeaders(sharedFor, tag);
   }
 
-  /// Answers with a body.
+  /// Sends a response with a body.
   public void answer(int status, String contentType, byte[] body) {
     this.status = status;
     transport.setHeader("Content-Type", contentType);
-    if (keeping != null && status == 200) {
-      this.status = keeping.answer(transport, body);
+    if (cacheHeaders != null && status == 200) {
+      this.status = cacheHeaders.answer(transport, body);
     } else {
       transport.answer(status, body);
     }
   }
 
-  /// Answers 200 with JSON, which [dev.pinfold.http.json.Json#document] makes.
+  /// Sends status 200 with JSON from [dev.pinfold.http.json.Json#document].
   public void json(byte[] body) {
     answer(200, "application/json", body);
   }
 
-  /// Answers 200 with JSON that may be long: of such a document a part at a time is in memory, and
-  /// waits until the client takes it.
-  ///
-  /// What `content` throws after its first part breaks the connection.
+  /// Sends status 200 with a possibly large JSON document. Only one chunk is in memory at a time,
+  /// and writing blocks until the client reads it.
+  /// If `content` throws after the first chunk, the connection is aborted.
   public void json(Consumer<JsonWriter> content) {
-    LongDocument document = new LongDocument(transport, stay);
+    LongDocument document = new LongDocument(transport, permit);
     JsonWriter out = new JsonWriter(document);
     try {
       content.accept(out);
@@ -303,15 +290,14 @@ public final class Exchange {
     }
   }
 
-  /// Answers without a body.
+  /// Sends a response without a body.
   public void empty(int status) {
     this.status = status;
     transport.answer(status, null);
   }
 
-  /// Answers 200 with the items of `source`, one after the other.
-  ///
-  /// The trailer `X-Stream-Error` says how it ended: empty if well.
+  /// Sends status 200 and streams the items of `source`.
+  /// The trailer `X-Stream-Error` carries any error, and is empty on success.
   public void stream(String contentType, WhenEmpty whenEmpty, ItemSource source) {
     if (method().equals("HEAD")) {
       streamHeaders(contentType);
@@ -348,7 +334,7 @@ public final class Exchange {
     }
   }
 
-  /// Answers as another server does, while it does.
+  /// Streams an upstream server's response to the client.
   public void pass(PassedAnswer answer) {
     boolean hasLength = passHeaders(answer);
     status = answer.status();
@@ -363,9 +349,8 @@ public final class Exchange {
     transport.end(NOTHING, 0, 0, hasBody ? answer.streamError() : "");
   }
 
-  /// Its headers take the place of those that are there already, such as the date.
-  ///
-  /// @return whether they tell the length of the body
+  /// Copies the upstream headers, which replace existing ones such as `Date`.
+  /// @return whether they include the content length
   private boolean passHeaders(PassedAnswer answer) {
     Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
     for (Header header : answer.headers()) {

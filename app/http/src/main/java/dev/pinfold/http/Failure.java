@@ -8,30 +8,30 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// An error answer before it has a shape: its status, and what an [ErrorShape] makes a body of.
+/// An error response, before an [ErrorShape] formats its body.
 ///
-/// A handler that must answer an exact status and text throws one; everything else throws a
-/// [dev.pinfold.base.ProblemException], whose status follows from its kind.
+/// Handlers throw one when they need an exact status and message. All other code throws a
+/// [dev.pinfold.base.ProblemException], whose kind determines the status.
 ///
 /// ```java
 /// throw Failure.of(404, "not_found", "pin is not part of the pinset").raise();
 /// ```
 ///
 /// @param status 400 or above
-/// @param code stable name in lower_snake case
-/// @param message a sentence for a person
-/// @param details the values that the sentence is about, in order
-/// @param headers what the answer carries besides the usual headers
+/// @param code a stable name in lower snake case
+/// @param message a human-readable sentence
+/// @param details the values that the message refers to, in order
+/// @param headers additional response headers
 public record Failure(
     int status, String code, String message, Map<String, Object> details, List<Header> headers) {
 
-  /// The code of what must not have happened. The log knows more.
+  /// The code of an internal error, whose cause appears only in the log.
   private static final String DEFECT = "internal_error";
 
-  /// @throws IllegalArgumentException if the status is not that of an error
+  /// @throws IllegalArgumentException if the status is not an error status
   public Failure {
     if (status < 400 || status > 599) {
-      throw new IllegalArgumentException("Not the status of an error: " + status);
+      throw new IllegalArgumentException("Not an error status: " + status);
     }
     Objects.requireNonNull(code, "code");
     Objects.requireNonNull(message, "message");
@@ -44,24 +44,24 @@ public record Failure(
     return new Failure(status, code, message, Map.of(), List.of());
   }
 
-  /// What is answered in the place of a defect.
+  /// Returns the failure for an internal error.
   public static Failure defect() {
     return of(500, DEFECT, "internal error");
   }
 
-  /// What is answered when a body has not come in time.
+  /// Returns the failure for a request body that timed out.
   public static Failure bodyTooSlow() {
-    return of(408, "body_too_slow", "The body of the request takes too long.")
+    return of(408, "body_too_slow", "Timed out reading the request body.")
         .header("Connection", "close");
   }
 
-  /// Whether it stands for a defect. A status of 500 alone does not say so: the cluster answers it
-  /// to mistakes of clients, too.
+  /// Returns whether this is an internal error. Status 500 does not imply that, because IPFS
+  /// Cluster also uses it for client errors.
   boolean isDefect() {
     return code.equals(DEFECT);
   }
 
-  /// A problem, answered with `status`. Problems that are worth another try say when.
+  /// Converts a problem. Retryable problems get a `Retry-After` header.
   public static Failure of(Problem problem, int status) {
     Failure failure =
         new Failure(status, problem.code(), problem.message(), problem.details(), List.of());
@@ -86,7 +86,7 @@ public record Failure(
     return new Failure(status, code, message, extended, headers);
   }
 
-  /// The exception that carries this failure to where it is answered.
+  /// Returns an exception to throw for this failure.
   public FailureException raise() {
     return new FailureException(this);
   }

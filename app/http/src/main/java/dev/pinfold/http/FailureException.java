@@ -2,7 +2,8 @@ package dev.pinfold.http;
 
 import java.io.Serial;
 
-/// Carries a [Failure] up to where it is answered. An expected event, so it has no stack trace.
+/// Propagates a [Failure] to the code that sends the response. It is expected, so it has no stack
+/// trace.
 public final class FailureException extends RuntimeException {
 
   @Serial private static final long serialVersionUID = 1L;
@@ -14,7 +15,7 @@ public final class FailureException extends RuntimeException {
     this.failure = failure;
   }
 
-  /// What is to be answered.
+  /// Returns the failure to send.
   public Failure failure() {
     return failure;
   }

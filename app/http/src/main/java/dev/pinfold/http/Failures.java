@@ -2,12 +2,12 @@ package dev.pinfold.http;
 
 import dev.pinfold.base.ProblemException;
 
-/// What an exception is answered with.
+/// Maps exceptions to error responses.
 final class Failures {
 
   private Failures() {}
 
-  /// With the statuses of an API.
+  /// Maps an exception using an API's statuses.
   static Failure of(Throwable thrown, ErrorShape shape) {
     return switch (thrown) {
       case FailureException e -> e.failure();
@@ -17,7 +17,7 @@ final class Failures {
     };
   }
 
-  /// Where a status is of no use, as in a trailer.
+  /// Maps an exception where the status is irrelevant, as in a trailer.
   static Failure of(Throwable thrown) {
     return switch (thrown) {
       case FailureException e -> e.failure();
@@ -27,7 +27,7 @@ final class Failures {
     };
   }
 
-  /// Whether the log must hold what the answer must not.
+  /// Returns whether this is an internal error, which is logged but not shown to the client.
   static boolean isDefect(Throwable thrown) {
     return switch (thrown) {
       case FailureException e -> e.failure().isDefect();

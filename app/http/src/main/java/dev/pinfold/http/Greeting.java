@@ -9,13 +9,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Answers `GET /`: who opens an API in a browser reads what it is and where to go; a program gets
-/// the same as plain text.
-///
-/// @param title of the API
-/// @param about what speaks to it, in one sentence
+/// Serves `GET /` with a short description of the API and useful links, as HTML for browsers and as
+/// plain text otherwise.
+/// @param title the API's name
+/// @param about one sentence about its clients
 /// @param example a command to try
-/// @param paths that a browser can show, each with what it is behind a space
+/// @param paths paths that a browser can open, each followed by a space and a description
 public record Greeting(String title, String about, String example, List<String> paths)
     implements Handler {
 
@@ -38,16 +37,15 @@ public record Greeting(String title, String about, String example, List<String> 
     }
   }
 
-  /// Whether a request asks for a page.
+  /// Returns whether the request accepts HTML.
   public static boolean isForBrowser(Exchange exchange) {
     String accept = exchange.header("Accept");
     return accept != null && accept.contains("text/html");
   }
 
-  /// The same with a link to the console.
-  ///
-  /// @param console null if there is none; a host that stands for all addresses is replaced by the
-  ///     one that was asked
+  /// Returns this greeting with a link to the console.
+  /// @param console the console's URL, or null for no link; a wildcard host is replaced by the
+  ///     request's host
   public Handler linking(@Nullable URI console) {
     if (console == null) {
       return this;
@@ -59,7 +57,7 @@ public record Greeting(String title, String about, String example, List<String> 
               .matcher(console.toString())
               .replaceFirst(asked.matches() ? asked.group(1) : "localhost");
       List<String> more = new ArrayList<>(paths);
-      more.add(link + " is the console");
+      more.add(link + " serves the web console");
       new Greeting(title, about, example, more).handle(exchange);
     };
   }

@@ -2,18 +2,17 @@ package dev.pinfold.http;
 
 import org.jspecify.annotations.Nullable;
 
-/// A request that is over.
-///
-/// @param api name of the API
-/// @param method as it was sent
-/// @param route pattern of the route, or "" if there was none; a bounded number of values
-/// @param rawPath the path as it was sent
-/// @param status what was answered, or 499 if the client went before its answer was whole
-/// @param nanos from the head of the request to the last byte of the answer
-/// @param bytesSent length of the answer's body
-/// @param owner who asked, or null if nobody was authenticated
-/// @param requestId names the request in the log
-/// @param remoteAddress address and port of the client
+/// A completed request.
+/// @param api the API's name
+/// @param method the method as sent
+/// @param route the route pattern, or "" if no route matched; safe to use as a metric label
+/// @param rawPath the path as sent
+/// @param status the response status, or 499 if the client disconnected early
+/// @param nanos the time from the request headers to the last response byte
+/// @param bytesSent the length of the response body
+/// @param owner the caller, or null if unauthenticated
+/// @param requestId the request's ID in the log
+/// @param remoteAddress the client's address and port
 public record Handled(
     String api,
     String method,

@@ -1,12 +1,11 @@
 package dev.pinfold.http;
 
-/// Answers the requests of one route, on a virtual thread of the request's own: it may block.
-///
-/// What it throws before the answer has begun becomes an error answer in the API's own shape.
+/// Handles the requests of one route. Each request has its own virtual thread, so a handler may
+/// block.
+/// An exception thrown before the response starts becomes an error response in the API's format.
 @FunctionalInterface
 public interface Handler {
 
-  /// Answers `exchange` exactly once, with [Exchange#answer], [Exchange#empty] or
-  /// [Exchange#stream].
+  /// Responds exactly once, with [Exchange#answer], [Exchange#empty] or [Exchange#stream].
   void handle(Exchange exchange);
 }

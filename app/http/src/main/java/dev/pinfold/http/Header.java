@@ -4,13 +4,12 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 
-/// One line of a header section.
-///
-/// @param name as it is written; names are compared without regard to case
-/// @param value without line breaks
+/// One HTTP header.
+/// @param name the name as written; names are compared case-insensitively
+/// @param value the value, without line breaks
 public record Header(String name, String value) {
 
-  /// Those that RFC 9110 has, and those that are used all the same.
+  /// The hop-by-hop headers of RFC 9110, and common non-standard ones.
   private static final Set<String> OF_CONNECTIONS =
       Set.of(
           "connection",
@@ -23,17 +22,17 @@ public record Header(String name, String value) {
           "transfer-encoding",
           "upgrade");
 
-  /// @throws IllegalArgumentException if the value would break out of its line
+  /// @throws IllegalArgumentException if the value contains a control character
   public Header {
     Objects.requireNonNull(name, "name");
     for (int i = 0; i < value.length(); i++) {
       if (value.charAt(i) < ' ' && value.charAt(i) != '\t') {
-        throw new IllegalArgumentException("A control character in the header " + name);
+        throw new IllegalArgumentException("Control character in header " + name);
       }
     }
   }
 
-  /// Whether it is about one connection, and not about the message that passes through it.
+  /// Returns whether this is a hop-by-hop header.
   public boolean isOfConnection() {
     return OF_CONNECTIONS.contains(name.toLowerCase(Locale.ROOT));
   }

@@ -1,12 +1,11 @@
 package dev.pinfold.http;
 
-/// Where a stream's items go. Items are sent in order; how they are cut into packets is not the
-/// caller's business: a lone item leaves at once, crowded ones leave together.
+/// Receives the items of a streamed response, in order. An isolated item is sent immediately, and
+/// items in quick succession are sent together.
 @FunctionalInterface
 public interface ItemSink {
 
-  /// Sends one item, line break included. It blocks while the client reads more slowly.
-  ///
-  /// @throws dev.pinfold.base.ProblemException [Transport#CLIENT_GONE]: stop producing
+  /// Sends one item, including its line break. Blocks while the client is reading slowly.
+  /// @throws dev.pinfold.base.ProblemException [Transport#CLIENT_GONE] if the producer should stop
   void item(byte[] bytes);
 }

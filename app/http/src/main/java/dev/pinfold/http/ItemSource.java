@@ -1,10 +1,10 @@
 package dev.pinfold.http;
 
-/// Produces the items of a streamed answer. What it throws before the first item becomes an
-/// ordinary error answer, what it throws after it goes into the trailer.
+/// Produces the items of a streamed response. An exception before the first item becomes a regular
+/// error response, and a later one is reported in the trailer.
 @FunctionalInterface
 public interface ItemSource {
 
-  /// Gives every item to `sink`; returning ends the stream well.
+  /// Passes each item to `sink`. Returning ends the stream successfully.
   void produce(ItemSink sink);
 }

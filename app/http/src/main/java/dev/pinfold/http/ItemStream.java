@@ -8,11 +8,10 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Sends items as they come.
-///
-/// Items gather in a buffer that a thread of the stream's own sends: an item that comes after a
-/// pause leaves at once; items that crowd leave when [#PACE_NANOS] have passed since the last
-/// packet, or when the buffer is full, whichever is first.
+/// Streams items to the client as they are produced.
+/// A dedicated thread sends the buffered items. An item that follows a pause is sent immediately.
+/// Otherwise the buffer is sent when it is full or [#PACE_NANOS] after the previous write,
+/// whichever comes first.
 final class ItemStream implements ItemSink {
 
   static final String TRAILER = "X-Stream-Error";
@@ -38,7 +37,8 @@ final class ItemStream implements ItemSink {
     this.headers = headers;
   }
 
-  /// Whether an item was given, so that the answer is 200 from then on. Only for the producer.
+  /// Returns whether an item was produced, which commits the status 200. For the producer thread
+  /// only.
   boolean begun() {
     return sender != null;
   }
@@ -84,8 +84,8 @@ final class ItemStream implements ItemSink {
     return length >= BUFFER_BYTES / 2;
   }
 
-  /// The sender's loop. What is in the buffer when the producer finishes is left to [#end], which
-  /// sends it together with the trailer.
+  /// The sender loop. It leaves the last buffered items to [#end], which sends them with the
+  /// trailer.
   private void send() {
     byte[] sending = new byte[4 * 1024];
     long sentNanos = System.nanoTime() - PACE_NANOS;
@@ -117,19 +117,18 @@ final class ItemStream implements ItemSink {
         sentNanos = System.nanoTime();
       }
     } catch (InterruptedException e) {
-      // Only end() waits for this thread, and nobody interrupts it: the stream is cut off.
+      // Nothing should interrupt this thread. If something does, abort the stream.
       breakWith(gone(e));
     } catch (RuntimeException e) {
       breakWith(e);
     } catch (OutOfMemoryError e) {
-      breakWith(new IllegalStateException("The memory was too small for an answer", e));
+      breakWith(new IllegalStateException("Out of memory while sending a response", e));
     }
   }
 
   private static ProblemException gone(Throwable cause) {
     return new ProblemException(
-        Problem.of(
-            Problem.Kind.CANCELLED, Transport.CLIENT_GONE, "The client takes no more bytes."),
+        Problem.of(Problem.Kind.CANCELLED, Transport.CLIENT_GONE, "The client stopped reading."),
         cause);
   }
 
@@ -143,11 +142,11 @@ final class ItemStream implements ItemSink {
     }
   }
 
-  /// Sends what is left, and the trailer. If the client has gone there is nobody to tell.
+  /// Sends the remaining items and the trailer, unless the client has disconnected.
   void end(String trailer) {
     Thread started = sender;
     if (started == null) {
-      throw new IllegalStateException("The stream has not begun");
+      throw new IllegalStateException("The stream has not started");
     }
     lock.lock();
     try {
@@ -157,7 +156,7 @@ final class ItemStream implements ItemSink {
       lock.unlock();
     }
     boolean interrupted = join(started);
-    // The sender has ended: what it guarded is this thread's now.
+    // The sender has finished, so this thread now owns the buffer.
     if (broken == null) {
       try {
         transport.end(buffer, 0, length, trailer);
@@ -170,7 +169,7 @@ final class ItemStream implements ItemSink {
     }
   }
 
-  /// Whether the client has gone. Only after [#end].
+  /// Waits for a thread uninterruptibly. Returns whether the caller was interrupted meanwhile.
   private static boolean join(Thread thread) {
     boolean interrupted = false;
     while (true) {

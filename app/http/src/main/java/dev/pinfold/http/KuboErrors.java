@@ -3,13 +3,13 @@ package dev.pinfold.http;
 import dev.pinfold.base.Problem;
 import dev.pinfold.http.json.Json;
 
-/// Errors as an IPFS daemon answers them. Its clients show the message, and some compare it.
+/// The error format of Kubo. Its clients display the message, and some match on it.
 final class KuboErrors implements ErrorShape {
 
   private static final int NORMAL = 0;
   private static final int CLIENT = 1;
 
-  /// What the daemon says of any command that failed.
+  /// Returns 500, which Kubo uses for every failed command.
   @Override
   public int status(Problem.Kind kind) {
     return 500;

@@ -7,19 +7,18 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The lines of a body in batches: those that have arrived while the batch before was worked on. So
-/// a lone line is not kept waiting for others, and crowded ones share the cost of a commit.
-///
-/// A thread of its own reads ahead, by one batch at most.
+/// Reads the lines of a request body in batches. A batch has the lines that arrived while the
+/// previous one was processed, so a single line never waits and a burst shares one commit.
+/// A dedicated thread reads at most one batch ahead.
 public final class LineBatches implements AutoCloseable {
 
-  /// How many lines a batch has at most.
+  /// The maximum number of lines per batch.
   public static final int LINES_MAX = 256;
 
-  /// A batch takes no more lines when it has so many bytes.
+  /// A batch accepts no more lines once it reaches this size.
   private static final int BYTES_MAX = 256 << 10;
 
-  /// A line, and which one it is.
+  /// A line and its number.
   public static final class Line {
 
     private final long number;
@@ -32,14 +31,13 @@ public final class LineBatches implements AutoCloseable {
       this.problem = problem;
     }
 
-    /// Which one it is, counted from 1, empty lines included.
+    /// Returns the 1-based line number, counting empty lines.
     public long number() {
       return number;
     }
 
-    /// What it has.
-    ///
-    /// @throws ProblemException `line_too_long`: of such a line nothing is kept
+    /// Returns the line's content.
+    /// @throws ProblemException `line_too_long` if the line was discarded
     public byte[] bytes() {
       if (problem != null) {
         throw new ProblemException(problem);
@@ -62,21 +60,21 @@ public final class LineBatches implements AutoCloseable {
     reader = Thread.ofVirtual().name("bulk-reader").unstarted(() -> read(lines));
   }
 
-  /// Begins to read.
+  /// Starts reading.
   public static LineBatches of(Lines lines) {
     return of(lines, LINES_MAX);
   }
 
-  /// Begins to read, for batches of fewer lines: what is looked up for them may be much.
+  /// Starts reading in smaller batches, for lines whose lookups may be large.
   public static LineBatches of(Lines lines, int linesMax) {
     LineBatches batches = new LineBatches(lines, linesMax);
     batches.reader.start();
     return batches;
   }
 
-  /// The lines that have arrived since the last call, or the next ones to arrive; empty at the end.
-  ///
-  /// @throws RuntimeException why the body broke off, once every whole line was given
+  /// Returns the lines that arrived since the last call, waiting for at least one. Returns an empty
+  /// list at the end of the body.
+  /// @throws RuntimeException if reading failed, after all complete lines were returned
   public synchronized List<Line> next() {
     awaitWhile(() -> arrived.isEmpty() && !ended);
     if (arrived.isEmpty() && failure != null) {
@@ -90,7 +88,7 @@ public final class LineBatches implements AutoCloseable {
   }
 
   private void read(Lines lines) {
-    RuntimeException why = new IllegalStateException("The reader of a body has ended");
+    RuntimeException why = new IllegalStateException("The body reader terminated unexpectedly");
     try {
       for (Line line = next(lines); line != null; line = next(lines)) {
         put(line);
@@ -147,7 +145,7 @@ public final class LineBatches implements AutoCloseable {
     }
   }
 
-  /// Stops reading; returns when nobody reads any more.
+  /// Stops the reader thread and waits for it.
   @Override
   public void close() {
     reader.interrupt();

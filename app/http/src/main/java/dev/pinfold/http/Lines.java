@@ -7,13 +7,12 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 import org.jspecify.annotations.Nullable;
 
-/// The lines of a body, read while the client sends it: line `n` is given before line `n + 1` has
-/// arrived. Empty lines are left out, and the last one needs no line break.
-///
-/// Each line must arrive within the listener's read time-out, counted from when it is asked for.
+/// Iterates over the lines of a request body as they arrive, without waiting for the following
+/// line. Empty lines are skipped, and the last line needs no line break.
+/// The listener's read timeout applies to each line, starting when it is requested.
 public final class Lines implements Iterator<byte[]> {
 
-  /// The code of a line that is too long.
+  /// The error code for a line that is too long.
   static final String TOO_LONG = "line_too_long";
 
   private final Transport transport;
@@ -22,7 +21,7 @@ public final class Lines implements Iterator<byte[]> {
   private byte @Nullable [] next;
   private boolean ended;
 
-  /// Whether the end of a line that was too long is yet to come.
+  /// Whether the rest of an overlong line is still being skipped.
   private boolean skipping;
 
   private long number;
@@ -32,15 +31,14 @@ public final class Lines implements Iterator<byte[]> {
     this.lineBytesMax = lineBytesMax;
   }
 
-  /// The number of the line that [#next] gave last, counted from 1, empty lines included.
+  /// Returns the 1-based number of the line that [#next] last returned, counting empty lines.
   public long number() {
     return next == null ? number : number - 1;
   }
 
-  /// Whether there is another line. It blocks until that is known.
-  ///
-  /// @throws FailureException 413 if the line is too long: the next call goes on behind it; 408 if
-  ///     it takes too long, 400 if the body is broken
+  /// Blocks until the next line or the end of the body arrives.
+  /// @throws FailureException 413 if the line is too long, in which case the next call skips it;
+  ///     408 on timeout; 400 if the body is malformed
   @Override
   public boolean hasNext() {
     if (next == null && !ended) {
@@ -85,7 +83,7 @@ public final class Lines implements Iterator<byte[]> {
       if (line.size() + (end - start) > lineBytesMax) {
         skipping = true;
         number++;
-        throw Failure.of(413, TOO_LONG, "A line of the body is too long.")
+        throw Failure.of(413, TOO_LONG, "A line in the request body is too long.")
             .with("line", number)
             .with("bytes_max", lineBytesMax)
             .raise();

@@ -3,27 +3,27 @@ package dev.pinfold.http;
 import dev.pinfold.http.json.JsonWriter;
 import java.util.function.Consumer;
 
-/// An answer of 200 that is sent while it is written. One that is short is sent as a whole, with
+/// A 200 response that is sent in chunks while it is written. A short document is sent whole, with
 /// its length.
 final class LongDocument implements JsonWriter.Parts {
 
   private static final byte[] NOTHING = new byte[0];
 
   private final Transport transport;
-  private final Stay stay;
+  private final RequestPermit permit;
   private final boolean hasBody;
   private boolean begun;
 
-  /// What a request of `HEAD` was spared.
+  /// The bytes not sent because the method is `HEAD`.
   private long left;
 
-  LongDocument(Transport transport, Stay stay) {
+  LongDocument(Transport transport, RequestPermit permit) {
     this.transport = transport;
-    this.stay = stay;
+    this.permit = permit;
     this.hasBody = !transport.method().equals("HEAD");
   }
 
-  /// Whether the answer has begun, so that it is 200.
+  /// Returns whether the response has started, which commits the status 200.
   boolean begun() {
     return begun;
   }
@@ -34,10 +34,10 @@ final class LongDocument implements JsonWriter.Parts {
       left += length;
       return;
     }
-    stay.endTurn();
+    permit.endTurn();
     begin();
     transport.write(bytes, 0, length);
-    stay.takeTurn();
+    permit.takeTurn();
   }
 
   private void begin() {
@@ -48,9 +48,9 @@ final class LongDocument implements JsonWriter.Parts {
     }
   }
 
-  /// Sends what is left.
+  /// Sends the remaining bytes.
   void end(byte[] rest, Consumer<byte[]> whole) {
-    stay.endTurn();
+    permit.endTurn();
     if (begun) {
       transport.end(rest, 0, rest.length, "");
     } else if (left == 0) {

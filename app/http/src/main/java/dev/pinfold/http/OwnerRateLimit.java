@@ -6,30 +6,29 @@ import java.util.SequencedMap;
 import java.util.function.LongSupplier;
 import java.util.function.ToDoubleFunction;
 
-/// How often each owner may ask: a bucket that fills by the owner's rate, and holds what comes in
-/// within two seconds, at least one request.
-///
-/// It remembers the `ownersMax` owners that asked last. One that is forgotten has a full bucket
-/// when it comes back, which is what it would have had anyway unless more owners than that ask
-/// within one filling time.
+/// A token bucket rate limiter per owner. A bucket refills at the owner's rate and holds two
+/// seconds' worth of requests, but at least one.
+/// Only the `ownersMax` most recently active owners are tracked. An evicted owner returns with a
+/// full bucket, which makes a difference only if more owners than that are active within one refill
+/// time.
 public final class OwnerRateLimit {
 
   private static final double BURST_SECONDS = 2;
 
-  /// Where the buckets are.
+  /// Stores the token buckets.
   @FunctionalInterface
   public interface Buckets {
-    /// Takes a request from a bucket and returns 0, or the seconds until there is one.
+    /// Takes one token from a bucket. Returns 0 on success, otherwise the seconds until one is
+    /// available.
     double take(String owner, double perSecond, double burst);
   }
 
   private final ToDoubleFunction<Principal> perSecond;
   private final Buckets buckets;
 
-  /// A limit of this process.
-  ///
-  /// @param perSecond how often an owner may ask in the long run; 0 for any number
-  /// @param nanoClock a clock such as [System#nanoTime]
+  /// Creates a limiter that is local to this process.
+  /// @param perSecond returns an owner's sustained rate; 0 for unlimited
+  /// @param nanoClock a monotonic clock such as [System#nanoTime]
   public OwnerRateLimit(
       ToDoubleFunction<Principal> perSecond, int ownersMax, LongSupplier nanoClock) {
     this(perSecond, new Own(ownersMax, nanoClock));
@@ -40,13 +39,13 @@ public final class OwnerRateLimit {
     this.buckets = buckets;
   }
 
-  /// A limit on the same buckets that finds the rates in another way.
+  /// Returns a limiter that shares these buckets but uses other rates.
   public OwnerRateLimit at(ToDoubleFunction<Principal> rates) {
     return new OwnerRateLimit(rates, buckets);
   }
 
-  /// Takes one request from the bucket of `principal` and returns 0, or the seconds after which
-  /// there will be one, rounded up.
+  /// Takes one token for `principal`. Returns 0 on success, otherwise the seconds until one is
+  /// available, rounded up.
   long secondsUntilAllowed(Principal principal) {
     double rate = perSecond.applyAsDouble(principal);
     return rate <= 0
@@ -64,7 +63,7 @@ public final class OwnerRateLimit {
 
     Own(int ownersMax, LongSupplier nanoClock) {
       if (ownersMax < 1) {
-        throw new IllegalArgumentException("A rate limit remembers somebody");
+        throw new IllegalArgumentException("ownersMax must be positive");
       }
       this.ownersMax = ownersMax;
       this.nanoClock = nanoClock;

@@ -5,19 +5,17 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Which pages in browsers may use an API that knows its users by what a browser adds by itself:
-/// that it runs on this machine, or a password that was typed once. Any page that a user opens
-/// could do in her name what she may.
-///
-/// A page of another origin may do what [Cors] says, or all if its origin is listed there by name;
-/// pages that this machine serves may, too. A link may lead anywhere. Where nobody is asked for
-/// credentials, the name that a request is sent to counts as well: the owner of a page can let a
-/// name of her own lead here, and then both are of one origin.
-///
-/// Programs that are no browsers send none of the headers that this is about, but `Host`.
-///
-/// @param cors which origins are let in
-/// @param names that lead here besides addresses and `localhost`, in lower case; null for all
+/// Protects an API against cross-site request forgery and DNS rebinding when it relies on ambient
+/// authority: being reachable on this machine, or a basic authentication password that the browser
+/// remembers.
+/// A page from another origin may do what [Cors] allows, or everything if its origin is listed
+/// explicitly or is on this machine. Navigation by link is always allowed. Without authentication
+/// the `Host` header is checked too, because an attacker can point their own name at this machine
+/// and so become same-origin.
+/// Non-browser clients send none of the relevant headers except `Host`.
+/// @param cors the allowed origins
+/// @param names the accepted lower-case host names besides IP addresses and `localhost`; null for
+///     all
 record PageRules(Cors cors, @Nullable Set<String> names) {
 
   private static final Pattern PORT = Pattern.compile(":\\d*$");
@@ -25,9 +23,8 @@ record PageRules(Cors cors, @Nullable Set<String> names) {
   private static final Pattern OF_THIS_MACHINE =
       Pattern.compile("\\[::1]|127(\\.\\d+){3}|(.*\\.)?localhost");
 
-  /// Why a request is refused; null if it is not.
-  ///
-  /// @param open whether the API asks nobody for credentials
+  /// Returns the failure if the request must be rejected, otherwise null.
+  /// @param open whether authentication is disabled
   @Nullable Failure refusal(Transport transport, boolean open) {
     String host = lower(transport.header("Host"));
     if (!open && !isBasic(transport.header("Authorization"))) {
@@ -37,13 +34,13 @@ record PageRules(Cors cors, @Nullable Set<String> names) {
       return Failure.of(
               403,
               "unknown_host",
-              "This API asks for no credentials, so it answers to names that are configured only"
-                  + " (host-names).")
+              "This host name is not allowed, because the API has no authentication. Add the"
+                  + " name to host-names.")
           .with("host", host);
     }
     String origin = lower(transport.header("Origin"));
     if (isForeign(transport, origin, host) && !cors.lets(origin, transport.method())) {
-      return Failure.of(403, "foreign_page", "Pages of other origins may not do this.")
+      return Failure.of(403, "foreign_page", "This cross-origin request is not allowed.")
           .with("origin", origin);
     }
     return null;
@@ -66,7 +63,7 @@ record PageRules(Cors cors, @Nullable Set<String> names) {
 
   private static boolean isForeign(Transport transport, String origin, String host) {
     if (origin.isEmpty()) {
-      // What a page embeds, such as a picture, is asked for without an origin.
+      // Embedded resources such as images are requested without an Origin header.
       return lower(transport.header("Sec-Fetch-Site")).equals("cross-site")
           && !lower(transport.header("Sec-Fetch-Mode")).equals("navigate");
     }
@@ -75,7 +72,7 @@ record PageRules(Cors cors, @Nullable Set<String> names) {
         && !OF_THIS_MACHINE.matcher(PORT.matcher(authority).replaceFirst("")).matches();
   }
 
-  /// Browsers leave the usual port out of an origin, and some programs write it in `Host`.
+  /// Browsers omit the default port from an origin, but some clients include it in `Host`.
   private static String withoutUsualPort(String origin, String host) {
     String port = origin.startsWith("https:") ? ":443" : ":80";
     return host.endsWith(port) ? host.substring(0, host.length() - port.length()) : host;

@@ -2,21 +2,20 @@ package dev.pinfold.http;
 
 import java.util.List;
 
-/// An answer that another server gives, on its way to the client.
+/// An upstream server's response that is being proxied to the client.
 public interface PassedAnswer {
 
   /// The HTTP status.
   int status();
 
-  /// The headers. Those that are about the connection to the other server are not passed.
+  /// Returns the headers. Hop-by-hop headers are not forwarded.
   List<Header> headers();
 
-  /// Takes what has come of the body; waits if nothing has.
-  ///
-  /// @return how many bytes, or -1 at the end
-  /// @throws dev.pinfold.base.ProblemException if the body breaks off
+  /// Reads available body bytes, blocking until some arrive.
+  /// @return the number of bytes read, or -1 at the end
+  /// @throws dev.pinfold.base.ProblemException if the body is truncated
   int read(byte[] into);
 
-  /// What went wrong behind the head, once the body has ended; empty if nothing did.
+  /// Returns the error reported in the trailer, or "". Valid after the body has ended.
   String streamError();
 }

@@ -3,9 +3,8 @@ package dev.pinfold.http;
 import java.util.List;
 import java.util.Map;
 
-/// What the names of a pattern stand for in one path.
-///
-/// @param pattern the pattern, or "" if no route was found
+/// The path parameters of a matched route.
+/// @param pattern the route pattern, or "" if no route matched
 record PathMatch(String pattern, Map<String, String> values, Map<String, List<String>> rests) {
 
   static final PathMatch NONE = new PathMatch("", Map.of(), Map.of());

@@ -8,10 +8,9 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A path with names in it: `/pins/{cid}`, or `/pins/{keyType:ipfs|ipns|ipld}/{path...}`, where
-/// alternatives bound a name and `...` takes the rest.
-///
-/// Of two patterns that match a path, the one that is more literal at the first difference wins.
+/// A path template such as `/pins/{cid}` or `/pins/{keyType:ipfs|ipns|ipld}/{path...}`.
+/// Alternatives restrict a parameter, and `...` matches the remaining segments.
+/// If two patterns match, the one that is more literal at the first difference wins.
 final class PathPattern implements Comparable<PathPattern> {
 
   private enum Sort {
@@ -29,16 +28,16 @@ final class PathPattern implements Comparable<PathPattern> {
   PathPattern(String text) {
     this.text = text;
     if (!text.startsWith("/") || (text.length() > 1 && text.endsWith("/"))) {
-      throw new IllegalArgumentException("Not a pattern: " + text);
+      throw new IllegalArgumentException("Invalid path pattern: " + text);
     }
     Set<String> names = new HashSet<>();
     for (String segment : text.substring(1).split("/", -1)) {
       Part part = part(segment);
       if (part.sort() != Sort.LITERAL && !names.add(part.text())) {
-        throw new IllegalArgumentException("A name twice in " + text);
+        throw new IllegalArgumentException("Duplicate parameter in " + text);
       }
       if (!parts.isEmpty() && parts.getLast().sort() == Sort.REST) {
-        throw new IllegalArgumentException("Something behind the rest in " + text);
+        throw new IllegalArgumentException("Segment after a {name...} parameter in " + text);
       }
       parts.add(part);
     }
@@ -63,8 +62,8 @@ final class PathPattern implements Comparable<PathPattern> {
     return text;
   }
 
-  /// What the names stand for in a path of these decoded segments, or null if it does not match. A
-  /// name does not stand for an empty segment.
+  /// Matches decoded path segments. Returns null if they do not match. Parameters never match an
+  /// empty segment.
   @Nullable PathMatch match(List<String> segments) {
     boolean open = parts.getLast().sort() == Sort.REST;
     if (open ? segments.size() < parts.size() : segments.size() != parts.size()) {

@@ -5,10 +5,10 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/// Escapes of RFC 3986, read strictly.
+/// Strictly decodes RFC 3986 percent-encoding.
 final class PercentCode {
 
-  /// What a plus sign stands for: a space in queries, itself in paths.
+  /// The meaning of `+`: a space in queries, and itself in paths.
   enum Plus {
     IS_PLUS,
     IS_SPACE
@@ -16,8 +16,7 @@ final class PercentCode {
 
   private PercentCode() {}
 
-  /// The text that `escaped` stands for, or null if an escape is malformed or the bytes are not
-  /// UTF-8.
+  /// Decodes a string. Returns null if an escape is malformed or the bytes are not UTF-8.
   static @Nullable String decode(String escaped, Plus plus) {
     if (isPlain(escaped)) {
       return escaped;
@@ -31,7 +30,7 @@ final class PercentCode {
         }
         int high = Character.digit(escaped.charAt(i + 1), 16);
         int low = Character.digit(escaped.charAt(i + 2), 16);
-        // Character.digit knows digits of other scripts, which no escape is made of.
+        // Character.digit also accepts non-ASCII digits, which are invalid here.
         if (high < 0 || low < 0 || escaped.charAt(i + 1) > 'f' || escaped.charAt(i + 2) > 'f') {
           return null;
         }

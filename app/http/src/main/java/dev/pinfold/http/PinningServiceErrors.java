@@ -3,7 +3,7 @@ package dev.pinfold.http;
 import dev.pinfold.http.json.Json;
 import java.util.Locale;
 
-/// The errors of the IPFS Pinning Service API, version 1.0.0.
+/// The error format of the IPFS Pinning Service API, version 1.0.0.
 final class PinningServiceErrors implements ErrorShape {
 
   @Override
@@ -23,7 +23,7 @@ final class PinningServiceErrors implements ErrorShape {
                 .endObject());
   }
 
-  /// The specification's own words where it has one; else the code of the failure.
+  /// Returns the specification's reason for the status, or else the failure's code.
   private static String reason(Failure failure) {
     return switch (failure.status()) {
       case 400 -> "BAD_REQUEST";

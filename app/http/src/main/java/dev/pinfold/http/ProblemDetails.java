@@ -2,7 +2,8 @@ package dev.pinfold.http;
 
 import dev.pinfold.http.json.Json;
 
-/// RFC 9457: `type` is a URN of the code, `title` its sentence; the values stand in `details`.
+/// The RFC 9457 error format. `type` is a URN with the error code, `title` is the message, and
+/// `details` has the values.
 final class ProblemDetails implements ErrorShape {
 
   @Override

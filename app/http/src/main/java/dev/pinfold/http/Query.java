@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The parameters of a query, decoded, in the order in which they were sent.
+/// The decoded query parameters, in the order sent.
 public final class Query {
 
   private static final Query EMPTY = new Query(Map.of());
@@ -19,9 +19,8 @@ public final class Query {
     this.values = values;
   }
 
-  /// Reads what stands behind the question mark; `null` and "" are a query without parameters.
-  ///
-  /// @throws FailureException 400 if an escape is not one, or does not stand for UTF-8
+  /// Parses a query string. Null and "" yield no parameters.
+  /// @throws FailureException 400 if an escape is malformed or is not UTF-8
   public static Query parse(@Nullable String raw) {
     if (raw == null || raw.isEmpty()) {
       return EMPTY;
@@ -49,14 +48,16 @@ public final class Query {
   private static String decode(String text, String pair) {
     String decoded = PercentCode.decode(text, PercentCode.Plus.IS_SPACE);
     if (decoded == null) {
-      throw Failure.of(400, "malformed_query", "The query holds a malformed escape.")
+      throw Failure.of(
+              400, "malformed_query", "The query string contains invalid percent-encoding.")
           .with("parameter", pair)
           .raise();
     }
     return decoded;
   }
 
-  /// The first value of `name`, or null if there is none. A name without `=` has the value "".
+  /// Returns the first value of `name`, or null if it is absent. A name without `=` has the value
+  /// "".
   public @Nullable String first(String name) {
     List<String> all = values.get(name);
     return all == null ? null : all.getFirst();
@@ -83,8 +84,8 @@ public final class Query {
     return values.containsKey(name);
   }
 
-  /// The parameters whose names begin with `prefix`, without it, each with its first value; a name
-  /// that is nothing but the prefix is left out.
+  /// Returns the first value of each parameter that starts with `prefix`, keyed by the rest of its
+  /// name. A name equal to the prefix is ignored.
   public Map<String, String> withPrefix(String prefix) {
     Map<String, String> found = new LinkedHashMap<>();
     values.forEach(

@@ -4,7 +4,7 @@ import java.security.SecureRandom;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
-/// Names for requests: the client's own if it is fit for logs and headers, else a random one.
+/// Chooses request IDs: the client's if it is safe for logs and headers, otherwise a random one.
 final class RequestIds {
 
   static final String HEADER = "X-Request-Id";

@@ -6,38 +6,37 @@ import java.util.Deque;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// Memory for what requests hold while they are worked on: bodies, lines, pages of pins. The APIs
-/// of a process share it, and one caller alone may have half.
-///
-/// Who finds none free waits, as most is held for moments, and is refused at last.
+/// The memory budget for request data such as bodies, lines and pages of pins. All APIs of a
+/// process share it, and a single caller may use at most half.
+/// Most reservations are brief, so a request waits for memory before it is rejected.
 public final class RequestMemory {
 
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-  /// What the heap has for requests: the rest is for the store, the server, and what is garbage.
+  /// Requests get this fraction (1/n) of the heap. The rest is for the store, the server and
+  /// garbage.
   private static final int PART_OF_HEAP = 4;
 
   private record Waiting(String who, long bytes, CountDownLatch granted) {}
 
-  private final Shares shares;
+  private final FairShareLimiter shares;
   private final Duration patience;
 
-  /// Guarded by itself, as are the shares.
+  /// This queue's monitor guards both the queue and the shares.
   private final Deque<Waiting> waiting = new ArrayDeque<>();
 
   RequestMemory(long bytes, Duration patience) {
-    this.shares = new Shares(bytes);
+    this.shares = new FairShareLimiter(bytes);
     this.patience = patience;
   }
 
-  /// The part of the heap that is for requests.
+  /// Returns a budget of the default fraction of the heap.
   public static RequestMemory ofHeap() {
     return new RequestMemory(Runtime.getRuntime().maxMemory() / PART_OF_HEAP, PATIENCE);
   }
 
-  /// Takes some, which [#give] gives back.
-  ///
-  /// @throws FailureException 503 if there was none for a while
+  /// Reserves memory, which [#give] releases.
+  /// @throws FailureException 503 if it does not become available in time
   void take(String who, long bytes) {
     Waiting own = new Waiting(who, bytes, new CountDownLatch(1));
     synchronized (waiting) {
@@ -53,11 +52,14 @@ public final class RequestMemory {
       Thread.currentThread().interrupt();
     }
     synchronized (waiting) {
-      // What is not there any more was granted in the last moment.
+      // An entry that has left the queue was granted just after the timeout.
       granted |= !waiting.remove(own);
     }
     if (!granted) {
-      throw Failure.of(503, "memory_in_use", "Other requests use the memory that this one needs.")
+      throw Failure.of(
+              503,
+              "memory_in_use",
+              "The server has no memory available for this request. Retry later.")
           .header("Retry-After", "1")
           .raise();
     }
@@ -77,7 +79,7 @@ public final class RequestMemory {
     }
   }
 
-  /// How many bytes are taken.
+  /// Returns the number of reserved bytes.
   long taken() {
     return shares.taken();
   }

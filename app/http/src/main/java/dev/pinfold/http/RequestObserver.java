@@ -1,9 +1,9 @@
 package dev.pinfold.http;
 
-/// Learns of every request when it is over: metrics count it, an access log writes it down.
+/// Is notified of each completed request, for metrics and the access log.
 @FunctionalInterface
 public interface RequestObserver {
 
-  /// Called once for each request, on its thread. What it throws is logged and goes no further.
+  /// Called once per request, on its thread. Exceptions are logged and not propagated.
   void handled(Handled request);
 }

@@ -1,19 +1,19 @@
 package dev.pinfold.http;
 
-/// A bound on the requests that are worked on at one time, of which one caller alone may have half.
+/// Limits concurrent requests. A single caller may use at most half of the limit.
 public final class RequestsInFlight {
 
-  private final Shares places;
+  private final FairShareLimiter places;
 
-  /// @throws IllegalArgumentException if no request would be allowed
+  /// @throws IllegalArgumentException if `max` is not positive
   public RequestsInFlight(int max) {
     if (max <= 0) {
-      throw new IllegalArgumentException("The bound on requests in flight is positive");
+      throw new IllegalArgumentException("The in-flight limit must be positive");
     }
-    this.places = new Shares(max);
+    this.places = new FairShareLimiter(max);
   }
 
-  /// Takes a place, which [#leave] gives back, or returns false.
+  /// Tries to admit a request. On success the caller must call [#leave].
   boolean enter(String caller) {
     return places.take(caller, 1);
   }
@@ -22,7 +22,7 @@ public final class RequestsInFlight {
     places.give(caller, 1);
   }
 
-  /// How many there are now.
+  /// Returns the number of requests in flight.
   public int count() {
     return (int) places.taken();
   }

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The routes of an API: a method and a pattern to a [Handler].
+/// Maps a method and path pattern to a [Handler].
 ///
 /// ```java
 /// Router.builder()
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///     .build();
 /// ```
 ///
-/// Where patterns overlap, literal segments come before names and names before the rest.
+/// If patterns overlap, literal segments win over parameters, and parameters over `{name...}`.
 public final class Router {
 
   private record Target(Handler handler, Right needs) {}
@@ -39,19 +39,18 @@ public final class Router {
     entries = Collections.unmodifiableList(ordered);
   }
 
-  /// No routes yet. All but open ones will need every right.
+  /// Returns a builder whose routes, except open ones, require the highest permission.
   public static Builder builder() {
     return new Builder(null);
   }
 
-  /// No routes yet. They will need what a table says.
-  ///
-  /// @param rights by route, such as `GET /pins/{cid}`
+  /// Returns a builder whose routes require the permissions in a table.
+  /// @param rights the permission per route, such as `GET /pins/{cid}`
   public static Builder builder(Map<String, Right> rights) {
     return new Builder(rights);
   }
 
-  /// Each route, such as `GET /pins/{cid}`, and what it needs.
+  /// Returns each route, such as `GET /pins/{cid}`, with its required permission.
   public SortedMap<String, Right> routes() {
     SortedMap<String, Right> routes = new TreeMap<>();
     for (Entry entry : entries) {
@@ -64,25 +63,25 @@ public final class Router {
     return routes;
   }
 
-  /// Whether every request has a handler, preflights of browsers among them.
+  /// Returns whether a catch-all handler receives all other requests, including CORS preflights.
   boolean takesAll() {
     return otherwise != null;
   }
 
-  /// What a path leads to.
+  /// The result of routing a request.
   sealed interface Found {
 
-    /// A handler.
+    /// A matching route.
     record Route(PathMatch match, Handler handler, Right needs) implements Found {}
 
-    /// The path is known, the method is not.
+    /// The path matches, but not the method.
     record OtherMethods(String pattern, String allow) implements Found {}
 
-    /// Nothing.
+    /// No route matches.
     record Nothing() implements Found {}
   }
 
-  /// @param segments of the path, decoded
+  /// @param segments the decoded path segments
   Found find(String method, List<String> segments) {
     TreeSet<String> allowed = new TreeSet<>();
     String pattern = "";
@@ -127,7 +126,7 @@ public final class Router {
     return segments;
   }
 
-  /// Gathers routes.
+  /// Collects routes.
   public static final class Builder {
 
     private final Map<PathPattern, Map<String, Target>> routes = new TreeMap<>();
@@ -139,37 +138,37 @@ public final class Router {
       this.rights = rights;
     }
 
-    /// Answers GET and HEAD.
+    /// Adds a route for GET and HEAD.
     public Builder get(String pattern, Handler handler) {
       return add("GET", pattern, handler, Right.ADMINISTER);
     }
 
-    /// Answers POST.
+    /// Adds a POST route.
     public Builder post(String pattern, Handler handler) {
       return add("POST", pattern, handler, Right.ADMINISTER);
     }
 
-    /// Answers PUT.
+    /// Adds a PUT route.
     public Builder put(String pattern, Handler handler) {
       return add("PUT", pattern, handler, Right.ADMINISTER);
     }
 
-    /// Answers PATCH.
+    /// Adds a PATCH route.
     public Builder patch(String pattern, Handler handler) {
       return add("PATCH", pattern, handler, Right.ADMINISTER);
     }
 
-    /// Answers DELETE.
+    /// Adds a DELETE route.
     public Builder delete(String pattern, Handler handler) {
       return add("DELETE", pattern, handler, Right.ADMINISTER);
     }
 
-    /// Answers GET and HEAD of anybody: nobody is authenticated.
+    /// Adds a route for GET and HEAD that needs no authentication.
     public Builder openGet(String pattern, Handler handler) {
       return add("GET", pattern, handler, Right.NONE);
     }
 
-    /// Answers all that no other route does, whatever its method and path are.
+    /// Sets the handler for all requests that match no other route.
     public Builder otherwise(Handler handler) {
       otherwise = handler;
       return this;
@@ -179,17 +178,17 @@ public final class Router {
       Right needs = rights == null ? byDefault : rights.get(method + " " + pattern);
       if (needs == null || (needs == Right.NONE) != (byDefault == Right.NONE)) {
         throw new IllegalArgumentException(
-            "The table of rights has " + needs + " for " + method + " " + pattern);
+            "The permission table has " + needs + " for " + method + " " + pattern);
       }
       Map<String, Target> targets =
           routes.computeIfAbsent(new PathPattern(pattern), p -> new HashMap<>());
       if (targets.put(method, new Target(handler, needs)) != null) {
-        throw new IllegalArgumentException("A route twice: " + method + " " + pattern);
+        throw new IllegalArgumentException("Duplicate route: " + method + " " + pattern);
       }
       return this;
     }
 
-    /// The router.
+    /// Builds the router.
     public Router build() {
       return new Router(routes, otherwise);
     }

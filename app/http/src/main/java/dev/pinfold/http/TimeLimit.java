@@ -8,9 +8,8 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The time that a client gives its request, with the header `X-Request-Timeout` in seconds. When
-/// it is over, the thread that works on the request is interrupted, and so is all that it waits
-/// for.
+/// Enforces the client's `X-Request-Timeout` header, given in seconds. On expiry the request's
+/// thread is interrupted, which cancels whatever it is waiting for.
 final class TimeLimit implements AutoCloseable {
 
   static final String HEADER = "X-Request-Timeout";
@@ -35,9 +34,8 @@ final class TimeLimit implements AutoCloseable {
         time == null ? null : TIMER.schedule(this::pass, time.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /// Begins to count for a request that this thread works on.
-  ///
-  /// @param seconds the header; null for no limit
+  /// Starts the timer for the current thread's request.
+  /// @param seconds the header value; null for no timeout
   /// @throws ProblemException `invalid_timeout`
   static TimeLimit of(@Nullable String seconds) {
     return new TimeLimit(parse(seconds));
@@ -57,7 +55,7 @@ final class TimeLimit implements AutoCloseable {
         Problem.of(
                 Problem.Kind.INVALID,
                 "invalid_timeout",
-                HEADER + " is a number of seconds, such as 2.5, up to a day.")
+                HEADER + " must be a number of seconds, such as 2.5, and at most one day.")
             .with("found", seconds));
   }
 
@@ -68,7 +66,7 @@ final class TimeLimit implements AutoCloseable {
     }
   }
 
-  /// What is told in the stead of a failure: that the time was over, if it was.
+  /// Returns a `deadline_exceeded` problem if the timeout has expired, otherwise the given failure.
   RuntimeException told(RuntimeException failure) {
     synchronized (this) {
       if (!passed) {
@@ -79,11 +77,11 @@ final class TimeLimit implements AutoCloseable {
         Problem.of(
             Problem.Kind.CANCELLED,
             "deadline_exceeded",
-            "The time that the request gave is over. A change may have been made, or not."),
+            "The request timeout expired. A change may or may not have been applied."),
         failure);
   }
 
-  /// Ends the count. The thread is not interrupted any more.
+  /// Cancels the timer and clears any interrupt that it caused.
   @Override
   public void close() {
     synchronized (this) {

@@ -4,12 +4,13 @@ import dev.pinfold.http.auth.SignedTokens;
 import dev.pinfold.http.json.Json;
 import org.jspecify.annotations.Nullable;
 
-/// Answers `POST /token` with a token of whoever asks: `{"token":"..."}`.
+/// Serves `POST /token`, which returns a signed token for the caller: `{"token":"..."}`.
 public final class TokenHandler implements Handler {
 
   private final @Nullable SignedTokens tokens;
 
-  /// @param tokens or null if no credentials are configured: then everybody is refused
+  /// @param tokens the token issuer; null if no credentials are configured, which rejects all
+  ///     requests
   public TokenHandler(@Nullable SignedTokens tokens) {
     this.tokens = tokens;
   }
@@ -23,7 +24,7 @@ public final class TokenHandler implements Handler {
     try {
       token = tokens.issue(exchange.principal().owner());
     } catch (IllegalArgumentException e) {
-      // Somebody who came in without a password, as with an opaque token.
+      // The caller has no password to sign with, for example because it used an opaque token.
       throw Failure.of(401, "unauthorized", "unauthorized").raise();
     }
     exchange.json(Json.document(out -> out.beginObject().text("token", token).endObject()));

@@ -5,22 +5,21 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One request and its answer, as bytes: what a server must offer for an [Exchange].
-///
-/// One thread at a time writes. A call whose other end has gone throws a
-/// [dev.pinfold.base.ProblemException] with [#CLIENT_GONE]; every later one does the same.
+/// The byte-level view of one request and its response, which a server implements for [Exchange].
+/// Only one thread may write at a time. Once the client has disconnected, calls throw a
+/// [dev.pinfold.base.ProblemException] with the code [#CLIENT_GONE].
 public interface Transport {
 
-  /// The code of the problem that the other end has closed the connection, or takes no bytes.
+  /// The problem code for a client that has disconnected or stopped reading.
   String CLIENT_GONE = "client_gone";
 
   /// The method in upper case, as it was sent.
   String method();
 
-  /// The path as it was sent, escapes and all.
+  /// Returns the path as sent, without decoding.
   String rawPath();
 
-  /// What stands behind the question mark, escapes and all.
+  /// Returns the query string as sent, without decoding.
   @Nullable String rawQuery();
 
   /// The first value of a header.
@@ -32,63 +31,61 @@ public interface Transport {
   /// All headers in the order in which they were sent.
   List<Header> requestHeaders();
 
-  /// The id under which a member of a cluster may ask this again; null if none will.
+  /// Returns the ID under which a cluster member may retry this request, or null.
   default @Nullable String operationId() {
     return null;
   }
 
-  /// Address and port of the other end.
+  /// Returns the client's address and port.
   String remoteAddress();
 
-  /// How many bytes [Exchange#bytes] takes.
+  /// Returns the size limit for [Exchange#bytes].
   int bodyBytesMax();
 
   /// How long a whole body, or one line of a body read by lines, may take to arrive.
   Duration readTimeout();
 
-  /// The announced length of the body, or -1 if it has none.
+  /// Returns the declared content length, or -1.
   long contentLength();
 
-  /// The next bytes of the body, or null at its end. They are the caller's.
-  ///
-  /// @param deadlineNanos on the clock of [System#nanoTime]; after it, a failure of status 408
-  /// @throws FailureException of status 400 if the body breaks the rules of HTTP
+  /// Returns the next body bytes, or null at the end. The caller owns the buffer.
+  /// @param deadlineNanos a [System#nanoTime] value, after which the read fails with status 408
+  /// @throws FailureException 400 if the body is not valid HTTP
   @Nullable ByteBuffer read(long deadlineNanos);
 
-  /// Sets a header of the answer, which must not have begun.
+  /// Sets a response header. The response must not have started.
   void setHeader(String name, String value);
 
-  /// Adds a header to the answer, which must not have begun.
+  /// Adds a response header. The response must not have started.
   void addHeader(String name, String value);
 
-  /// Sends a whole answer. With `null` there is no body, and no content type.
+  /// Sends a complete response. With `null` it has no body or content type.
   void answer(int status, byte @Nullable [] body);
 
-  /// Begins an answer that is sent in parts. Without a header that tells its length, it ends with
-  /// one trailer.
+  /// Starts a streamed response. Without a content length, it ends with one trailer.
   void begin(int status, @Nullable String trailerName);
 
-  /// Sends a part of an answer that has begun; returns when the bytes are on their way.
+  /// Sends a chunk of a started response. Returns once the bytes are written.
   void write(byte[] bytes, int offset, int length);
 
-  /// Sends the last part and the trailer. Where the protocol has no trailers and the value is not
-  /// empty, the connection breaks instead, so that the answer does not look whole.
+  /// Sends the last chunk and the trailer. If the client does not support trailers and the value is
+  /// not empty, aborts the connection so that the response looks incomplete.
   void end(byte[] bytes, int offset, int length, String trailerValue);
 
-  /// Whether the other end has closed the connection, as far as can be told without waiting. Only
-  /// for a request whose body was read to its end, and for one thread at a time, none of which may
-  /// end the answer.
+  /// Checks without blocking whether the client has closed the connection. The request body must be
+  /// fully read. Only one thread may call this at a time, and not while the response is being
+  /// ended.
   boolean clientGone();
 
-  /// Whether a part of an answer may have been sent.
+  /// Returns whether any part of the response may have been sent.
   boolean begun();
 
-  /// Whether the whole answer was sent.
+  /// Returns whether the complete response was sent.
   boolean ended();
 
-  /// Breaks the connection.
+  /// Aborts the connection.
   void abort();
 
-  /// How many bytes of bodies were sent.
+  /// Returns the number of body bytes sent.
   long bytesSent();
 }

@@ -1,6 +1,6 @@
 package dev.pinfold.http;
 
-/// What a stream without items is answered with.
+/// The response to send for a stream without items.
 public enum WhenEmpty {
   /// 204, as IPFS Cluster does.
   NO_CONTENT,

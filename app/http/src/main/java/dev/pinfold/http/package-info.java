@@ -1,10 +1,8 @@
-/// The kernel of the HTTP interfaces: what a request goes through before and after a handler, and
-/// what a handler sees of it.
-///
-/// An [Api] is a [Router] with the manners that all its answers share: the shape of errors, who may
-/// ask, and how often. Handlers read an [Exchange] and answer it once. This package and `json` and
-/// `auth` below it know no server: that is behind [Transport], in `server`. None of them knows
-/// RocksDB.
+/// The HTTP framework: request processing before and after a handler, and the handler's view of a
+/// request.
+/// An [Api] combines a [Router] with an error format, authentication and limits. Handlers read an
+/// [Exchange] and respond once. This package, `json` and `auth` are independent of the HTTP server,
+/// which the `server` package hides behind [Transport]. None of them depends on RocksDB.
 @NullMarked
 package dev.pinfold.http;
 

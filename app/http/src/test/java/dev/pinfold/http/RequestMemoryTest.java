@@ -15,7 +15,7 @@ class RequestMemoryTest {
 
   @Test
   void oneHasHalfAndThereIsAlwaysSomeForTheNext() {
-    Shares shares = new Shares(12);
+    FairShareLimiter shares = new FairShareLimiter(12);
     assertTrue(shares.take("a", 6));
     assertFalse(shares.take("a", 1));
     assertTrue(shares.take("b", 3));
@@ -34,7 +34,7 @@ class RequestMemoryTest {
 
   @Test
   void theOnlyPlaceIsTaken() {
-    Shares one = new Shares(1);
+    FairShareLimiter one = new FairShareLimiter(1);
     assertTrue(one.take("a", 1));
     assertFalse(one.take("b", 1));
   }

@@ -45,7 +45,7 @@ class TimeLimitTest {
   void whatTakesLongerIsGivenUp() {
     MemoryTransport answer = ask("/slow", "0.05");
     assertEquals(504, answer.status());
-    assertTrue(answer.body().contains("The time that the request gave is over"), answer.body());
+    assertTrue(answer.body().contains("The request timeout expired"), answer.body());
     assertFalse(Thread.currentThread().isInterrupted());
   }
 

@@ -190,7 +190,7 @@ class BackupInTroubleTest {
         }
       }
       backup.awaitAlert("verification", "is not as it was written");
-      backup.awaitAlert("unverified", "no trial restore has passed");
+      backup.awaitAlert("unverified", "no test restore has succeeded");
       assertAllComesBack(backup);
     }
   }

@@ -53,7 +53,7 @@ class DaemonFailureTest {
       host.join(server);
       server.stop();
       assertTrue(server.log().contains("node has stopped"), server.log());
-      assertFalse(server.log().contains("requests unanswered"), server.log());
+      assertFalse(server.log().contains("requests still in flight"), server.log());
 
       server.restart();
       String cid = host.add(content("after the restart"));

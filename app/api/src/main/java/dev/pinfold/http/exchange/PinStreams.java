@@ -2,8 +2,8 @@ package dev.pinfold.http.exchange;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.http.FairShareLimiter;
 import dev.pinfold.http.ItemSink;
-import dev.pinfold.http.Shares;
 import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.Pin;
 import dev.pinfold.pins.PinStore;
@@ -53,7 +53,7 @@ public final class PinStreams {
 
   private final PinStore store;
   private final int max;
-  private final Shares streams;
+  private final FairShareLimiter streams;
 
   /// All streams together compute no more than one does alone: others need processors, too.
   private final Semaphore turns = new Semaphore(PARTS, true);
@@ -64,7 +64,7 @@ public final class PinStreams {
   public PinStreams(PinStore store, int max) {
     this.store = store;
     this.max = max;
-    this.streams = new Shares(2L * max - 1);
+    this.streams = new FairShareLimiter(2L * max - 1);
   }
 
   /// Formats a pin.

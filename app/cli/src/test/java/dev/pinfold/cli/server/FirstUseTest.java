@@ -47,7 +47,7 @@ class FirstUseTest {
     assertEquals(3, run.code());
     List<String> lines = run.err().lines().toList();
     assertEquals(
-        "pinfold: invalid_configuration: The configuration has mistakes.", lines.getFirst());
+        "pinfold: invalid_configuration: The configuration is invalid.", lines.getFirst());
     assertEquals(4, lines.size(), run.err());
     assertTrue(
         lines.contains(
@@ -60,7 +60,7 @@ class FirstUseTest {
   @Test
   void anotherEncodingIsNamed() throws IOException {
     Path file = write("# Köln\ndata: ./pins\n", StandardCharsets.ISO_8859_1);
-    String told = file + " is not UTF-8 in line 1; save it as UTF-8";
+    String told = file + " is not valid UTF-8 on line 1; save it as UTF-8";
     assertEquals(
         "pinfold: configuration_unreadable: The configuration file cannot be read. (reason "
             + told

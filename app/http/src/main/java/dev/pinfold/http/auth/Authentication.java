@@ -2,16 +2,15 @@ package dev.pinfold.http.auth;
 
 import java.util.List;
 
-/// What came of looking at credentials.
+/// The result of checking credentials.
 public sealed interface Authentication {
 
-  /// They belong to `principal`.
+  /// The credentials are valid and identify `principal`.
   record Granted(Principal principal) implements Authentication {}
 
-  /// They do not let anyone in.
-  ///
-  /// @param message what the 401 answer says
-  /// @param challenges one `WWW-Authenticate` header each
+  /// The credentials are missing or invalid.
+  /// @param message the message of the 401 response
+  /// @param challenges the `WWW-Authenticate` header values
   record Refused(String message, List<String> challenges) implements Authentication {
 
     /// Keeps a copy of the challenges.

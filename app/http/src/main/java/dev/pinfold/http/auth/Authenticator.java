@@ -4,21 +4,20 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Decides who asks. Called for every request of an API but those that need nobody.
+/// Identifies the caller of each request, except on open routes.
 public interface Authenticator {
 
-  /// Looks at the value of the `Authorization` header, or at null if there is none.
+  /// Checks the value of the `Authorization` header, which is null if absent.
   Authentication authenticate(@Nullable String authorization);
 
-  /// Looks at a request.
-  ///
-  /// @param headers the values of a header by its name
+  /// Checks a request.
+  /// @param headers returns the values of a header by name
   default Authentication ofRequest(Function<String, List<String>> headers) {
     List<String> values = headers.apply("Authorization");
     return authenticate(values.isEmpty() ? null : values.getFirst());
   }
 
-  /// Whether a request without credentials is let in: such an API must not be reachable from
-  /// everywhere by accident.
+  /// Returns whether requests without credentials are accepted. Such an API must not be exposed to
+  /// the network by accident.
   boolean open();
 }

@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
-/// What an `Authorization` header holds.
+/// A parsed `Authorization` header.
 sealed interface Authorization {
 
   /// A name and a password.
@@ -25,7 +25,7 @@ sealed interface Authorization {
     }
   }
 
-  /// Nothing that is understood.
+  /// A missing or unrecognized header.
   record None() implements Authorization {}
 
   static Authorization parse(@Nullable String header) {

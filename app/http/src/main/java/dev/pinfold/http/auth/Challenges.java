@@ -2,14 +2,14 @@ package dev.pinfold.http.auth;
 
 import java.util.List;
 
-/// The 401 answers of the IPFS Cluster API, whose texts clients may compare.
+/// The 401 responses of the IPFS Cluster API. Clients may match on their text.
 final class Challenges {
 
   private final String realm;
 
   Challenges(String realm) {
     if (!realm.chars().allMatch(c -> c >= ' ' && c < 0x7f && c != '"' && c != '\\')) {
-      throw new IllegalArgumentException("Not a realm: " + realm);
+      throw new IllegalArgumentException("Invalid realm: " + realm);
     }
     this.realm = realm;
   }

@@ -2,9 +2,8 @@ package dev.pinfold.http.auth;
 
 import org.jspecify.annotations.Nullable;
 
-/// Lets everybody in, as one and the same principal, whatever credentials they send.
-///
-/// @param principal whom everybody is taken for
+/// Accepts every request as the same principal and ignores any credentials.
+/// @param principal the principal of all requests
 public record OpenAccess(Principal principal) implements Authenticator {
 
   @Override

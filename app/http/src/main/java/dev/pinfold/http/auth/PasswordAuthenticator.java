@@ -2,7 +2,7 @@ package dev.pinfold.http.auth;
 
 import org.jspecify.annotations.Nullable;
 
-/// Name and password, or a token that the password signs, as IPFS Cluster has it.
+/// Accepts basic authentication or a JWT signed with the password, like IPFS Cluster.
 public final class PasswordAuthenticator implements Authenticator {
 
   /// The realm that IPFS Cluster announces.
@@ -12,7 +12,7 @@ public final class PasswordAuthenticator implements Authenticator {
   private final SignedTokens tokens;
   private final Challenges challenges;
 
-  /// @param realm what the 401 answer says that the credentials are for
+  /// @param realm the realm announced in 401 responses
   public PasswordAuthenticator(Passwords passwords, SignedTokens tokens, String realm) {
     this.passwords = passwords;
     this.tokens = tokens;

@@ -8,18 +8,17 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The passwords of the owners. It does not print them.
+/// The owners' passwords, which are never printed.
 public final class Passwords {
 
   private static final byte[] NOBODY = new byte[0];
 
   private final Map<String, byte[]> byOwner = new HashMap<>();
 
-  /// @throws ProblemException `no_credentials` if there are none, or one is empty: either would be
-  ///     a door that looks closed
+  /// @throws ProblemException `no_credentials` if the map is empty or has an empty name or password
   public Passwords(Map<String, String> byOwner) {
     if (byOwner.isEmpty()) {
-      throw unusable("Credentials are configured, but there are none.");
+      throw unusable("Credentials are configured, but the list is empty.");
     }
     byOwner.forEach(
         (owner, password) -> {
@@ -34,14 +33,14 @@ public final class Passwords {
     return new ProblemException(Problem.of(Problem.Kind.INVALID, "no_credentials", message));
   }
 
-  /// Whether `password` is that of `owner`, in a time that does not tell how nearly it was.
+  /// Checks an owner's password in constant time.
   boolean match(String owner, String password) {
     byte[] expected = byOwner.getOrDefault(owner, NOBODY);
     byte[] given = password.getBytes(StandardCharsets.UTF_8);
     return given.length > 0 && MessageDigest.isEqual(given, expected);
   }
 
-  /// The password of `owner` as a key, or null if there is no such owner.
+  /// Returns an owner's password as a signing key, or null for an unknown owner.
   byte @Nullable [] key(String owner) {
     return byOwner.get(owner);
   }

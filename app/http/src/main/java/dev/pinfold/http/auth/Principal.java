@@ -1,25 +1,24 @@
 package dev.pinfold.http.auth;
 
-/// Who asks.
-///
-/// @param owner the name under which the pins of this principal are kept
-/// @param right what it may do
-/// @param confined whether it is an owner on an API of operators, and has only what is hers
+/// An authenticated caller.
+/// @param owner the name under which its pins are stored
+/// @param right its permission
+/// @param confined whether it is an owner on the admin API and restricted to its own data
 public record Principal(String owner, Right right, boolean confined) {
 
-  /// @throws IllegalArgumentException if the owner has no name
+  /// @throws IllegalArgumentException if the owner name is empty
   public Principal {
     if (owner.isEmpty()) {
-      throw new IllegalArgumentException("An owner has a name");
+      throw new IllegalArgumentException("The owner name must not be empty");
     }
   }
 
-  /// One for whom its API is made.
+  /// Creates an unconfined principal.
   public Principal(String owner, Right right) {
     this(owner, right, false);
   }
 
-  /// One that may do all that its API can.
+  /// Creates an unconfined principal with all permissions.
   public Principal(String owner) {
     this(owner, Right.ADMINISTER);
   }

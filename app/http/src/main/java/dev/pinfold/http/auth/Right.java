@@ -5,25 +5,24 @@ import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// What somebody may do, and what a route needs. Each includes those before it.
+/// A permission that a caller has or a route requires. Each level includes the ones before it.
 public enum Right {
-  /// What everybody may, without credentials.
+  /// No credentials are required.
   NONE,
-  /// Looking.
+  /// Read-only access.
   READ,
-  /// Changing what is pinned.
+  /// Adding and removing pins.
   PIN,
-  /// Changing who may do what, and the server.
+  /// Managing owners, tokens and the server.
   ADMINISTER;
 
-  /// The right of that name.
+  /// Returns the permission with the given name.
   public static Optional<Right> of(String word) {
     return Arrays.stream(values()).filter(right -> right.word().equals(word)).findFirst();
   }
 
-  /// The right of a token. One that only a later version knows is none here.
-  ///
-  /// @param word null for all that an owner may do
+  /// Returns a token's permission. A name introduced by a later version maps to [#NONE].
+  /// @param word the stored name; null for an owner's default permission
   public static Right ofToken(@Nullable String word, boolean hasOwner) {
     if (word == null) {
       return hasOwner ? PIN : NONE;
@@ -31,7 +30,7 @@ public enum Right {
     return of(word).orElse(NONE);
   }
 
-  /// Its name in tokens and answers.
+  /// Returns the name used in tokens and responses.
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }

@@ -7,11 +7,10 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The secret of a session as a browser has it, in two halves of which neither is good alone.
-///
-/// @param key that the page sends in the header `Session-Key`. Pages of other origins cannot, and
-///     servers on other ports of the host, to which browsers send cookies too, never see it
-/// @param value of a cookie that no script can read
+/// A browser session's secret, split into two halves that are useless alone.
+/// @param key the half that the page sends in the `Session-Key` header. Other origins cannot send
+///     it, and servers on other ports of the host, which also receive the cookie, never see it
+/// @param value the half in an `HttpOnly` cookie
 public record SessionCookie(String key, String value) {
 
   /// Splits a secret.
@@ -20,7 +19,7 @@ public record SessionCookie(String key, String value) {
         secret.substring(0, secret.length() / 2), secret.substring(secret.length() / 2));
   }
 
-  /// The one of a request; null unless it has both halves.
+  /// Reads the session of a request. Returns null unless both halves are present.
   public static @Nullable SessionCookie read(Function<String, List<String>> headers) {
     List<String> keys = headers.apply("Session-Key");
     if (keys.isEmpty()) {
@@ -35,7 +34,8 @@ public record SessionCookie(String key, String value) {
         .orElse(null);
   }
 
-  /// Each has its own, so that servers on one host do not replace each other's.
+  /// Each session has its own cookie name, so that servers on one host do not overwrite each
+  /// other's.
   private static String name(String key) {
     return "pinfold-" + HexFormat.of().formatHex(TokenAuthenticator.sha256(key), 0, 4);
   }
@@ -44,10 +44,9 @@ public record SessionCookie(String key, String value) {
     return key + value;
   }
 
-  /// The value of `Set-Cookie`. It names no path: browsers take the folder of the request, with the
-  /// prefix of any proxy.
-  ///
-  /// @param length zero to remove the cookie
+  /// Returns the `Set-Cookie` value. It has no path, so browsers use the request's directory,
+  /// including any proxy prefix.
+  /// @param length the cookie's lifetime; zero deletes it
   public String header(Duration length, boolean secure) {
     return name(key)
         + "="

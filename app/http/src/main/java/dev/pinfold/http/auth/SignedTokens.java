@@ -19,10 +19,10 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/// JSON Web Tokens that an owner's password signs: HS256, HS384 and HS512, and nothing else.
-///
-/// `iss` names the owner. `exp`, `nbf` and `iat` are honoured where they are present; the clock of
-/// whoever issued the token may be a minute ahead.
+/// Issues and verifies JSON Web Tokens signed with an owner's password. Only HS256, HS384 and HS512
+/// are accepted.
+/// `iss` names the owner. `exp`, `nbf` and `iat` are checked if present, and the issuer's clock may
+/// be up to a minute ahead.
 public final class SignedTokens {
 
   private static final JsonLimits LIMITS = new JsonLimits(8 * 1024, 4, 4 * 1024);
@@ -38,13 +38,12 @@ public final class SignedTokens {
     this.clock = clock;
   }
 
-  /// A token of `owner` that does not expire. Always the same, until the password changes.
-  ///
-  /// @throws IllegalArgumentException if there is no such owner
+  /// Issues a non-expiring token, which stays the same until the password changes.
+  /// @throws IllegalArgumentException if the owner is unknown
   public String issue(String owner) {
     byte[] key = passwords.key(owner);
     if (key == null) {
-      throw new IllegalArgumentException("There is no password to sign with");
+      throw new IllegalArgumentException("The owner has no password to sign with");
     }
     String signed =
         encode(out -> out.text("alg", "HS256").text("typ", "JWT"))
@@ -81,7 +80,7 @@ public final class SignedTokens {
             case "HS512" -> "HmacSHA512";
             default -> "";
           };
-      // An extension that must be understood is not understood here.
+      // No critical extensions are supported.
       if (algorithm.isEmpty() || header.members().containsKey("crit")) {
         return null;
       }
@@ -94,7 +93,7 @@ public final class SignedTokens {
       byte[] given = Base64.getUrlDecoder().decode(parts.get(2));
       return MessageDigest.isEqual(expected, given) && isTimely(claims) ? issuer : null;
     } catch (ProblemException | IllegalArgumentException e) {
-      // What cannot be read is not valid, whatever the reason.
+      // A token that cannot be parsed is invalid.
       return null;
     }
   }
@@ -130,7 +129,7 @@ public final class SignedTokens {
       mac.init(new SecretKeySpec(key, algorithm));
       return mac.doFinal(text.getBytes(StandardCharsets.US_ASCII));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("Every Java has " + algorithm, e);
+      throw new IllegalStateException(algorithm + " is not available", e);
     }
   }
 }

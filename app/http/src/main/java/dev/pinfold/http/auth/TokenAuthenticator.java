@@ -7,21 +7,20 @@ import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Opaque bearer tokens, as the Pinning Service API has it.
+/// Accepts opaque bearer tokens, as the Pinning Service API specifies.
 public final class TokenAuthenticator implements Authenticator {
 
   private final TokenLookup lookup;
   private final Function<String, byte @Nullable []> sessions;
   private final Challenges challenges;
 
-  /// @param realm what the 401 answer says that the credentials are for
+  /// @param realm the realm announced in 401 responses
   public TokenAuthenticator(TokenLookup lookup, String realm) {
     this(lookup, _ -> null, realm);
   }
 
-  /// One that also lets in the sessions of its tokens.
-  ///
-  /// @param sessions finds the SHA-256 of the token by the secret of a [SessionCookie]; else null
+  /// Creates an authenticator that also accepts browser sessions.
+  /// @param sessions maps the secret of a [SessionCookie] to its token's SHA-256, or to null
   public TokenAuthenticator(
       TokenLookup lookup, Function<String, byte @Nullable []> sessions, String realm) {
     this.lookup = lookup;
@@ -51,19 +50,19 @@ public final class TokenAuthenticator implements Authenticator {
     return principal == null ? challenges.wrongToken() : new Authentication.Granted(principal);
   }
 
-  /// The token in a header `Authorization`, or null.
+  /// Returns the bearer token in an `Authorization` header, or null.
   public static @Nullable String bearer(@Nullable String authorization) {
     return Authorization.parse(authorization) instanceof Authorization.Bearer(String token)
         ? token
         : null;
   }
 
-  /// What [TokenLookup] knows a token by.
+  /// Returns the digest by which [TokenLookup] finds a token.
   public static byte[] sha256(String token) {
     try {
       return MessageDigest.getInstance("SHA-256").digest(token.getBytes(StandardCharsets.UTF_8));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("Every Java has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available", e);
     }
   }
 

@@ -2,11 +2,11 @@ package dev.pinfold.http.auth;
 
 import org.jspecify.annotations.Nullable;
 
-/// Knows whose an opaque token is, without knowing the token.
+/// Finds the principal of an opaque token from its digest.
 @FunctionalInterface
 public interface TokenLookup {
 
-  /// The principal of the token with this SHA-256, or null. A lookup by digest tells by its time
-  /// nothing that helps to find a token.
+  /// Returns the principal of the token with this SHA-256, or null. Looking up a digest leaks no
+  /// useful timing information.
   @Nullable Principal find(byte[] sha256);
 }

@@ -1,4 +1,4 @@
-/// Who asks: credentials to an owner. This package decides, it does not answer requests.
+/// Authentication: maps credentials to a principal. This package sends no responses.
 @NullMarked
 package dev.pinfold.http.auth;
 

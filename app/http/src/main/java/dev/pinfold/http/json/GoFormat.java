@@ -6,12 +6,12 @@ import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
-/// How Go's encoding/json prints what the JSON grammar leaves open.
+/// Formats strings and numbers exactly as Go's encoding/json does.
 final class GoFormat {
 
   private static final HexFormat HEX = HexFormat.of();
 
-  /// Which characters of ASCII stand for themselves.
+  /// The ASCII characters that need no escaping.
   private static final boolean[] PLAIN = new boolean[0x80];
 
   static {
@@ -22,12 +22,12 @@ final class GoFormat {
 
   private GoFormat() {}
 
-  /// Whether a character stands for itself in a string, in one byte.
+  /// Returns whether a character is written as a single unescaped byte.
   static boolean isPlain(int point) {
     return point < PLAIN.length && PLAIN[point];
   }
 
-  /// Whether all of these bytes do.
+  /// Returns whether none of these bytes needs escaping.
   static boolean isPlain(byte[] utf8, int start, int count) {
     for (int i = start; i < start + count; i++) {
       if (!isPlain(utf8[i] & 0xFF)) {
@@ -37,11 +37,9 @@ final class GoFormat {
     return true;
   }
 
-  /// Writes a character of a string as UTF-8 or as an escape: `<`, `>`, `&` and the two separators
-  /// that JavaScript does not allow in strings are escaped, too. Half of a surrogate pair becomes
-  /// U+FFFD.
-  ///
-  /// @return the position behind it
+  /// Writes one character as UTF-8 or as an escape. `<`, `>`, `&`, U+2028 and U+2029 are escaped
+  /// too. An unpaired surrogate becomes U+FFFD.
+  /// @return the position after the written bytes
   static int putCharacter(int point, byte[] to, int at) {
     if (point < PLAIN.length ? !PLAIN[point] : point == 0x2028 || point == 0x2029) {
       byte[] escape = escape((char) point).getBytes(StandardCharsets.ISO_8859_1);
@@ -51,7 +49,7 @@ final class GoFormat {
     return putUtf8(isHalf(point) ? 0xFFFD : point, to, at);
   }
 
-  /// Whether no half of a surrogate pair stands alone. Every text that is read is asked.
+  /// Returns whether a string has no unpaired surrogate. Called for every parsed string.
   static boolean isWellFormed(String text) {
     for (int i = 0; i < text.length(); i++) {
       if (Character.isSurrogate(text.charAt(i))) {
@@ -122,7 +120,7 @@ final class GoFormat {
         + Math.abs(exponent);
   }
 
-  /// Java prints two digits at least, also where one is enough: 4.9E-324 is 5e-324.
+  /// Java prints at least two digits even where one suffices: 4.9E-324 must become 5e-324.
   private static BigDecimal shortest(double magnitude) {
     BigDecimal digits = new BigDecimal(Double.toString(magnitude)).stripTrailingZeros();
     BigDecimal one = digits.round(new MathContext(1, RoundingMode.HALF_EVEN));

@@ -7,14 +7,13 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.util.JsonRecyclerPools;
 import java.util.function.Consumer;
 
-/// Documents as bytes: printed as Go's encoding/json prints them, parsed strictly.
+/// Writes JSON as Go's encoding/json does, and parses it strictly.
 public final class Json {
 
   private Json() {}
 
-  /// The bytes of one document, which ends with a line feed.
-  ///
-  /// @throws IllegalStateException if the calls of `content` do not make exactly one document
+  /// Returns the bytes of one document, ending with a line feed.
+  /// @throws IllegalStateException if `content` does not write exactly one document
   public static byte[] document(Consumer<JsonWriter> content) {
     JsonWriter out = new JsonWriter();
     content.accept(out);
@@ -27,10 +26,9 @@ public final class Json {
     return parse(document, JsonLimits.DEFAULT);
   }
 
-  /// Reads one document: UTF-8 without a byte order mark, no name twice in an object, nothing
-  /// behind the document.
-  ///
-  /// @throws dev.pinfold.base.ProblemException `malformed_json` with the place, or
+  /// Parses one document. It must be UTF-8 without a byte order mark, duplicate fields or trailing
+  /// data.
+  /// @throws dev.pinfold.base.ProblemException `malformed_json` with the position, or
   ///     `json_limit_exceeded`
   public static JsonValue parse(byte[] document, JsonLimits limits) {
     return new JsonReading(READING.get(limits), limits).read(document);
@@ -38,7 +36,7 @@ public final class Json {
 
   private static final ReadingFactories READING = new ReadingFactories();
 
-  /// The factory of the usual limits, made once; others are rare and made when they are asked for.
+  /// Caches the parser factory for the default limits. Other limits are rare and get a new factory.
   private static final class ReadingFactories {
 
     private final JsonFactory usual = make(JsonLimits.DEFAULT);
@@ -51,7 +49,7 @@ public final class Json {
       return new JsonFactoryBuilder()
           .disable(StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION)
           .disable(JsonFactory.Feature.CHARSET_DETECTION)
-          // Names come from outside: interning them is a gift to whoever sends many.
+          // Field names are untrusted, so interning them would allow a denial of service.
           .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
           .streamReadConstraints(
               StreamReadConstraints.builder()

@@ -16,10 +16,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Reads one document into values. The depth that the parser allows bounds the recursion here.
+/// Parses one document into [JsonValue]s. The parser's depth limit bounds the recursion.
 final class JsonReading {
 
-  /// Room for those of a pin.
+  /// The initial capacity of the root object, enough for the fields of a pin.
   private static final int ROOT_MEMBERS = 24;
 
   private final JsonFactory factory;
@@ -32,20 +32,20 @@ final class JsonReading {
 
   JsonValue read(byte[] document) {
     if (document.length > limits.bytesMax()) {
-      throw limit("The JSON document is too long.", "bytes", limits.bytesMax());
+      throw limit("The JSON document is too large.", "bytes", limits.bytesMax());
     }
     try (JsonParser in = factory.createParser(document)) {
       JsonValue value = value(in, in.nextToken(), "$");
       if (in.nextToken() != null) {
-        throw malformed("something stands behind the document", in.currentTokenLocation());
+        throw malformed("unexpected data after the document", in.currentTokenLocation());
       }
       return value;
     } catch (StreamConstraintsException e) {
-      throw limit("The JSON document goes beyond a limit.", "reason", e.getOriginalMessage());
+      throw limit("The JSON document exceeds a limit.", "reason", e.getOriginalMessage());
     } catch (JsonProcessingException e) {
       throw malformed(e.getOriginalMessage(), e.getLocation());
     } catch (IOException e) {
-      // What is left of IOException here is CharConversionException: bytes that are not UTF-8.
+      // The only remaining IOException is CharConversionException, for invalid UTF-8.
       throw malformed(String.valueOf(e.getMessage()), null);
     }
   }
@@ -53,7 +53,7 @@ final class JsonReading {
   private JsonValue value(JsonParser in, @Nullable JsonToken token, String place)
       throws IOException {
     return switch (token) {
-      case null -> throw malformed("the document ends too early", in.currentLocation());
+      case null -> throw malformed("unexpected end of input", in.currentLocation());
       case START_OBJECT -> object(in, place);
       case START_ARRAY -> array(in, place);
       case VALUE_STRING -> new JsonValue.JsonText(place, text(in, in.getText()));
@@ -62,7 +62,7 @@ final class JsonReading {
       case VALUE_FALSE -> new JsonValue.JsonBool(place, false);
       case VALUE_NULL -> new JsonValue.JsonNull(place);
       case NOT_AVAILABLE, END_OBJECT, END_ARRAY, FIELD_NAME, VALUE_EMBEDDED_OBJECT ->
-          throw malformed("a value is expected", in.currentTokenLocation());
+          throw malformed("expected a value", in.currentTokenLocation());
     };
   }
 
@@ -94,16 +94,16 @@ final class JsonReading {
       return new JsonValue.JsonNumber(place, BigDecimal.valueOf(in.getIntValue()));
     }
     BigDecimal number = in.getDecimalValue();
-    // 1e999999999 is short to write and endless to expand.
+    // A short literal such as 1e999999999 would take unbounded time to expand.
     if (Math.abs((long) number.scale()) > 1000) {
-      throw malformed("a number has an exponent out of bounds", in.currentTokenLocation());
+      throw malformed("the exponent of a number is out of range", in.currentTokenLocation());
     }
     return new JsonValue.JsonNumber(place, number);
   }
 
   private static String text(JsonParser in, String text) {
     if (!GoFormat.isWellFormed(text)) {
-      throw malformed("half of a surrogate pair stands alone", in.currentTokenLocation());
+      throw malformed("a string contains an unpaired surrogate", in.currentTokenLocation());
     }
     return text;
   }

@@ -9,25 +9,23 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A JSON value that was read, and the place in the document where it stood, such as
-/// `$.pin.origins[2]`.
-///
-/// The methods that expect a type refuse any other with a problem that names the place.
+/// A parsed JSON value with its path in the document, such as `$.pin.origins[2]`.
+/// The typed accessors throw a problem that names the path if the value has another type.
 public sealed interface JsonValue {
 
-  /// Where the value stood in its document; the document itself is `$`.
+  /// Returns the value's path. The root is `$`.
   String place();
 
-  /// An object; its members keep their order.
+  /// An object whose fields keep their order.
   record JsonObject(String place, Map<String, JsonValue> members) implements JsonValue {
 
-    /// The member, or null if there is none or it is `null`.
+    /// Returns a field, or null if it is absent or `null`.
     public @Nullable JsonValue optional(String name) {
       JsonValue member = members.get(name);
       return member instanceof JsonNull ? null : member;
     }
 
-    /// The member, which must be there and not `null`.
+    /// Returns a field that must be present and not `null`.
     public JsonValue required(String name) {
       JsonValue member = optional(name);
       if (member == null) {
@@ -35,13 +33,13 @@ public sealed interface JsonValue {
             Problem.of(
                     Problem.Kind.INVALID,
                     "missing_json_member",
-                    "The JSON document lacks a required member.")
+                    "A required JSON field is missing.")
                 .with("place", place + "." + name));
       }
       return member;
     }
 
-    /// Refuses members of other names than these.
+    /// Rejects any field that is not listed.
     public JsonObject only(String... names) {
       List<String> known = List.of(names);
       for (Map.Entry<String, JsonValue> member : members.entrySet()) {
@@ -50,7 +48,7 @@ public sealed interface JsonValue {
               Problem.of(
                       Problem.Kind.INVALID,
                       "unknown_json_member",
-                      "The JSON document has a member of an unknown name.")
+                      "The JSON document has an unknown field.")
                   .with("place", member.getValue().place()));
         }
       }
@@ -111,7 +109,7 @@ public sealed interface JsonValue {
       try {
         return number.number().longValueExact();
       } catch (ArithmeticException e) {
-        throw unexpected("a whole number of 64 bits");
+        throw unexpected("a 64-bit whole number");
       }
     }
     throw unexpected("a whole number");
@@ -136,9 +134,7 @@ public sealed interface JsonValue {
   private ProblemException unexpected(String expected) {
     return new ProblemException(
         Problem.of(
-                Problem.Kind.INVALID,
-                "unexpected_json_value",
-                "The JSON document has a value of another type than expected.")
+                Problem.Kind.INVALID, "unexpected_json_value", "A JSON value has the wrong type.")
             .with("place", place())
             .with("expected", expected));
   }

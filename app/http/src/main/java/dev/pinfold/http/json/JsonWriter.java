@@ -10,39 +10,37 @@ import java.util.Collection;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Writes JSON documents, member by member, in the order of the calls, and keeps them in memory, or
-/// gives them away in parts.
+/// A streaming JSON writer. It buffers documents in memory or emits them in chunks.
 ///
 /// ```java
 /// out.beginObject().text("cid", cid).number("max_depth", -1).nul("reference").endObject();
 /// ```
 ///
-/// Calls that do not make a document are a defect, and throw IllegalStateException. Used by one
-/// thread.
+/// Call sequences that do not form valid JSON throw IllegalStateException. Not thread-safe.
 ///
-/// Written by hand, as the pinset is streamed through it: a general generator is made anew for each
-/// document, and takes twice the time.
+/// It is hand-written because the whole pinset is streamed through it. A general-purpose generator
+/// must be created for each document and takes twice as long.
 public final class JsonWriter {
 
   private static final byte[] NULL = ascii("null");
   private static final byte[] TRUE = ascii("true");
   private static final byte[] FALSE = ascii("false");
 
-  /// What is written at most for one character.
+  /// The maximum number of bytes written for one character.
   private static final int CHARACTER_BYTES_MAX = 6;
 
   private static final int NUMBER_BYTES_MAX = 20;
 
-  /// Names that were written before, by their hashes: most are constants, and half of a pin. Shared
-  /// by all threads without a lock, as its members are immutable.
+  /// A cache of encoded field names by hash. Most names are constants and make up half of a pin's
+  /// JSON. Entries are immutable, so threads share the cache without a lock.
   private static final @Nullable Name[] NAMES = new Name[1 << 10];
 
   private static final int NAME_CHARS_MAX = 32;
 
-  /// A name, and the same with its quotes and colon.
+  /// A field name and its encoding, with quotes and colon.
   private record Name(String text, byte[] written) {}
 
-  /// How long a part is at least.
+  /// The minimum chunk size.
   private static final int PART_BYTES = 64 << 10;
 
   private final @Nullable Parts parts;
@@ -50,7 +48,7 @@ public final class JsonWriter {
   private byte[] bytes = new byte[512];
   private int length;
 
-  /// For each level whether it is an object, or else an array.
+  /// For each nesting level, true for an object and false for an array.
   private boolean[] objects = new boolean[8];
 
   private int depth;
@@ -61,20 +59,20 @@ public final class JsonWriter {
   /// Whether a name awaits its value.
   private boolean named;
 
-  /// Takes what is written, before it is whole.
+  /// Receives the chunks of a document while it is written.
   @FunctionalInterface
   public interface Parts {
 
-    /// Takes `length` bytes from the beginning of an array, which is used again afterwards.
+    /// Receives the first `length` bytes of a buffer, which is reused afterwards.
     void part(byte[] bytes, int length);
   }
 
-  /// A writer of documents that are taken as a whole.
+  /// Creates a writer that buffers whole documents.
   public JsonWriter() {
     this.parts = null;
   }
 
-  /// A writer of long documents: [#take] gives what `parts` was not given.
+  /// Creates a writer for large documents. [#take] returns the bytes that `parts` has not received.
   public JsonWriter(Parts parts) {
     this.parts = parts;
   }
@@ -92,12 +90,12 @@ public final class JsonWriter {
     empty = true;
   }
 
-  /// How many bytes there are, without those that were given away.
+  /// Returns the number of buffered bytes.
   public int size() {
     return length;
   }
 
-  /// Gives what was written, whole documents only, and begins again without them.
+  /// Returns and clears the buffer. No document may be unfinished.
   public byte[] take() {
     check(depth == 0 && empty);
     byte[] taken = Arrays.copyOf(bytes, length);
@@ -112,7 +110,7 @@ public final class JsonWriter {
     return begin('{', true);
   }
 
-  /// `{` as a member.
+  /// Starts an object as a field.
   public JsonWriter beginObject(String name) {
     return name(name).beginObject();
   }
@@ -127,7 +125,7 @@ public final class JsonWriter {
     return begin('[', false);
   }
 
-  /// `[` as a member.
+  /// Starts an array as a field.
   public JsonWriter beginArray(String name) {
     return name(name).beginArray();
   }
@@ -175,11 +173,11 @@ public final class JsonWriter {
 
   private static void check(boolean possible) {
     if (!possible) {
-      throw new IllegalStateException("The calls do not make JSON documents.");
+      throw new IllegalStateException("The call sequence does not form valid JSON.");
     }
   }
 
-  /// The name of a member, whose value is the next call.
+  /// Writes a field name. The next call writes its value.
   public JsonWriter name(String name) {
     check(depth > 0 && objects[depth - 1] && !named);
     separate();
@@ -194,7 +192,7 @@ public final class JsonWriter {
     if (known != null && known.text().equals(name)) {
       return literal(known.written());
     }
-    // So that no part is given away meanwhile.
+    // Reserve space first, so that no chunk is emitted in the middle of the name.
     room(CHARACTER_BYTES_MAX * (name.length() + 1));
     int start = length;
     quoted(name);
@@ -205,7 +203,7 @@ public final class JsonWriter {
 
   // ---- values
 
-  /// A string. Halves of surrogate pairs become U+FFFD.
+  /// Writes a string. Unpaired surrogates become U+FFFD.
   public JsonWriter text(String value) {
     value();
     quoted(value);
@@ -226,7 +224,7 @@ public final class JsonWriter {
     return this;
   }
 
-  /// A member: a string, or `null`.
+  /// Writes a field with a string or `null`.
   public JsonWriter text(String name, @Nullable String value) {
     return value == null ? nul(name) : name(name).text(value);
   }
@@ -251,13 +249,12 @@ public final class JsonWriter {
     return this;
   }
 
-  /// A member: a whole number.
+  /// Writes a field with a whole number.
   public JsonWriter number(String name, long value) {
     return name(name).number(value);
   }
 
-  /// A fraction, in the shortest digits that read back as the same.
-  ///
+  /// Writes a double with the fewest digits that round-trip.
   /// @throws IllegalArgumentException if the value is not finite
   public JsonWriter fraction(double value) {
     byte[] digits = ascii(GoFormat.fraction(value));
@@ -271,7 +268,7 @@ public final class JsonWriter {
     return literal(value ? TRUE : FALSE);
   }
 
-  /// A member: `true` or `false`.
+  /// Writes a boolean field.
   public JsonWriter bool(String name, boolean value) {
     return name(name).bool(value);
   }
@@ -282,12 +279,12 @@ public final class JsonWriter {
     return literal(NULL);
   }
 
-  /// A member: `null`.
+  /// Writes a `null` field.
   public JsonWriter nul(String name) {
     return name(name).nul();
   }
 
-  /// An array of strings as a member, or `null`.
+  /// Writes a field with an array of strings, or `null`.
   public JsonWriter texts(String name, @Nullable Iterable<String> values) {
     if (values == null) {
       return nul(name);
@@ -297,7 +294,7 @@ public final class JsonWriter {
     return endArray();
   }
 
-  /// An object of strings as a member, in the map's own order, or `null`.
+  /// Writes a field with an object of strings in the map's order, or `null`.
   public JsonWriter texts(String name, @Nullable Map<String, String> values) {
     if (values == null) {
       return nul(name);
@@ -307,8 +304,8 @@ public final class JsonWriter {
     return endObject();
   }
 
-  /// A value of a type that is known only now: null, a string, a number, a boolean, a map, or a
-  /// collection of these; anything else as its own text.
+  /// Writes a value by its runtime type: null, a string, a number, a boolean, or a map or
+  /// collection of these. Other objects are written as strings.
   public JsonWriter value(@Nullable Object value) {
     return switch (value) {
       case null -> nul();

@@ -1,4 +1,4 @@
-/// JSON as it goes over the wire: written as Go's encoding/json prints it, read strictly.
+/// JSON for the HTTP APIs, written as Go's encoding/json does and parsed strictly.
 @NullMarked
 package dev.pinfold.http.json;
 

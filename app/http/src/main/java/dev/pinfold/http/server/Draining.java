@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Counts requests, and waits until there are none.
+/// Counts in-flight requests so that shutdown can wait for them.
 final class Draining {
 
   private final AtomicInteger inFlight = new AtomicInteger();
@@ -40,7 +40,7 @@ final class Draining {
     }
   }
 
-  /// Waits until no request is worked on; false if the deadline came first.
+  /// Waits until no request is in flight. Returns false on timeout.
   boolean await(Duration deadline) {
     long left = deadline.toNanos();
     lock.lock();

@@ -6,16 +6,15 @@ import dev.pinfold.http.Api;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 
-/// Who may reach an API that lets in everybody.
+/// The addresses on which an unauthenticated API may listen.
 public enum Exposure {
-  /// This machine alone.
+  /// Loopback addresses only.
   LOOPBACK_ONLY,
-  /// Whoever can reach the address: somebody has said that this is meant.
+  /// Any address, because the operator has explicitly allowed it.
   ANYWHERE;
 
-  /// Refuses a listener that others could reach and that asks nobody who they are.
-  ///
-  /// @throws ProblemException `open_listener`, or `unknown_host`
+  /// Rejects an unauthenticated listener that other machines could reach.
+  /// @throws ProblemException `open_listener` or `unknown_host`
   public void check(ListenerConfig config, Api api) {
     if (this == ANYWHERE || !api.open() || isLoopback(config.host())) {
       return;
@@ -24,8 +23,8 @@ public enum Exposure {
         Problem.of(
                 Problem.Kind.INVALID,
                 "open_listener",
-                "A listener beyond loopback has no authentication: configure credentials, bind it"
-                    + " to 127.0.0.1, or say that everybody may use it.")
+                "A listener on a non-loopback address has no authentication. Configure"
+                    + " credentials, bind it to 127.0.0.1, or set open-to-network.")
             .with("listener", config.name())
             .with("host", config.host()));
   }
@@ -40,7 +39,7 @@ public enum Exposure {
       return true;
     } catch (UnknownHostException e) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.INVALID, "unknown_host", "The host to listen on is not known.")
+          Problem.of(Problem.Kind.INVALID, "unknown_host", "Cannot resolve the host to listen on.")
               .with("host", host),
           e);
     }

@@ -29,14 +29,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A socket on which one API is answered, each request on a virtual thread of its own.
-///
-/// HTTP/1.1 and HTTP/1.0, with or without TLS. A process may have several listeners.
+/// Serves one API on a socket, with a virtual thread per request.
+/// It supports HTTP/1.0 and HTTP/1.1, with or without TLS. A process may have several listeners.
 public final class HttpListener implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(HttpListener.class);
 
-  /// Accepting, selecting, and what the server does itself; requests are not among it.
+  /// Threads for accepting, selecting and Jetty's own work. Requests do not use them.
   private static final int SERVER_THREADS_MAX = 8;
 
   private static final int BUFFER_BYTES = 32 * 1024;
@@ -100,11 +99,10 @@ public final class HttpListener implements AutoCloseable {
     http.setRequestHeaderSize(
         config.limits().headerBytes() + ListenerConfig.Limits.HEADER_SLACK_BYTES);
     http.setOutputBufferSize(BUFFER_BYTES);
-    // Paths are read by the router, from what was sent.
+    // The router decodes and validates the raw path itself.
     http.setUriCompliance(UriCompliance.UNSAFE);
     if (config.tls() != null) {
-      // A client may know the listener by a name or address that the certificate does not have:
-      // whether that is good enough is the client's to say.
+      // Disable the SNI host check: verifying the certificate's name is the client's decision.
       http.addCustomizer(new SecureRequestCustomizer(false));
     }
     return new HttpConnectionFactory(http) {
@@ -118,10 +116,9 @@ public final class HttpListener implements AutoCloseable {
     };
   }
 
-  /// Starts to listen.
-  ///
-  /// @param exposure whether an API that lets in everybody may be reached from elsewhere
-  /// @throws ProblemException `open_listener`, `unusable_tls_files`, or `cannot_listen`
+  /// Starts listening.
+  /// @param exposure whether an unauthenticated API may listen on the network
+  /// @throws ProblemException `open_listener`, `unusable_tls_files` or `cannot_listen`
   public static HttpListener start(ListenerConfig config, Api api, Exposure exposure) {
     exposure.check(config, api);
     HttpListener listener = new HttpListener(config, api);
@@ -133,7 +130,7 @@ public final class HttpListener implements AutoCloseable {
           Problem.of(
                   Problem.Kind.UNAVAILABLE,
                   "cannot_listen",
-                  "A listener cannot listen on its address.")
+                  "Cannot listen on the configured address.")
               .with("listener", config.name())
               .with("host", config.host())
               .with("port", config.port())
@@ -151,7 +148,7 @@ public final class HttpListener implements AutoCloseable {
     return listener;
   }
 
-  /// The port that is listened on, also if the configuration left it open.
+  /// Returns the bound port, which is the assigned one if port 0 was configured.
   public int port() {
     return connector.getLocalPort();
   }
@@ -173,29 +170,29 @@ public final class HttpListener implements AutoCloseable {
     }
   }
 
-  /// Shows the certificate that its files have now, if that can be used. It looks by itself, too.
+  /// Reloads the certificate from its files if they are usable. This also happens periodically.
   public void renew() {
     if (certificate != null) {
       certificate.renew();
     }
   }
 
-  /// How many requests are worked on now.
+  /// Returns the number of requests in flight.
   public int requestsInFlight() {
     return draining.inFlight();
   }
 
-  /// Stops: no new connections at once, then waits for the requests that are being worked on, at
-  /// most until the deadline, then closes every connection.
-  ///
-  /// @return whether all requests were answered
+  /// Stops accepting connections, waits up to `deadline` for requests in flight, and then closes
+  /// all connections.
+  /// @return whether all requests completed
   public boolean stop(Duration deadline) {
     draining.begin();
-    // Closes the socket that accepts; connections stay.
+    // Closes only the accepting socket, not the open connections.
     connector.close();
     boolean drained = draining.await(deadline);
     if (!drained) {
-      LOG.warn("{} stops with {} requests unanswered", config.name(), draining.inFlight());
+      LOG.warn(
+          "{} is stopping with {} requests still in flight", config.name(), draining.inFlight());
     }
     stopServer();
     return drained;
@@ -222,7 +219,7 @@ public final class HttpListener implements AutoCloseable {
     public boolean handle(Request request, Response response, Callback callback) {
       draining.enter();
       try {
-        // A handler may think for longer than a connection may be silent.
+        // A handler may run for longer than the idle timeout.
         request.addIdleTimeoutListener(timeout -> false);
         if (draining.begun()) {
           response.getHeaders().put(HttpHeader.CONNECTION, "close");
@@ -235,8 +232,8 @@ public final class HttpListener implements AutoCloseable {
         if (transport.ended()) {
           callback.succeeded();
         } else {
-          // An exception that the server does not log: the client knows best why it went.
-          callback.failed(new EofException("The answer was broken off"));
+          // Jetty does not log an EofException, and an aborted response needs no log entry.
+          callback.failed(new EofException("The response was aborted"));
         }
       } finally {
         draining.leave();
@@ -245,20 +242,20 @@ public final class HttpListener implements AutoCloseable {
     }
   }
 
-  /// Answers what could not be made a request, in the API's own shape.
+  /// Responds to an unparsable request in the API's error format.
   private boolean answerMalformed(Request request, Response response, Callback callback) {
     int status = Math.max(response.getStatus(), 400);
     Failure failure =
         switch (status) {
-          case 408 -> Failure.of(status, "request_too_slow", "The request takes too long.");
-          case 413 -> Failure.of(status, "body_too_long", "The body of the request is too long.");
-          case 414 -> Failure.of(status, "uri_too_long", "The URI of the request is too long.");
-          case 431 -> Failure.of(status, "head_too_long", "The head of the request is too long.");
+          case 408 -> Failure.of(status, "request_too_slow", "Timed out reading the request.");
+          case 413 -> Failure.of(status, "body_too_long", "The request body is too large.");
+          case 414 -> Failure.of(status, "uri_too_long", "The request URI is too long.");
+          case 431 -> Failure.of(status, "head_too_long", "The request headers are too large.");
           case 500 -> Failure.of(status, "internal_error", "internal error");
           default -> Failure.of(status, "malformed_request", "The request is malformed.");
         };
     byte[] body = api.errors().body(failure, "none");
-    // What follows on this connection cannot be told from the rest of the request.
+    // Close the connection, because the start of the next request cannot be found.
     response.getHeaders().put(HttpHeader.CONNECTION, "close");
     response.getHeaders().put(HttpHeader.CONTENT_TYPE, api.errors().contentType());
     response.getHeaders().put(HttpHeader.CONTENT_LENGTH, body.length);

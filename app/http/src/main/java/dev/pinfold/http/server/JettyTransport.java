@@ -27,10 +27,10 @@ import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.thread.Invocable;
 import org.jspecify.annotations.Nullable;
 
-/// One request of the server library, with calls that block.
+/// Implements [Transport] with blocking calls on a Jetty request.
 final class JettyTransport implements Transport {
 
-  /// What is written at a time, each within the write time-out.
+  /// The size of one write. The write timeout applies to each.
   private static final int WRITE_BYTES = 1 << 20;
 
   private static final long DISCARD_BYTES_MAX = 32L << 20;
@@ -42,7 +42,7 @@ final class JettyTransport implements Transport {
   private final TimedConnection connection;
   private final Semaphore readable = new Semaphore(0);
 
-  /// Who still reads a body that is being passed on, and who drops the rest of it.
+  /// Serializes a proxy's body reader with the thread that discards the rest of the body.
   private final ReentrantLock reading = new ReentrantLock();
   private final HttpFields.Mutable trailers = HttpFields.build();
   private volatile @Nullable ProblemException gone;
@@ -154,7 +154,7 @@ final class JettyTransport implements Transport {
   }
 
   private void awaitReadable(long deadlineNanos) {
-    // Not since the last byte: drops are slow, too.
+    // Measure from the start of the read, not the last byte, so that a trickle counts as slow.
     connection.waitsSince(deadlineNanos - config.timeouts().read().toNanos());
     try {
       if (!readable.tryAcquire(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
@@ -178,10 +178,10 @@ final class JettyTransport implements Transport {
     if (failure instanceof TimeoutException) {
       return tooSlow();
     }
-    // The server tells a chunk that is none and a body that ends too early by the same exception.
+    // Jetty uses the same exception for an invalid chunk and for a truncated body.
     boolean hasGone = connection.getEndPoint().isInputShutdown();
     if (!hasGone && failure instanceof HttpException) {
-      return Failure.of(400, "malformed_body", "The body of the request is malformed.").raise();
+      return Failure.of(400, "malformed_body", "The request body is malformed.").raise();
     }
     return goneBecause(failure);
   }
@@ -194,7 +194,7 @@ final class JettyTransport implements Transport {
   private ProblemException goneBecause(Throwable cause) {
     ProblemException problem =
         new ProblemException(
-            Problem.of(Problem.Kind.CANCELLED, CLIENT_GONE, "The client has gone."), cause);
+            Problem.of(Problem.Kind.CANCELLED, CLIENT_GONE, "The client disconnected."), cause);
     gone = problem;
     return problem;
   }
@@ -233,12 +233,12 @@ final class JettyTransport implements Transport {
     ended = true;
   }
 
-  /// Takes what the client is still sending, within bounds: a connection that is closed with bytes
-  /// unread is reset, and that can take the answer away from the client.
+  /// Discards the unread request body, up to a limit. Closing a connection with unread bytes resets
+  /// it, and the client may then lose the response.
   private void discardRest() {
     HttpFields headers = request.getHeaders();
     boolean hasBody = request.getLength() > 0 || headers.contains(HttpHeader.TRANSFER_ENCODING);
-    // A client that waits to be told to go on has not sent anything yet.
+    // A client that is waiting for 100 Continue has not sent its body yet.
     if (!hasBody || unreadable || headers.contains(HttpHeader.EXPECT)) {
       return;
     }
@@ -251,13 +251,13 @@ final class JettyTransport implements Transport {
         discarded += part.remaining();
       }
     } catch (FailureException e) {
-      // Slow or malformed: the answer goes out all the same.
+      // The body is slow or malformed. Send the response anyway.
     }
   }
 
   private void start(int status) {
     if (begun) {
-      throw new IllegalStateException("The request was answered before");
+      throw new IllegalStateException("The response has already started");
     }
     begun = true;
     response.setStatus(status);
@@ -273,8 +273,8 @@ final class JettyTransport implements Transport {
     }
   }
 
-  /// Whether the client can read a trailer. Java's own takes one for a broken answer since 25.0.5,
-  /// and before that had no use for it.
+  /// Returns whether the client supports trailers. Java's HTTP client rejects them since 25.0.5 and
+  /// ignored them before.
   private boolean hasTrailers() {
     String agent = request.getHeaders().get(HttpHeader.USER_AGENT);
     return request.getConnectionMetaData().getHttpVersion() != HttpVersion.HTTP_1_0
@@ -328,7 +328,7 @@ final class JettyTransport implements Transport {
       if (e.getCause() instanceof IOException || e.getCause() instanceof TimeoutException) {
         throw goneBecause(e.getCause());
       }
-      throw new IllegalStateException("The answer could not be sent", e.getCause());
+      throw new IllegalStateException("Cannot send the response", e.getCause());
     } catch (InterruptedException e) {
       abort();
       Thread.currentThread().interrupt();

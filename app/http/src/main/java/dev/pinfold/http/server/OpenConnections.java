@@ -12,15 +12,14 @@ import org.eclipse.jetty.io.SelectorManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The connections of a listener, and the thread that closes those whose heads take too long.
-///
-/// When there are more than there may be, one that keeps the server waiting gives way: the longest
-/// idle one, else the slowest. While all of them are served, no more are accepted.
+/// Tracks a listener's connections and enforces the header timeout and the connection limit.
+/// Above the limit, the longest idle connection is closed, or else the slowest. If all connections
+/// are actively being served, no new ones are accepted.
 final class OpenConnections implements SelectorManager.AcceptListener {
 
   private static final Logger LOG = LoggerFactory.getLogger(OpenConnections.class);
 
-  /// How often to look for one that can give way, while all are served.
+  /// How often to look for a connection to evict while the listener is full.
   private static final Duration LOOK = Duration.ofMillis(100);
 
   private final Set<TimedConnection> connections = ConcurrentHashMap.newKeySet();
@@ -36,8 +35,8 @@ final class OpenConnections implements SelectorManager.AcceptListener {
   private int count;
   private boolean full;
 
-  /// @param max one more is accepted, for which another gives way
-  /// @param accepting lets the listener accept connections, or not
+  /// @param max the connection limit; one more is accepted and triggers an eviction
+  /// @param accepting pauses or resumes accepting connections
   OpenConnections(String listener, int max, Duration headTimeout, Consumer<Boolean> accepting) {
     this.listener = listener;
     this.max = max;
@@ -62,9 +61,9 @@ final class OpenConnections implements SelectorManager.AcceptListener {
     connections.remove(connection);
   }
 
-  // ---- how many there are
+  // ---- counting
 
-  /// On the thread that accepts, before it takes the next one.
+  /// Runs on the acceptor thread before it accepts the next connection.
   @Override
   public synchronized void onAccepting(SelectableChannel channel) {
     count++;
@@ -97,7 +96,7 @@ final class OpenConnections implements SelectorManager.AcceptListener {
     return full;
   }
 
-  // ---- who has to go
+  // ---- eviction
 
   private void watch() {
     Duration pause = headTimeout.dividedBy(4).plusMillis(1);
@@ -114,7 +113,7 @@ final class OpenConnections implements SelectorManager.AcceptListener {
         }
       }
     } catch (InterruptedException e) {
-      // The listener stops, and with it this thread's work.
+      // The listener is stopping.
       Thread.currentThread().interrupt();
     }
   }
@@ -129,12 +128,12 @@ final class OpenConnections implements SelectorManager.AcceptListener {
 
   private void makeRoom() {
     long now = System.nanoTime();
-    // It looks ten times a second: the number of times says nothing.
+    // This runs ten times per second, so the number of occurrences is not worth logging.
     seldom.say(
         "full",
         _ ->
             LOG.warn(
-                "{} has the {} connections that it may have: idle and slow ones give way",
+                "{} reached its limit of {} connections; closing idle and slow ones",
                 listener,
                 max));
     TimedConnection longest = null;

@@ -12,10 +12,9 @@ import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The certificate that a listener shows. When its files have others in them, new connections get
-/// those; if they cannot be used, the one before stays.
-///
-/// Safe for use by many threads.
+/// A listener's reloadable TLS certificate. When its files change, new connections use the new
+/// certificate. If the new files are unusable, the previous certificate stays in use.
+/// Thread-safe.
 final class RenewableCertificate {
 
   private static final Logger LOG = LoggerFactory.getLogger(RenewableCertificate.class);
@@ -37,12 +36,12 @@ final class RenewableCertificate {
     factory.setSslContext(PemContext.of(files.certificateChain(), files.privateKey(), null));
   }
 
-  /// What makes connections with the newest usable certificate.
+  /// Returns the factory, which uses the latest usable certificate.
   SslContextFactory.Server factory() {
     return factory;
   }
 
-  /// Takes what the files have now, if that is new.
+  /// Reloads the certificate if its files have changed.
   synchronized void renew() {
     byte[] found = digest();
     if (Arrays.equals(found, shown)) {
@@ -57,28 +56,28 @@ final class RenewableCertificate {
       var context = PemContext.of(files.certificateChain(), files.privateKey(), null);
       factory.reload(made -> made.setSslContext(context));
       shown = found;
-      LOG.info("{} shows the certificate that {} has now", listener, files.certificateChain());
+      LOG.info("{} reloaded its certificate from {}", listener, files.certificateChain());
     } catch (ProblemException e) {
-      // Two files do not change at once: only what stays as it is deserves a word.
+      // The two files are not replaced atomically, so warn only if the error persists.
       if (isKnown) {
         tell(e.problem());
       }
       isTold = isKnown;
       unusable = found;
     } catch (Exception e) {
-      throw new IllegalStateException("A usable certificate was refused", e);
+      throw new IllegalStateException("Jetty rejected a valid certificate", e);
     }
   }
 
   private void tell(Problem problem) {
     LOG.warn(
-        "{} goes on with the certificate that it has, as the new one cannot be used: {}: {}",
+        "{} keeps its current certificate because the new one is unusable: {}: {}",
         listener,
         problem.details().get("file"),
         problem.details().get("reason"));
   }
 
-  /// Stands for the contents of both files; the same for all that cannot be read.
+  /// Returns a digest of both files, or a constant if either is unreadable.
   private byte[] digest() {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");
@@ -86,10 +85,10 @@ final class RenewableCertificate {
       digest.update(Files.readAllBytes(files.privateKey()));
       return digest.digest();
     } catch (IOException _) {
-      // Why is said by whoever reads them to use them.
+      // The subsequent attempt to load the files reports the reason.
       return new byte[] {0};
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("Every Java has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available", e);
     }
   }
 }

@@ -11,21 +11,21 @@ import org.eclipse.jetty.server.internal.HttpConnection;
 import org.eclipse.jetty.util.BufferUtil;
 import org.jspecify.annotations.Nullable;
 
-/// A connection that knows since when it waits for its client: for the head of a request, for more
-/// of a body, or until an answer is taken. The server's own idle time-out starts anew with every
-/// byte, so one byte now and then would hold a connection for good.
+/// A connection that tracks how long it has been waiting for its client to send headers, send a
+/// body or read a response. Jetty's idle timeout restarts with every byte, so a trickling client
+/// could otherwise keep a connection indefinitely.
 final class TimedConnection extends HttpConnection {
 
-  /// No more than the buffer of requests has room for.
+  /// Must fit in the request buffer.
   private static final int LOOK_BYTES = 1_024;
 
-  /// A client that is in the midst of a request is not slow before that.
+  /// The wait after which a client in the middle of a request counts as slow.
   private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /// One that has just come gets to ask.
+  /// The grace period in which a new connection can send its request.
   private static final long NEW_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /// Idle ones give way before slow ones, however short they have been idle.
+  /// A bonus that makes idle connections evicted before slow ones.
   private static final long IDLE_FIRST_NANOS = TimeUnit.DAYS.toNanos(365);
 
   private final OpenConnections open;
@@ -33,7 +33,7 @@ final class TimedConnection extends HttpConnection {
 
   private volatile boolean idle = true;
 
-  /// Whether the server waits for the client, and since when.
+  /// Whether the server is waiting for the client.
   private volatile boolean waiting = true;
 
   private volatile long waitingNanos = openedNanos;
@@ -51,12 +51,12 @@ final class TimedConnection extends HttpConnection {
     this.open = open;
   }
 
-  /// Whether a head has begun that is not there yet after `timeoutNanos`.
+  /// Returns whether the request headers are still incomplete after `timeoutNanos`.
   boolean isHeadLate(long timeoutNanos) {
     if (handling) {
       return false;
     }
-    // Read without a lock, and so perhaps late by one look.
+    // Read without a lock, so the value may be stale until the next check.
     long beganNanos = getParser().getBeginNanoTime();
     if (beganNanos == 0 && hadHead) {
       return false;
@@ -65,8 +65,8 @@ final class TimedConnection extends HttpConnection {
     return System.nanoTime() - sinceNanos > timeoutNanos;
   }
 
-  /// How long the server has had patience with this client; 0 while it is the server that is
-  /// awaited.
+  /// Returns the eviction score, based on how long the server has waited for this client. It is 0
+  /// while the client is waiting for the server.
   long patienceNanos(long now) {
     long waited = now - waitingNanos;
     if (waited < SLOW_NANOS) {
@@ -75,7 +75,7 @@ final class TimedConnection extends HttpConnection {
     return idle ? IDLE_FIRST_NANOS + waited : waiting ? waited : 0;
   }
 
-  /// The server waits for a part of the body, or until a part of the answer is taken.
+  /// Records that the server is waiting for the client to send or read.
   void waitsSince(long nanos) {
     waitingNanos = nanos;
     waiting = true;
@@ -85,17 +85,17 @@ final class TimedConnection extends HttpConnection {
     waiting = false;
   }
 
-  /// The request is answered, and the next one has not begun.
+  /// Marks the connection as idle after a response.
   void answered() {
     waitingNanos = System.nanoTime();
     idle = true;
   }
 
-  /// Whether the client has closed the connection while its request is worked on. Nobody else may
-  /// read from it meanwhile.
+  /// Returns whether the client closed the connection during its request. No other thread may read
+  /// meanwhile.
   boolean isClosedByClient() {
     if (!isRequestBufferEmpty()) {
-      // The next request is there already.
+      // A pipelined request has already arrived.
       return false;
     }
     ByteBuffer next = BufferUtil.allocate(LOOK_BYTES);

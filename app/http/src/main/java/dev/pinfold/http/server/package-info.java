@@ -1,4 +1,4 @@
-/// Sockets, TLS and HTTP/1.1: the only package that knows the server library.
+/// Sockets, TLS and HTTP/1.1. This is the only package that depends on Jetty.
 @NullMarked
 package dev.pinfold.http.server;
 

@@ -89,8 +89,7 @@ class BodyTest {
         RawClient.Answer refused = client.send(post("/whole", "a".repeat(1001))).answer();
         assertEquals(413, refused.status());
         assertEquals(
-            "{\"code\":413,\"message\":"
-                + "\"The body of the request is too long. (bytes_max=1000)\"}\n",
+            "{\"code\":413,\"message\":" + "\"The request body is too large. (bytes_max=1000)\"}\n",
             refused.text());
       }
       try (RawClient client = served.connect()) {
@@ -232,7 +231,7 @@ class BodyTest {
         assertEquals(431, answer.status());
         assertEquals("close", answer.header("connection"));
         assertEquals(
-            "{\"code\":431,\"message\":\"The head of the request is too long.\"}\n", answer.text());
+            "{\"code\":431,\"message\":\"The request headers are too large.\"}\n", answer.text());
         assertTrue(client.isClosed());
       }
       try (RawClient client = served.connect()) {
@@ -400,7 +399,7 @@ class BodyTest {
       assertEquals(413, refused.status());
       assertEquals(
           "{\"code\":413,\"message\":"
-              + "\"A line of the body is too long. (line=2, bytes_max=100)\"}\n",
+              + "\"A line in the request body is too long. (line=2, bytes_max=100)\"}\n",
           refused.text());
     }
   }

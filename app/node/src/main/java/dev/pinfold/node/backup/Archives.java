@@ -10,14 +10,13 @@ import dev.pinfold.volumes.keys.KeyReader;
 import dev.pinfold.volumes.spec.KeySource;
 import java.nio.file.Path;
 
-/// Opens the archive that a configuration names.
+/// Opens the configured backup archive.
 public final class Archives {
 
   private Archives() {}
 
-  /// Reads key and credentials; asks the target nothing yet.
-  ///
-  /// @throws ProblemException what is wrong with them
+  /// Reads the encryption key and credentials, without contacting the destination.
+  /// @throws ProblemException if the key or credentials are invalid
   public static Archive open(BackupConfig config) {
     KeySource source = config.key();
     byte[] key = null;

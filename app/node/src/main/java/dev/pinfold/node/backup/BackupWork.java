@@ -20,11 +20,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// All that a server does for its backup, in threads of its own: one archives the journal, one
-/// makes bases and prunes, one verifies, and one watches them and never waits for the archive.
-/// Whatever befalls the archive costs an alert, and no request.
-///
-/// Safe for use by many threads.
+/// Runs a server's backup on four background threads. One archives the journal, one creates base
+/// backups and prunes, one verifies, and one monitors the others without ever waiting for the
+/// archive. An archive failure raises an alert and never affects requests.
+/// Thread-safe.
 public final class BackupWork implements Backups, AutoCloseable {
 
   /// The names of alerts.
@@ -46,21 +45,21 @@ public final class BackupWork implements Backups, AutoCloseable {
   private final BooleanSupplier serves;
   private final Clock clock;
   private final Archiver archiver;
-  private final Verifying verifying;
-  private final Chore journal;
-  private final Chore bases;
-  private final List<Chore> beside;
+  private final BackupVerifier verifying;
+  private final BackupTask journal;
+  private final BackupTask bases;
+  private final List<BackupTask> beside;
 
-  /// When the last step began that archived everything, by the monotonic clock.
+  /// The monotonic time at which the last fully successful archiving step started.
   private volatile long complete = System.nanoTime();
 
   private volatile @Nullable String pruningFailure;
   private long nextUpkeep = System.nanoTime();
   private Set<String> told = Set.of();
 
-  /// @param scratch a directory for this alone, on the file system of the database
-  /// @param archive stays the caller's to close
-  /// @param serves whether pins are kept in that database, and were not moved to another store
+  /// @param scratch a dedicated directory on the database's file system
+  /// @param archive the archive, which the caller closes
+  /// @param serves whether this database is still the active pin store
   public BackupWork(
       BackupConfig config,
       Path scratch,
@@ -80,21 +79,21 @@ public final class BackupWork implements Backups, AutoCloseable {
             archive,
             new Archiver.Options(host, scratch, config.baseEvery(), config.lease()),
             clock);
-    this.verifying = new Verifying(database, archive, archiver, config, clock);
+    this.verifying = new BackupVerifier(database, archive, archiver, config, clock);
     this.journal =
-        new Chore(
+        new BackupTask(
             "journal", config.every(), config.every(), this::archiveJournal, this::archiveRest);
-    this.bases = new Chore("bases", LOOK, RETRY_MAX, this::keepBases, () -> {});
+    this.bases = new BackupTask("bases", LOOK, RETRY_MAX, this::keepBases, () -> {});
     this.beside =
         List.of(
             bases,
-            new Chore("verification", LOOK, PATIENCE, verifying::step, () -> {}),
-            new Chore("watch", SECOND, SECOND, this::watch, () -> {}));
+            new BackupTask("verification", LOOK, PATIENCE, verifying::step, () -> {}),
+            new BackupTask("watch", SECOND, SECOND, this::watch, () -> {}));
   }
 
   public void start() {
     journal.start();
-    beside.forEach(Chore::start);
+    beside.forEach(BackupTask::start);
   }
 
   private void archiveJournal() {
@@ -110,14 +109,14 @@ public final class BackupWork implements Backups, AutoCloseable {
   }
 
   private void keepBases() throws IOException, InterruptedException {
-    // Pruning first, and also while writes fail: it may be what a full target needs.
+    // Prune first, even while writes fail, because that may free space on a full destination.
     if (archiver.progress() != null && System.nanoTime() - nextUpkeep >= 0) {
-      pruningFailure = Chore.attempt(this::upkeep);
+      pruningFailure = BackupTask.attempt(this::upkeep);
       nextUpkeep =
           System.nanoTime() + (pruningFailure == null ? UPKEEP_EVERY : RETRY_MAX).toNanos();
     }
     if (journal.failure() == null && archiver.base()) {
-      LOG.atInfo().addKeyValue("to", archive.location()).log("the backup has a new base");
+      LOG.atInfo().addKeyValue("to", archive.location()).log("base backup completed");
       nextUpkeep = System.nanoTime();
     }
   }
@@ -142,10 +141,10 @@ public final class BackupWork implements Backups, AutoCloseable {
     }
   }
 
-  /// Bounds the journal, and logs each alert once, and its end.
+  /// Trims the journal, and logs each alert when it fires and when it resolves.
   private void watch() throws InterruptedException {
     Map<String, String> alerts = new LinkedHashMap<>(status().alerts());
-    put(alerts, "journal", Chore.attempt(database::trimJournal));
+    put(alerts, "journal", BackupTask.attempt(database::trimJournal));
     alerts.forEach(
         (name, text) -> {
           if (!told.contains(name)) {
@@ -154,30 +153,31 @@ public final class BackupWork implements Backups, AutoCloseable {
         });
     told.stream()
         .filter(name -> !alerts.containsKey(name))
-        .forEach(name -> LOG.atInfo().addKeyValue("alert", name).log("backup: an alert is over"));
+        .forEach(name -> LOG.atInfo().addKeyValue("alert", name).log("backup: alert resolved"));
     told = alerts.keySet();
   }
 
   @Override
   public Status status() {
-    // First: who sees that a verification has ended sees how.
+    // Read this first, so that a caller who sees a finished verification also sees its result.
     long verifications = verifying.ended();
     Archiver.Progress progress = archiver.progress();
     Duration lag = Duration.ofNanos(System.nanoTime() - complete);
     Map<String, String> alerts = new LinkedHashMap<>();
     put(alerts, "archiving", journal.failure());
     if (lag.compareTo(BEHIND.plus(config.every())) > 0) {
-      alerts.put("behind", "the changes of the last " + lag.toSeconds() + " s may not be archived");
+      alerts.put("behind", "changes from the last " + lag.toSeconds() + " s may not be archived");
     }
     if (progress != null && progress.base() == null) {
-      alerts.put("gap", "the newest changes cannot be restored until a new base is complete");
+      alerts.put("gap", "the latest changes cannot be restored until a new base backup completes");
     }
     put(alerts, "base", bases.failure());
     put(alerts, "pruning", pruningFailure);
     put(alerts, "verification", verifying.failure());
     put(alerts, "unverified", verifying.overdue());
     if (!serves.getAsBoolean()) {
-      alerts.put("store", "the pins were moved to another store, of which this is no backup");
+      alerts.put(
+          "store", "the pins were migrated to another store, which this backup does not cover");
     }
     return new Status(
         archive.location(),
@@ -200,19 +200,19 @@ public final class BackupWork implements Backups, AutoCloseable {
   public long verify() {
     String failure = journal.failure();
     if (failure != null) {
-      throw Verifying.notReady(failure);
+      throw BackupVerifier.notReady(failure);
     }
     return verifying.request();
   }
 
-  /// Archives the last changes, and breaks off the rest. The database is still open.
+  /// Archives the remaining changes and cancels all other work. The database must still be open.
   @Override
   public void close() {
-    beside.forEach(Chore::cancel);
+    beside.forEach(BackupTask::cancel);
     journal.finish();
-    String failure = journal.await(PATIENCE) ? journal.failure() : "the archive does not answer";
+    String failure = journal.await(PATIENCE) ? journal.failure() : "the archive is not responding";
     if (failure != null) {
-      LOG.warn("backup: the last changes wait for the next start: {}", failure);
+      LOG.warn("backup: the last changes will be archived after the next startup: {}", failure);
       journal.cancel();
       journal.await(SECOND);
     }

@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// The requests that a restored database has.
+/// Reads pin requests from a restored database.
 public final class PastRequests {
 
   private static final int PAGE = 500;
@@ -33,7 +33,7 @@ public final class PastRequests {
   private final PinStore store;
   private final Owners owners;
 
-  /// @param database stays the caller's to close
+  /// @param database the restored database, which the caller closes
   public PastRequests(Database database, NodeConfig config) {
     this.store = new DocumentPinStore(database, new PinRules(config.retry()), Clock.systemUTC());
     this.owners = new Owners(new DocumentRegistry(database), Clock.systemUTC(), new SecureRandom());
@@ -46,10 +46,9 @@ public final class PastRequests {
     return store.pinCount();
   }
 
-  /// Hands over all that some owners wanted, and all that anybody wanted of some CIDs; each once.
-  ///
-  /// @param names of owners, and CIDs
-  /// @throws ProblemException `not_in_backup`, before anything is handed over
+  /// Visits the requests of the given owners and all requests on the given CIDs, each once.
+  /// @param names owner names and CIDs
+  /// @throws ProblemException `not_in_backup`, before any request is visited
   public void forEach(List<String> names, Consumer<Wanted> each) {
     Set<Integer> numbers = new LinkedHashSet<>();
     Set<Pin> pins = new LinkedHashSet<>();
@@ -76,7 +75,7 @@ public final class PastRequests {
         Problem.of(
             Problem.Kind.NOT_FOUND,
             "not_in_backup",
-            "at that moment there was no owner and no pin \"" + name + "\"");
+            "the backup has no owner or pin \"" + name + "\" at that point in time");
     Cid cid;
     try {
       cid = Cid.parse(name);

@@ -1,5 +1,5 @@
-/// The backup of a server: the threads that keep and prove it, and the ways back. What an archive
-/// is made of is not known here.
+/// The server's background tasks for archiving and verifying backups, and support for restoring
+/// single pins. The archive format is defined elsewhere.
 @NullMarked
 package dev.pinfold.node.backup;
 

@@ -4,11 +4,10 @@ import java.net.URI;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Pinfold's own API.
-///
-/// @param token what its users must bring; null if everyone may use it
-/// @param eventsKept how long it is kept who changed what
-/// @param url where browsers reach it; null for where it listens
+/// The configuration of the admin API.
+/// @param token the required bearer token; null disables authentication
+/// @param eventsKept the retention period of audit events
+/// @param url the public URL for browsers; null to use the listen address
 public record AdminConfig(
     Endpoint endpoint, @Nullable Secret token, Duration eventsKept, @Nullable URI url) {
 
@@ -17,8 +16,8 @@ public record AdminConfig(
     if (url != null && url.getUserInfo() != null) {
       reader.wrong(
           Settings.ADMIN_URL,
-          "credentials have no place in it: it is shown to everybody",
-          "the address alone");
+          "must not contain credentials, because the URL is shown publicly",
+          "a URL without credentials");
     }
     return new AdminConfig(
         Endpoint.read(reader, Settings.ADMIN),
@@ -27,12 +26,12 @@ public record AdminConfig(
         url);
   }
 
-  /// Whether everyone who reaches it may use it.
+  /// Returns whether authentication is disabled.
   public boolean isOpen() {
     return token == null;
   }
 
-  /// The address of the console; null if there is none, or its port is left to chance.
+  /// Returns the console's URL, or null if the API is disabled or listens on a random port.
   public @Nullable URI console() {
     if (url != null || !endpoint.enabled() || endpoint.listen().port() == 0) {
       return url;

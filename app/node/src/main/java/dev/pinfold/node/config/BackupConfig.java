@@ -12,14 +12,13 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import org.jspecify.annotations.Nullable;
 
-/// The continuous backup of the embedded database.
-///
-/// @param to where it is kept, as a bucket or an absolute path
-/// @param bucket that place; null if it is a directory
-/// @param key null if nothing is encrypted
-/// @param verifyEvery zero for never
-/// @param verifyIn where a trial restore makes its directory
-/// @param journalBytes that wait on the local disk at most
+/// The configuration of the continuous backup of the embedded database.
+/// @param to the destination: a bucket URL or an absolute path
+/// @param bucket the destination bucket; null if the destination is a directory
+/// @param key the encryption key; null disables encryption
+/// @param verifyEvery the interval of test restores; zero disables them
+/// @param verifyIn the parent directory for test restores
+/// @param journalBytes the limit on unarchived journal data on the local disk
 public record BackupConfig(
     String to,
     @Nullable Bucket bucket,
@@ -33,7 +32,7 @@ public record BackupConfig(
     long journalBytes,
     Duration lease) {
 
-  /// Reads it; null if there is to be none.
+  /// Reads the backup keys. Returns null if no backup is configured.
   static @Nullable BackupConfig read(ConfigReader reader, Path data, StoreKind store) {
     String to = Objects.requireNonNullElse(reader.get(BackupSettings.TO), "");
     Path verifyIn = reader.get(BackupSettings.VERIFY_IN);
@@ -51,14 +50,15 @@ public record BackupConfig(
             reader.get(BackupSettings.VERIFY_EVERY),
             verifyIn == null ? data : verifyIn,
             reader.get(BackupSettings.JOURNAL_MAX),
-            // It is renewed when changes are archived.
+            // The lease is renewed only when changes are archived, so it must span several
+            // intervals.
             Collections.max(List.of(reader.get(BackupSettings.LEASE), every.multipliedBy(3))));
     if (to.isEmpty()) {
       if (reader.sound(BackupSettings.TO)
           && reader.given().keySet().stream().anyMatch(path -> path.startsWith("backup."))) {
         reader.wrong(
             BackupSettings.TO,
-            "other keys of a backup are set, but not its place",
+            "must be set, because other backup keys are set",
             "a directory, s3://BUCKET/PREFIX");
       }
       return null;
@@ -66,12 +66,12 @@ public record BackupConfig(
     if (store == StoreKind.CQL) {
       reader.wrong(
           BackupSettings.TO,
-          "only the embedded store has a continuous backup, replicated or not",
-          "null; \"pinfold export --all\" saves every store");
+          "continuous backup requires the embedded or replicated store",
+          "null; use \"pinfold export --all\" to back up any store");
     } else if (config.bucket == null && Path.of(to).startsWith(data.toAbsolutePath().normalize())) {
       reader.wrong(
           BackupSettings.TO,
-          "it lies in the data directory, and would be lost with it",
+          "is inside the data directory and would be lost with it",
           "a directory on another disk");
     }
     return config;
@@ -84,14 +84,12 @@ public record BackupConfig(
     Path credentials = reader.load(BackupSettings.S3_CREDENTIALS_FILE, file -> file);
     if (endpoint != null && endpoint.getUserInfo() != null) {
       reader.wrong(
-          BackupSettings.S3_ENDPOINT,
-          "credentials have no place in it",
-          "backup.s3.credentials-file");
+          BackupSettings.S3_ENDPOINT, "must not contain credentials", "backup.s3.credentials-file");
     }
     if (authorities != null && endpoint != null && endpoint.getScheme().equals("http")) {
       reader.wrong(
           BackupSettings.S3_CA_FILE,
-          "the endpoint speaks no TLS",
+          "has no effect, because the endpoint does not use TLS",
           "null, or an endpoint with https://");
     }
     Matcher place = BackupSettings.S3.matcher(to);
@@ -99,7 +97,7 @@ public record BackupConfig(
       if (endpoint != null && !to.isEmpty()) {
         reader.wrong(
             BackupSettings.TO,
-            "this is a directory, but backup.s3.endpoint names an object store",
+            "is a directory, but backup.s3.endpoint is set",
             "s3://BUCKET/PREFIX");
       }
       return null;
@@ -120,7 +118,8 @@ public record BackupConfig(
       return file == null ? null : new KeySource.InFile(file);
     }
     if (file != null) {
-      reader.wrong(BackupSettings.KEY_COMMAND, "there is a backup.key-file, too", "one of them");
+      reader.wrong(
+          BackupSettings.KEY_COMMAND, "conflicts with backup.key-file", "only one of the two keys");
     }
     return new KeySource.OfCommand(command);
   }

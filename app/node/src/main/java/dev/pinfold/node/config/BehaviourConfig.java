@@ -4,7 +4,7 @@ import dev.pinfold.pins.rules.RetryPolicy;
 import dev.pinfold.pins.service.ServiceSettings;
 import java.time.Duration;
 
-/// Reads how pins are handled.
+/// Reads the keys for replication factors, allocation, heartbeats and retries.
 final class BehaviourConfig {
 
   private BehaviourConfig() {}
@@ -22,7 +22,7 @@ final class BehaviourConfig {
         && reallocateAfter.compareTo(heartbeat.multipliedBy(3)) < 0) {
       reader.wrong(
           Settings.REALLOCATE_AFTER,
-          "others would take the pins before the peer counts as down",
+          "is too short: pins would be reallocated before the peer is considered down",
           "0s, or at least three heartbeats, " + DurationText.print(heartbeat.multipliedBy(3)));
     }
     return new ServiceSettings(
@@ -37,16 +37,17 @@ final class BehaviourConfig {
 
   private static void checkReplication(ConfigReader reader, int min, int max) {
     if (min == 0) {
-      reader.wrong(Settings.REPLICATION_MIN, "0 peers are none", "-1 for all, or 1 and more");
+      reader.wrong(Settings.REPLICATION_MIN, "must not be 0", "-1 for all peers, or 1 or more");
     }
     if (max == 0) {
-      reader.wrong(Settings.REPLICATION_MAX_PEERS, "0 peers are none", "-1 for all, or 1 and more");
+      reader.wrong(
+          Settings.REPLICATION_MAX_PEERS, "must not be 0", "-1 for all peers, or 1 or more");
     }
     if (min != 0 && max != 0 && (min == -1) != (max == -1)) {
       reader.wrong(
           min == -1 ? Settings.REPLICATION_MAX_PEERS : Settings.REPLICATION_MIN,
           "only one of replication.min and replication.max is -1",
-          "-1 in both of them, or in none of them");
+          "-1 in both keys or in neither");
     } else if (min > max) {
       reader.wrong(
           Settings.REPLICATION_MAX_PEERS, max + " is less than replication.min, " + min, "");

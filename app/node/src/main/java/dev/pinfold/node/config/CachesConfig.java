@@ -8,45 +8,50 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The caches that a server shares with others, or stands behind.
-///
-/// @param redis null for none
-/// @param sharedFor how long proxies may answer by themselves; zero if not at all
-/// @param purge null if nobody is told of changes
+/// The configuration of the shared Redis cache and of an HTTP cache in front of the server.
+/// @param redis null if Redis is not used
+/// @param sharedFor how long an HTTP cache may serve a response; zero disables HTTP caching
+/// @param purge the purge endpoint; null disables purging
 public record CachesConfig(@Nullable Remote redis, Duration sharedFor, @Nullable Remote purge) {
   private static final Setting<@Nullable URI> REDIS =
       unset(
           "redis.url",
           ValueTypes.scalar(
-              "an address of Redis",
+              "a Redis URL",
               "redis://HOST:PORT, rediss://HOST:PORT for TLS",
               (text, _) -> address(text)),
-          "Where it is; null for none.");
+          "URL of the Redis server. null disables Redis.");
   private static final Setting<@Nullable String> USER =
-      unset("redis.user", ValueTypes.tag(), "Who signs in; null for the default user.");
+      unset("redis.user", ValueTypes.tag(), "Redis user name. null uses the default user.");
   private static final Setting<@Nullable Path> PASSWORD =
-      unset("redis.secret-file", ValueTypes.file(), "Has the password.");
+      unset("redis.secret-file", ValueTypes.file(), "File with the Redis password.");
   private static final Setting<@Nullable Path> AUTHORITIES =
       unset(
           "redis.ca-file",
           ValueTypes.file(),
-          "The authorities that vouch for it, as PEM; null for those that Java trusts.");
+          "PEM file with the CA certificates for verifying Redis. null uses the JVM's trust"
+              + " store.");
 
   private static final Setting<Duration> SHARED_FOR =
       new Setting<>(
           "http-cache.shared-for",
           ValueTypes.duration(Duration.ZERO, Duration.ofHours(1)),
           "0s",
-          "How long it may answer reads of pins by itself, in whole seconds. Only for one that keeps"
-              + " answers apart by their Authorization header: see docs/operations/caching.md.");
+          "How long the HTTP cache may serve pin reads without asking the server (TTL), in"
+              + " whole seconds. Use this only with a cache that keys responses by the"
+              + " Authorization header: see docs/operations/caching.md.");
 
   private static final Setting<@Nullable URI> PURGE =
       unset(
           "http-cache.purge-url",
           ValueTypes.httpUri(),
-          "Gets a POST with the tags of what has changed; null for none.");
+          "URL that receives a POST with the cache tags of changed data. null disables"
+              + " purging.");
   private static final Setting<@Nullable Path> PURGE_KEY =
-      unset("http-cache.purge-secret-file", ValueTypes.file(), "Has the key for that.");
+      unset(
+          "http-cache.purge-secret-file",
+          ValueTypes.file(),
+          "File with the API key for purge requests.");
 
   static final List<Setting<?>> ALL =
       List.of(REDIS, USER, PASSWORD, AUTHORITIES, SHARED_FOR, PURGE, PURGE_KEY);
@@ -57,8 +62,7 @@ public record CachesConfig(@Nullable Remote redis, Duration sharedFor, @Nullable
 
   private static @Nullable URI address(String text) {
     if (text.contains("@")) {
-      throw new UnsuitableValueException(
-          "credentials have no place in it: there is redis.secret-file");
+      throw new UnsuitableValueException("must not contain credentials; use redis.secret-file");
     }
     return text.matches("rediss?://[\\w.-]+(:\\d{1,5})?(/\\d{0,2})?") ? URI.create(text) : null;
   }
@@ -75,20 +79,20 @@ public record CachesConfig(@Nullable Remote redis, Duration sharedFor, @Nullable
         reader,
         REDIS,
         store == StoreKind.CQL,
-        "store: cql; other stores have one server that decides");
+        "store: cql, the only store that several active servers share");
     needs(reader, USER, password != null, PASSWORD.path());
     needs(reader, PASSWORD, redis != null, REDIS.path());
     needs(
         reader,
         AUTHORITIES,
         redis != null && redis.getScheme().equals("rediss"),
-        "an address with rediss://");
+        "a rediss:// URL");
     needs(reader, PURGE, !sharedFor.isZero(), SHARED_FOR.path());
     needs(
         reader,
         PURGE,
         purge == null || purge.getUserInfo() == null,
-        "its credentials in " + PURGE_KEY.path());
+        "its credentials to be in " + PURGE_KEY.path() + ", not in the URL");
     needs(reader, PURGE_KEY, purge != null, PURGE.path());
     return new CachesConfig(
         redis == null ? null : new Remote(redis, user, password, authorities),
@@ -98,7 +102,7 @@ public record CachesConfig(@Nullable Remote redis, Duration sharedFor, @Nullable
 
   private static void needs(ConfigReader reader, Setting<?> key, boolean has, String what) {
     if (!has && reader.given().containsKey(key.path())) {
-      reader.wrong(key, "it needs " + what, "");
+      reader.wrong(key, "requires " + what, "");
     }
   }
 }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A server that the commands know by name: where it is, and who asks.
+/// A named set of server addresses and credentials for the client commands.
 ///
 /// ```yaml
 /// default:
@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
 ///   ca: authority.pem
 /// ```
 ///
-/// @param host where the IPFS Cluster API is
-/// @param admin where Pinfold's own API is
-/// @param credentialsFile a file with `USER:PASSWORD` for the first
-/// @param tokenFile a file with a token for the second
-/// @param ca a file with the certificates of authorities to trust, as PEM
+/// @param host the URL of the IPFS Cluster API
+/// @param admin the URL of the admin API
+/// @param credentialsFile a file with `USER:PASSWORD` for the IPFS Cluster API
+/// @param tokenFile a file with a token for the admin API
+/// @param ca a PEM file with the CA certificates to trust
 public record ClientProfile(
     @Nullable String host,
     @Nullable String admin,
@@ -37,22 +37,21 @@ public record ClientProfile(
   private static final List<String> KEYS =
       List.of("host", "admin", "credentials-file", "token-file", "ca");
 
-  /// Where the profiles of a user are, unless `PINFOLD_PROFILES` names another file.
+  /// Returns the path of the user's profiles file. `PINFOLD_PROFILES` overrides the default.
   public static Path file(Map<String, String> environment) {
     String named = environment.getOrDefault("PINFOLD_PROFILES", "");
     if (!named.isEmpty()) {
       return Path.of(named);
     }
-    // What is not absolute does not count, says the XDG Base Directory Specification.
+    // The XDG Base Directory Specification says to ignore relative paths.
     String configuration = environment.getOrDefault("XDG_CONFIG_HOME", "");
     Path home = Path.of(environment.getOrDefault("HOME", System.getProperty("user.home", "")));
     Path folder = configuration.startsWith("/") ? Path.of(configuration) : home.resolve(".config");
     return folder.resolve("pinfold").resolve("profiles.yaml");
   }
 
-  /// Reads a file of profiles; none if it is not there.
-  ///
-  /// @throws ProblemException `invalid_configuration` with all mistakes, or
+  /// Reads a profiles file. Returns an empty map if the file does not exist.
+  /// @throws ProblemException `invalid_configuration` with all errors, or
   ///     `configuration_unreadable`
   public static Map<String, ClientProfile> read(Path file) {
     if (!Files.exists(file)) {
@@ -67,7 +66,9 @@ public record ClientProfile(
             .members()
             .forEach((name, value) -> profiles.put(name, read(name, value, file, mistakes)));
       } else if (!(all instanceof ConfigValue.Nothing)) {
-        mistakes.add(mistake("", all, "is no profile", "names of profiles with keys", file));
+        mistakes.add(
+            mistake(
+                "", all, "is not a map of profiles", "profile names, each with its keys", file));
       }
     } catch (YamlText.SyntaxException e) {
       mistakes.add(
@@ -79,7 +80,7 @@ public record ClientProfile(
     }
     if (!mistakes.isEmpty()) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.INVALID, "invalid_configuration", "The profiles have mistakes.")
+          Problem.of(Problem.Kind.INVALID, "invalid_configuration", "The profiles file is invalid.")
               .with(NodeConfig.MISTAKES, mistakes));
     }
     return profiles;
@@ -89,7 +90,7 @@ public record ClientProfile(
       String name, ConfigValue value, Path file, List<ConfigMistake> mistakes) {
     Map<String, String> texts = new LinkedHashMap<>();
     if (!(value instanceof ConfigValue.Members members)) {
-      mistakes.add(mistake(name, value, "is no profile", String.join(", ", KEYS), file));
+      mistakes.add(mistake(name, value, "is not a profile", String.join(", ", KEYS), file));
       return new ClientProfile(null, null, null, null, null);
     }
     members
@@ -104,7 +105,7 @@ public record ClientProfile(
               } else if (given instanceof ConfigValue.Text(String text, _)) {
                 texts.put(key, text);
               } else if (!(given instanceof ConfigValue.Nothing(boolean explicit, _) && explicit)) {
-                mistakes.add(mistake(path, given, "is no text", "", file));
+                mistakes.add(mistake(path, given, "is not a string", "", file));
               }
             });
     return new ClientProfile(
@@ -115,7 +116,7 @@ public record ClientProfile(
         path(texts.get("ca"), file));
   }
 
-  /// Relative paths begin at the file's directory.
+  /// Resolves a path against the directory of the profiles file.
   private static @Nullable Path path(@Nullable String text, Path file) {
     return text == null ? null : file.toAbsolutePath().resolveSibling(text).normalize();
   }

@@ -4,10 +4,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The REST API of IPFS Cluster.
-///
-/// @param credentials passwords by user; null if everyone may use it
-/// @param owner whose the pins are that are made without credentials
+/// The configuration of the IPFS Cluster REST API.
+/// @param credentials passwords by user name; null disables authentication
+/// @param owner the owner of pins created without credentials
 public record ClusterConfig(
     Endpoint endpoint,
     @Nullable Map<String, Secret> credentials,
@@ -25,8 +24,8 @@ public record ClusterConfig(
     if (credentials != null && fromFile != null) {
       reader.wrong(
           Settings.CLUSTER_CREDENTIALS_FILE,
-          "there are cluster.credentials, too",
-          "one of them, or none of them");
+          "conflicts with cluster.credentials",
+          "at most one of the two keys");
     }
     if (credentials != null) {
       reader.isSecret(Settings.CLUSTER_CREDENTIALS);
@@ -38,7 +37,7 @@ public record ClusterConfig(
         reader.get(Settings.CLUSTER_CORS_ORIGINS));
   }
 
-  /// Whether everyone who reaches it may use it.
+  /// Returns whether authentication is disabled.
   public boolean isOpen() {
     return credentials == null;
   }

@@ -9,13 +9,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The layers of the configuration: the command line counts more than the environment, which counts
-/// more than the file.
-///
-/// @param file the keys of the file; none if there is no file
-/// @param base the directory of the file, where relative paths in it begin
-/// @param environment variables by name
-/// @param overrides values by path
+/// The configuration sources. The command line overrides the environment, which overrides the file.
+/// @param file the keys in the file; empty without a file
+/// @param base the directory against which the file's relative paths are resolved
+/// @param environment environment variables by name
+/// @param overrides command line values by key
 record ConfigLayers(
     FileKeys file, Path base, Map<String, String> environment, Map<String, String> overrides) {
 
@@ -23,12 +21,12 @@ record ConfigLayers(
 
   private static final String COMMAND_LINE = "command line";
 
-  /// A value with its origin and the directory where relative paths in it begin.
+  /// A value, its source, and the directory against which its relative paths are resolved.
   record Given(ConfigValue value, String origin, Path base) {}
 
-  /// Finds the value of the layer that counts most; null if none sets the key.
-  ///
-  /// @throws YamlText.SyntaxException if a list or map in one line is not YAML
+  /// Returns the value from the source with the highest precedence, or null if no source sets the
+  /// key.
+  /// @throws YamlText.SyntaxException if an inline list or map is not valid YAML
   @Nullable Given find(Setting<?> setting) throws YamlText.SyntaxException {
     String override = overrides.get(setting.path());
     if (override != null) {
@@ -42,7 +40,7 @@ record ConfigLayers(
     return value == null ? null : new Given(value, file.place(value), base);
   }
 
-  /// A value as it stands in an environment variable, an option or a default.
+  /// Parses a single-line value from an environment variable, an option or a default.
   static ConfigValue oneLine(String text, ValueType<?> type) throws YamlText.SyntaxException {
     if (text.isEmpty() || text.equals("null")) {
       return new ConfigValue.Nothing(!text.isEmpty(), 0);
@@ -51,7 +49,7 @@ record ConfigLayers(
     return yaml ? YamlText.parse(text) : new ConfigValue.Text(text, 0);
   }
 
-  /// The layer that sets the key; the file if none does.
+  /// Returns the source that sets the key, or the file name if no source does.
   String origin(Setting<?> setting) {
     if (overrides.containsKey(setting.path())) {
       return COMMAND_LINE;
@@ -61,7 +59,7 @@ record ConfigLayers(
         : file.fileName();
   }
 
-  /// The keys of each feed that any layer names.
+  /// Returns the keys of every feed that any source mentions.
   List<FeedSettings> feeds() {
     Set<String> names = new TreeSet<>(file.feeds());
     overrides.keySet().forEach(path -> FeedSettings.nameIn(path).ifPresent(names::add));
@@ -71,7 +69,7 @@ record ConfigLayers(
     return names.stream().map(FeedSettings::new).toList();
   }
 
-  /// Mistakes in names of keys, in all layers.
+  /// Returns the errors for unknown keys in all sources.
   List<ConfigMistake> strangers() {
     List<ConfigMistake> mistakes = new ArrayList<>(file.mistakes());
     for (String path : overrides.keySet()) {

@@ -2,26 +2,21 @@ package dev.pinfold.node.config;
 
 import org.jspecify.annotations.Nullable;
 
-/// A mistake in the configuration.
-///
-/// @param path of the key, as `cluster.listen`; empty if the file as a whole is wrong
-/// @param wrong what is wrong
-/// @param allowed what could stand there; may be empty
-/// @param origin a file with its line, an environment variable, or the command line
+/// One configuration error.
+/// @param path the key, such as `cluster.listen`; empty if the error concerns the whole file
+/// @param wrong a description of the error
+/// @param allowed a description of the valid values; may be empty
+/// @param origin a file and line, an environment variable, or the command line
 public record ConfigMistake(String path, String wrong, String allowed, String origin) {
 
-  /// An unknown key.
-  ///
-  /// @param meant the one that was probably meant; null if none is close
+  /// Returns the error for an unknown key.
+  /// @param meant the closest known key; null if no key is similar
   static ConfigMistake unknownKey(String path, @Nullable String meant, String origin) {
     return new ConfigMistake(
-        path,
-        "there is no such key" + (meant == null ? "" : ", did you mean " + meant + "?"),
-        "",
-        origin);
+        path, "unknown key" + (meant == null ? "" : ", did you mean " + meant + "?"), "", origin);
   }
 
-  /// The mistake in one line.
+  /// Formats the error as one line.
   public String line() {
     StringBuilder line = new StringBuilder();
     if (!path.isEmpty()) {

@@ -13,13 +13,12 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reads one key after the other and gathers what is wrong with them. A key that is wrong reads as
-/// its default, so that the others can be looked at, too.
-///
-/// Used by one thread.
+/// Reads configuration keys and collects their errors. An invalid key reads as its default, so that
+/// all errors can be reported at once.
+/// Not thread-safe.
 final class ConfigReader {
 
-  /// What a URL may have before its host.
+  /// Matches the user information in a URL.
   private static final Pattern CREDENTIALS = Pattern.compile("//[^/@]*@");
 
   private final ConfigLayers layers;
@@ -49,19 +48,19 @@ final class ConfigReader {
     } catch (UnsuitableValueException e) {
       wrong(setting, e.wrong(), setting.type().allowed(), origin);
     } catch (YamlText.SyntaxException _) {
-      wrong(setting, "the value is not YAML", setting.type().allowed(), origin);
+      wrong(setting, "the value is not valid YAML", setting.type().allowed(), origin);
     }
     return fallback(setting);
   }
 
-  /// A value without the secrets in it: users with passwords are no text, and print none.
+  /// Returns a value without secrets. Passwords are [Secret]s, which do not print their text.
   private static String shown(ConfigValue written, @Nullable Object value) {
     String text =
         written instanceof ConfigValue.Text(String plain, _) ? plain : String.valueOf(value);
     return withoutCredentials(text);
   }
 
-  /// A text without what URLs in it have before their hosts.
+  /// Removes the user information from all URLs in a string.
   static String withoutCredentials(String text) {
     return CREDENTIALS.matcher(text).replaceAll("//");
   }
@@ -72,11 +71,11 @@ final class ConfigReader {
           .type()
           .read(ConfigLayers.oneLine(setting.fallback(), setting.type()), Path.of(""));
     } catch (YamlText.SyntaxException e) {
-      throw new IllegalStateException("The default of " + setting.path() + " is not YAML", e);
+      throw new IllegalStateException("The default of " + setting.path() + " is not valid YAML", e);
     }
   }
 
-  /// Reads the file with secrets that a key names; null if it names none.
+  /// Reads the secret file that a key names. Returns null if the key is not set.
   <T> @Nullable T load(Setting<@Nullable Path> setting, Function<Path, T> load) {
     Path file = get(setting);
     if (file == null) {
@@ -91,7 +90,7 @@ final class ConfigReader {
     }
   }
 
-  /// Whether nothing was wrong with the keys so far; else it is no use to compare them.
+  /// Returns whether these keys are valid so far. Cross-checks are skipped otherwise.
   boolean sound(Setting<?>... settings) {
     for (Setting<?> setting : settings) {
       if (unsound.contains(setting)) {
@@ -101,14 +100,14 @@ final class ConfigReader {
     return true;
   }
 
-  /// Notes what is wrong with a key.
+  /// Records an error for a key.
   void wrong(Setting<?> setting, String wrong, String allowed) {
     String origin = layers.origin(setting);
     try {
       ConfigLayers.Given given = layers.find(setting);
       origin = given == null ? "default" : given.origin();
     } catch (YamlText.SyntaxException _) {
-      // Then its origin has no line.
+      // Report the source without a line number.
     }
     wrong(setting, wrong, allowed, origin);
   }
@@ -121,7 +120,7 @@ final class ConfigReader {
     }
   }
 
-  /// Notes that the value of a key is secret, and with it the file that it stands in.
+  /// Marks a key as secret. If it is set in the configuration file, that file must be private.
   void isSecret(Setting<?> setting) {
     String origin = layers.origin(setting);
     if (!origin.isEmpty() && origin.equals(layers.file().fileName())) {
@@ -134,12 +133,12 @@ final class ConfigReader {
     return List.copyOf(privateFiles);
   }
 
-  /// What is not as by default, by its path, without secrets.
+  /// Returns the non-default values by key, without secrets.
   Map<String, String> given() {
     return Collections.unmodifiableMap(given);
   }
 
-  /// All that was wrong so far.
+  /// Returns the errors collected so far.
   List<ConfigMistake> mistakes() {
     return List.copyOf(mistakes);
   }

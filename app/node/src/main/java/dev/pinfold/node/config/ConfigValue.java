@@ -5,18 +5,17 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// A value as it was written, before anyone knows what it should be.
+/// A raw configuration value, before it is converted to its key's type.
 sealed interface ConfigValue {
 
-  /// Where it, or its key, begins in its file, from 1; 0 if it is in none.
+  /// Returns the 1-based line of the value or its key, or 0 if it does not come from a file.
   int line();
 
-  /// No value.
-  ///
-  /// @param explicit whether `null` is written, and not just nothing
+  /// An absent value.
+  /// @param explicit true for a written `null`, false for an empty value
   record Nothing(boolean explicit, int line) implements ConfigValue {}
 
-  /// A text, a number or a flag, letter by letter: a password of `007` stays what it is.
+  /// A scalar, exactly as written, so that a password such as `007` is preserved.
   record Text(String text, int line) implements ConfigValue {}
 
   /// A list.
@@ -26,14 +25,14 @@ sealed interface ConfigValue {
     }
   }
 
-  /// Keys with values.
+  /// A map.
   record Members(Map<String, ConfigValue> members, int line) implements ConfigValue {
     public Members {
       members = Collections.unmodifiableMap(new LinkedHashMap<>(members));
     }
   }
 
-  /// The value in words, to say what is wrong with it.
+  /// Describes the value for an error message.
   default String shown() {
     return switch (this) {
       case Nothing _ -> "nothing";

@@ -6,8 +6,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/// How many replicas must have read or written. Levels that the database has and the store cannot
-/// use are refused with the reason.
+/// Parses a CQL consistency level. Levels that the store cannot use are rejected with a reason.
 final class ConsistencyType implements ValueType<Consistency> {
 
   @Override
@@ -23,9 +22,9 @@ final class ConsistencyType implements ValueType<Consistency> {
         value.shown()
             + switch (word) {
               case "ANY", "ONE", "TWO", "THREE", "LOCAL_ONE" ->
-                  " is not safe: a later read may ask only replicas that did not hear of the write";
-              case "ALL" -> " is not safe: every write fails while one replica is away";
-              case "SERIAL", "LOCAL_SERIAL" -> " belongs into cql.serial-consistency";
+                  " is not safe: a later read may reach only replicas that missed the write";
+              case "ALL" -> " is not safe: every write fails while one replica is down";
+              case "SERIAL", "LOCAL_SERIAL" -> " belongs in cql.serial-consistency";
               default -> " is not a consistency level";
             });
   }

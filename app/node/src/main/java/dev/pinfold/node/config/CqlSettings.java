@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The keys of the store on ScyllaDB or Cassandra. What they may hold is said once, by the records
-/// that they end up in.
+/// The `cql.*` configuration keys for ScyllaDB and Cassandra. The records that receive the values
+/// define their limits.
 final class CqlSettings {
 
   static final String PREFIX = "cql.";
@@ -42,212 +42,225 @@ final class CqlSettings {
           "hosts",
           ValueTypes.list(
               ValueTypes.problematic(
-                  "the address of a node", "HOST, HOST:PORT, \"[IPV6]:PORT\"", Contact::parse)),
+                  "a node address", "HOST, HOST:PORT, \"[IPV6]:PORT\"", Contact::parse)),
           "[\"127.0.0.1\"]",
-          "Some nodes of the cluster, with a port if it is not 9042; the others are found by them.");
+          "Contact points, each with a port if it is not 9042. The other nodes are discovered"
+              + " from them.");
   static final Setting<String> KEYSPACE =
       define(
           "keyspace",
           ValueTypes.matching(
-              CqlConfig.KEYSPACE,
-              "the name of a keyspace",
-              "a letter, then up to 47 of a-z, 0-9 and _"),
+              CqlConfig.KEYSPACE, "a keyspace name", "a letter, then up to 47 of a-z, 0-9 and _"),
           "pinfold",
-          "Where the tables are. \"pinfold cql apply\" makes it.");
+          "Keyspace that contains the tables. \"pinfold cql apply\" creates it.");
   static final Setting<@Nullable String> LOCAL_DC =
       define(
           "local-dc",
           ValueTypes.optional(ValueTypes.tag()),
           "null",
-          "The data centre whose nodes are asked; null if there is only one.");
+          "Local data centre, whose nodes receive the statements. null if the cluster has"
+              + " only one.");
   static final Setting<@Nullable Replication> REPLICATION =
       define(
           "replication",
           ValueTypes.optional(
-              ValueTypes.problematic("a replication", "such as dc1=3,dc2=3", Replication::parse)),
+              ValueTypes.problematic(
+                  "a list of replication factors", "such as dc1=3,dc2=3", Replication::parse)),
           "null",
-          "How many replicas each data centre has, for \"pinfold cql apply\"; null leaves them as"
-              + " they are.");
+          "Replication factor per data centre, used by \"pinfold cql apply\". null keeps the"
+              + " current factors.");
   static final Setting<Boolean> DEVELOPMENT =
       define(
           "development",
           ValueTypes.flag(),
           "false",
-          "Whether it is to try things out: one replica will do, and the server makes the keyspace"
-              + " and its tables by itself.");
+          "Development mode: a single replica is accepted, and the server creates the"
+              + " keyspace and its tables automatically.");
   static final Setting<Consistency> CONSISTENCY =
       define(
           "consistency",
           new ConsistencyType(),
           "local_quorum",
-          "How many replicas must have read or written. With each_quorum, writes reach a quorum in"
-              + " each data centre, and reads ask the local one.");
+          "Consistency level for reads and writes. With each_quorum, writes need a quorum in"
+              + " every data centre and reads use the local quorum.");
   static final Setting<SerialConsistency> SERIAL =
       define(
           "serial-consistency",
           ValueTypes.choice(SerialConsistency.class),
           "local_serial",
-          "Among whom conditional writes agree, the same for all nodes on one keyspace:"
-              + " local_serial where all of them are in one data centre, else serial.");
+          "Serial consistency level for lightweight transactions. All Pinfold nodes on a"
+              + " keyspace must use the same level: local_serial if they are all in one data"
+              + " centre, otherwise serial.");
 
   static final Setting<Duration> CONNECT_TIMEOUT =
-      wait(
-          "connect-timeout",
-          Patience.SHORTEST,
-          "5s",
-          "How long a connection may take to come about.");
+      wait("connect-timeout", Patience.SHORTEST, "5s", "Timeout for establishing a connection.");
   static final Setting<Duration> REQUEST_TIMEOUT =
       wait(
           "request-timeout",
           Patience.SHORTEST,
           "10s",
-          "How long a statement may take in all, with all attempts and waits between them.");
+          "Total timeout for a statement, including all attempts and backoff.");
   static final Setting<Duration> ATTEMPT_TIMEOUT =
       wait(
           "attempt-timeout",
           Patience.SHORTEST,
           "3s",
-          "How long one attempt may take. Conditional writes, which are not repeated, have all of"
-              + " request-timeout.");
+          "Timeout for a single attempt. Conditional writes are not retried and use"
+              + " request-timeout instead.");
   static final Setting<Duration> SPECULATE_AFTER =
       wait(
           "speculate-after",
           Duration.ZERO,
           "250ms",
-          "After how long a read asks a second node, too. 0s is never.");
+          "Delay before a read is also sent to a second node (speculative execution). 0s"
+              + " disables this.");
   static final Setting<Long> RETRY_ATTEMPTS =
       define(
           "retry.attempts",
           ValueTypes.number(0, Patience.RETRIES_MAX),
           "5",
-          "How often a statement is sent again, if it may be repeated.");
+          "Maximum number of retries of an idempotent statement.");
   static final Setting<Duration> RETRY_FIRST =
       wait(
           "retry.first",
           Patience.SHORTEST,
           "20ms",
-          "How long to wait before the first time. The wait doubles with each one, and is shortened"
-              + " by chance.");
+          "Backoff before the first retry. It doubles with each retry and is reduced by"
+              + " random jitter.");
   static final Setting<Duration> RETRY_LONGEST =
-      wait("retry.longest", Patience.SHORTEST, "1s", "The longest wait between two attempts.");
+      wait("retry.longest", Patience.SHORTEST, "1s", "Maximum backoff between two attempts.");
 
   static final Setting<Long> CONNECTIONS =
       define(
           "connections",
           ValueTypes.number(1, Load.CONNECTIONS_MAX),
           "2",
-          "How many connections each node has; on ScyllaDB at least one for each of its shards.");
+          "Number of connections per node. On ScyllaDB, at least one connection is opened per"
+              + " shard.");
   static final Setting<Long> IN_FLIGHT =
       define(
           "in-flight",
           ValueTypes.number(1, Load.IN_FLIGHT_MAX),
           "1024",
-          "How many statements are under way at a time.");
+          "Maximum number of statements in flight.");
   static final Setting<Long> WAITING =
       define(
           "waiting",
           ValueTypes.number(0, Load.WAITING_MAX),
           "8192",
-          "How many more may wait for that; further ones are refused.");
+          "Maximum number of statements queued behind the in-flight limit. Further statements"
+              + " are rejected.");
   static final Setting<Long> FAN_OUT =
       define(
           "fan-out",
           ValueTypes.number(1, Load.IN_FLIGHT_MAX),
           "128",
-          "How many statements of one request are under way at a time.");
+          "Maximum number of statements in flight for a single request.");
   static final Setting<Long> PAGE_SIZE =
       define(
           "page-size",
           ValueTypes.number(1, Load.PAGE_SIZE_MAX),
           "5000",
-          "How many rows one answer has at most.");
+          "Maximum number of rows per result page.");
 
   static final Setting<Long> BREAKER_FAILURES =
       define(
           "breaker.failures",
           ValueTypes.number(1, 1_000_000),
           "32",
-          "How many attempts in a row must have failed.");
+          "Number of consecutive failed attempts required to open the circuit breaker.");
   static final Setting<Duration> BREAKER_SILENCE =
-      wait("breaker.silence", Duration.ZERO, "2s", "How long there must have been no answer.");
+      wait(
+          "breaker.silence",
+          Duration.ZERO,
+          "2s",
+          "Time without any response required to open the circuit breaker.");
   static final Setting<Duration> BREAKER_PAUSE =
       wait(
           "breaker.pause",
           Patience.SHORTEST,
           "500ms",
-          "How long nothing is sent then. It doubles while the next attempt fails, too.");
+          "How long the circuit breaker stays open. The time doubles whenever the next"
+              + " attempt also fails.");
   static final Setting<Duration> BREAKER_PAUSE_LONGEST =
-      wait("breaker.pause-longest", Patience.SHORTEST, "5s", "The longest pause.");
+      wait(
+          "breaker.pause-longest",
+          Patience.SHORTEST,
+          "5s",
+          "Maximum time that the circuit breaker stays open.");
 
   static final Setting<@Nullable String> USER =
       define(
           "user",
           ValueTypes.optional(ValueTypes.tag()),
           "null",
-          "Who logs in; null to connect without.");
+          "User name for authentication. null connects without authentication.");
   static final Setting<@Nullable Path> PASSWORD_FILE =
       define(
           "password-file",
           ValueTypes.protecting(ValueTypes.file()),
           "null",
-          "A file with the password of the user.");
+          "File with the password for cql.user.");
   static final Setting<Boolean> TLS_ENABLED =
-      define("tls.enabled", ValueTypes.flag(), "false", "Whether connections are encrypted.");
+      define("tls.enabled", ValueTypes.flag(), "false", "Encrypt connections with TLS.");
   static final Setting<@Nullable Path> TLS_AUTHORITIES =
       define(
           "tls.authorities-file",
           ValueTypes.protecting(ValueTypes.file()),
           "null",
-          "The certificates that vouch for the nodes, as PEM; null for those that Java trusts.");
+          "PEM file with the CA certificates for verifying the nodes. null uses the JVM's"
+              + " trust store.");
   static final Setting<@Nullable Path> TLS_CERTIFICATE =
       define(
           "tls.certificate-file",
           ValueTypes.protecting(ValueTypes.file()),
           "null",
-          "The certificate to show, and those that vouch for it, as PEM; null for none.");
+          "PEM file with the client certificate and its chain. null sends no client"
+              + " certificate.");
   static final Setting<@Nullable Path> TLS_KEY =
       define(
           "tls.key-file",
           ValueTypes.protecting(ValueTypes.file()),
           "null",
-          "The private key of that certificate, as PEM, not encrypted.");
+          "PEM file with the unencrypted private key of the client certificate.");
   static final Setting<Boolean> TLS_HOSTNAMES =
       define(
           "tls.verify-hostnames",
           ValueTypes.flag(),
           "true",
-          "Whether the certificate of a node must name its address.");
+          "Require each node's certificate to match its address.");
 
   static final Setting<Duration> SLOW_THRESHOLD =
       define(
           "slow-threshold",
           ValueTypes.duration(Duration.ZERO, HOUR),
           "1s",
-          "From when on a statement is logged as slow, without its values. 0s is never.");
+          "Latency at which a statement is logged as slow. Bound values are not logged. 0s"
+              + " disables this log.");
   static final Setting<Double> TRACING =
       define(
           "tracing",
           ValueTypes.share(),
           "0",
-          "The share of statements that the cluster keeps a trace of, which is logged with those"
-              + " that are slow. Traces cost the cluster writes.");
+          "Fraction of statements that the cluster traces. The trace of a slow statement is"
+              + " logged with it. Tracing causes extra writes on the cluster.");
   static final Setting<LogLevel> DRIVER_LOG =
       define(
           "driver-log",
           ValueTypes.choice(LogLevel.class),
           "warn",
-          "How much the driver says in the log, at most as much as log.level.");
+          "Log level of the CQL driver. It is never more verbose than log.level.");
 
   /// All keys, in the order of the reference.
   static final List<Setting<?>> ALL = List.copyOf(DEFINED);
 
-  /// The key that a record calls by this name.
+  /// Returns the key for a field name that a record's validation error reports.
   static Setting<?> named(String field) {
     for (Setting<?> setting : ALL) {
       if (setting.path().equals(PREFIX + field)) {
         return setting;
       }
     }
-    throw new IllegalArgumentException("There is no key " + PREFIX + field);
+    throw new IllegalArgumentException("Unknown key " + PREFIX + field);
   }
 }

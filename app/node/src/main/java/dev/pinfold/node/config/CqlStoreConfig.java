@@ -16,15 +16,15 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The store on ScyllaDB or Cassandra.
-///
-/// @param replication null to leave it as it is
-/// @param development whether one replica will do, and the server makes the tables by itself
-/// @param driverLog how much the driver says
+/// The configuration of the ScyllaDB or Cassandra store.
+/// @param replication the replication factors; null keeps the current ones
+/// @param development whether one replica is accepted and the server creates the tables
+/// @param driverLog the driver's log level
 public record CqlStoreConfig(
     CqlConfig session, @Nullable Replication replication, boolean development, LogLevel driverLog) {
 
-  /// In the place of one that is wrong, while the other keys are looked at.
+  /// A placeholder for an invalid session configuration, so that the other keys can still be
+  /// checked.
   private static final CqlConfig NOWHERE =
       CqlConfig.of(List.of(Contact.parse("127.0.0.1")), "pinfold");
 
@@ -59,8 +59,8 @@ public record CqlStoreConfig(
         reader.get(CqlSettings.DRIVER_LOG));
   }
 
-  /// A record, or the fallback if it refuses what it is given; then that is a mistake of the key
-  /// that the record names.
+  /// Builds a record. If its validation fails, records an error for the offending key and returns
+  /// the fallback.
   private static <T extends @Nullable Object> T sound(
       ConfigReader reader, T fallback, Supplier<T> record) {
     try {
@@ -73,7 +73,7 @@ public record CqlStoreConfig(
       }
       reader.wrong(
           CqlSettings.named(field.toString()),
-          shown(problem.details().get("value")) + " is not possible",
+          shown(problem.details().get("value")) + " is not valid",
           String.valueOf(problem.details().get("allowed")));
       return fallback;
     }
@@ -127,8 +127,7 @@ public record CqlStoreConfig(
         && (user != null || password != null)) {
       Setting<?> missing = user == null ? CqlSettings.USER : CqlSettings.PASSWORD_FILE;
       Setting<?> given = user == null ? CqlSettings.PASSWORD_FILE : CqlSettings.USER;
-      reader.wrong(
-          missing, "it is missing beside " + given.path(), "both of them, or none of them");
+      reader.wrong(missing, "must be set together with " + given.path(), "both keys or neither");
     }
     return null;
   }

@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// Users with their passwords. What is wrong with them is said without them.
+/// Parses a map of users to passwords. Its error messages never contain a password.
 final class CredentialsType implements ValueType<Map<String, Secret>> {
 
   private static final int USERS_MAX = 10_000;
@@ -15,13 +15,13 @@ final class CredentialsType implements ValueType<Map<String, Secret>> {
   @Override
   public Map<String, Secret> read(ConfigValue value, Path base) {
     if (!(value instanceof ConfigValue.Members(Map<String, ConfigValue> members, _))) {
-      throw new UnsuitableValueException("there are no users with passwords");
+      throw new UnsuitableValueException("expected a map of users to passwords");
     }
     if (members.isEmpty()) {
-      throw new UnsuitableValueException("there is no user, so nobody could ask for anything");
+      throw new UnsuitableValueException("no users are listed, so every request would be rejected");
     }
     if (members.size() > USERS_MAX) {
-      throw new UnsuitableValueException("there are more than " + USERS_MAX + " users");
+      throw new UnsuitableValueException("more than " + USERS_MAX + " users are listed");
     }
     Map<String, Secret> credentials = new LinkedHashMap<>();
     members.forEach(

@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Durations as people write them: `10s`, `1h30m`, `1.5h`, `7d`, also `PT10S`.
+/// Parses and formats durations such as `10s`, `1h30m`, `1.5h` and `7d`. Also parses `PT10S`.
 public final class DurationText {
 
   private static final Pattern PART = Pattern.compile("(\\d{1,18}(?:\\.\\d{1,9})?)(ms|[smhdw])");
@@ -28,7 +28,7 @@ public final class DurationText {
 
   private DurationText() {}
 
-  /// The duration, or null if the text is none.
+  /// Parses a duration. Returns null if the string is invalid.
   public static @Nullable Duration parse(String text) {
     if (text.isEmpty() || text.length() > LENGTH_MAX) {
       return null;
@@ -61,7 +61,7 @@ public final class DurationText {
     return end == text.length() ? sum : null;
   }
 
-  /// A text that parses to the duration, to the millisecond.
+  /// Formats a duration with millisecond precision, in a form that [#parse] accepts.
   public static String print(Duration duration) {
     StringBuilder text = new StringBuilder();
     Duration left = duration;

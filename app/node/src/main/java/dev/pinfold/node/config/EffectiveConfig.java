@@ -6,19 +6,19 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Prints every key with the value that counts, and who says so: the file, the environment, the
-/// command line, or nobody. Secrets are left out, so that it can be shown to others.
+/// Prints the effective value of every key and its source: the file, the environment or the command
+/// line. Secrets are omitted so that the output can be shared.
 final class EffectiveConfig {
 
   private static final String HIDDEN = "not shown";
 
-  /// What YAML reads as the text that it is.
+  /// Matches strings that need no quotes in YAML.
   private static final Pattern PLAIN =
       Pattern.compile("[A-Za-z0-9./][A-Za-z0-9./_-]*(:[\\w./-]+)*");
 
   private EffectiveConfig() {}
 
-  /// @param layers without mistakes
+  /// @param layers a configuration that has already been validated
   static String print(ConfigLayers layers) {
     StringBuilder text = new StringBuilder();
     List<Setting<?>> all = new ArrayList<>(Settings.ALL);
@@ -38,7 +38,7 @@ final class EffectiveConfig {
       boolean isSecret = setting.equals(Settings.CLUSTER_CREDENTIALS);
       return (isSecret ? HIDDEN : written(found.value())) + "   # " + found.origin();
     } catch (YamlText.SyntaxException e) {
-      throw new IllegalStateException("what was read once can be read", e);
+      throw new IllegalStateException("a validated value failed to parse", e);
     }
   }
 

@@ -2,13 +2,12 @@ package dev.pinfold.node.config;
 
 import org.jspecify.annotations.Nullable;
 
-/// Where an API is offered.
-///
-/// @param api its name: `cluster`, `pinning`, `admin` or `ipfs-proxy`
+/// The listener configuration of one API.
+/// @param api the API's name: `cluster`, `pinning`, `admin` or `ipfs-proxy`
 /// @param tls null for plain HTTP
 public record Endpoint(String api, boolean enabled, ListenAddress listen, @Nullable TlsConfig tls) {
 
-  /// Whether it is offered to other machines.
+  /// Returns whether the API is enabled and reachable from other machines.
   public boolean isReachable() {
     return enabled && !listen.isLoopback();
   }

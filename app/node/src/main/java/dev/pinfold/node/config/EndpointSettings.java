@@ -3,9 +3,8 @@ package dev.pinfold.node.config;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// The keys that each API has.
-///
-/// @param api the group that they are in
+/// The listener keys that every API has.
+/// @param api the configuration section that contains them
 record EndpointSettings(
     String api,
     Setting<Boolean> enabled,

@@ -10,13 +10,12 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import org.jspecify.annotations.Nullable;
 
-/// One feed.
-///
-/// @param url or the absolute path of a directory; empty for Algolia's own hosts
-/// @param there the name of what it writes to
-/// @param collection null for pins
-/// @param bucket null unless files go to an object store
-/// @param heartbeat null for that of the system
+/// The configuration of one change feed.
+/// @param url the sink's URL or an absolute directory path; empty for Algolia's default hosts
+/// @param there the name of the target index, table, schema, collection or folder
+/// @param collection the source collection; null for pins
+/// @param bucket null unless files are written to an object store
+/// @param heartbeat null for the sink's default
 public record FeedConfig(
     String name,
     SinkKind to,
@@ -32,20 +31,22 @@ public record FeedConfig(
     Duration checkEvery,
     Duration alertAfter) {
 
-  /// Reads it; null if its system is not known.
+  /// Reads a feed's keys. Returns null if its sink type is missing or invalid.
   static @Nullable FeedConfig read(ConfigReader reader, FeedSettings keys) {
     SinkKind to = reader.get(keys.to);
     if (to == null) {
       if (reader.sound(keys.to)) {
         reader.wrong(
-            keys.to, "the feed names no system", ValueTypes.choice(SinkKind.class).allowed());
+            keys.to,
+            "must be set to the feed's sink type",
+            ValueTypes.choice(SinkKind.class).allowed());
       }
       return null;
     }
     String url = Objects.requireNonNullElse(reader.get(keys.url), "");
     List<String> where = reader.get(keys.where);
     if (where != null && where.isEmpty()) {
-      reader.wrong(keys.where, "it names nobody", "some owners, or null for all");
+      reader.wrong(keys.where, "must not be an empty list", "a list of owners, or null for all");
     }
     String name = reader.get(keys.name);
     String what = reader.get(keys.what);
@@ -70,7 +71,7 @@ public record FeedConfig(
     config.checkForms(reader, keys);
     for (Setting<?> key : config.unused(keys)) {
       if (reader.given().containsKey(key.path())) {
-        reader.wrong(key, "it would have no effect on this feed", "leaving it out");
+        reader.wrong(key, "has no effect on this feed", "omitting the key");
       }
     }
     return config;
@@ -81,7 +82,7 @@ public record FeedConfig(
     URI endpoint = reader.get(keys.endpoint);
     String region = reader.get(keys.region);
     if (endpoint != null && endpoint.getUserInfo() != null) {
-      reader.wrong(keys.endpoint, "credentials have no place in it", keys.secretFile.path());
+      reader.wrong(keys.endpoint, "must not contain credentials", keys.secretFile.path());
     }
     Matcher place = BackupSettings.S3.matcher(url);
     return place.matches()
@@ -97,28 +98,29 @@ public record FeedConfig(
 
   private void checkForms(ConfigReader reader, FeedSettings keys) {
     if (reader.sound(keys.url) && !url.matches(to.urls)) {
-      reader.wrong(keys.url, "this is no address of " + to.word(), to.example);
+      reader.wrong(keys.url, "is not a valid address for " + to.word(), to.example);
     }
     if (!there.matches(to.names)) {
-      reader.wrong(keys.name, "this is no name for " + to.word(), to.names);
+      reader.wrong(keys.name, "is not a valid name for " + to.word(), to.names);
     }
     if (to == SinkKind.NEO4J && collection != null) {
-      reader.wrong(keys.what, "documents make no graph", "pins");
+      reader.wrong(keys.what, "neo4j feeds do not support documents", "pins");
     }
     boolean needsBoth = to == SinkKind.ALGOLIA || (to == SinkKind.MONGODB && user != null);
     if (needsBoth && secret == null && reader.sound(keys.secretFile)) {
-      reader.wrong(keys.secretFile, to.word() + " needs it", "a file with the key or password");
+      reader.wrong(
+          keys.secretFile, "is required for " + to.word(), "a file with the key or password");
     }
     if (user == null
         && (needsBoth || (secret != null && !to.searches() && to != SinkKind.PARQUET))) {
       reader.wrong(
           keys.user,
-          to.word() + " needs it with a secret",
-          "the user, or the id of the application");
+          "is required for " + to.word() + " when a secret is used",
+          "the user name, or the application ID");
     }
   }
 
-  /// The keys that mean nothing here.
+  /// Returns the keys that do not apply to this feed.
   private List<Setting<?>> unused(FeedSettings keys) {
     List<Setting<?>> unused = new ArrayList<>();
     if (bucket == null) {
@@ -139,7 +141,7 @@ public record FeedConfig(
     return unused;
   }
 
-  /// What it writes to, for people.
+  /// Describes the feed's destination.
   public String place() {
     return to.word() + " " + (url.isEmpty() ? user : url) + " " + there;
   }

@@ -13,15 +13,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The keys of one feed, `feeds.NAME.KEY`. They exist for each name that a layer has.
+/// The configuration keys of one feed, `feeds.NAME.KEY`. They are defined for each feed name that a
+/// source mentions.
 final class FeedSettings {
   static final String PREFIX = "feeds.";
   static final String EXAMPLE = "feeds: {search: {to: opensearch, url: \"http://127.0.0.1:9200\"}}";
 
   private static final String NAMES = "[a-z][a-z0-9-]{0,31}";
-  private static final String NAMES_ALLOWED = "up to 32 of a-z, 0-9 and '-', a letter first";
+  private static final String NAMES_ALLOWED =
+      "up to 32 of a-z, 0-9 and '-', starting with a letter";
   static final ValueType<String> NAME =
-      ValueTypes.matching(Pattern.compile(NAMES), "the name of a feed", NAMES_ALLOWED);
+      ValueTypes.matching(Pattern.compile(NAMES), "a feed name", NAMES_ALLOWED);
 
   private static final Pattern PATH = Pattern.compile("feeds\\.(" + NAMES + ")(?:\\.(.*))?");
   private static final List<String> KEYS =
@@ -46,48 +48,53 @@ final class FeedSettings {
 
   FeedSettings(String feed) {
     this.feed = feed;
-    to = unset("to", ValueTypes.choice(SinkKind.class), "The system.");
+    to =
+        unset("to", ValueTypes.choice(SinkKind.class), "Type of the sink that the feed writes to.");
     url =
         unset(
             "url",
             ValueTypes.scalar(
                 "an address", "a URL without credentials, a directory", FeedSettings::address),
-            "Where it is.");
+            "URL or directory of the sink.");
     name =
         unset(
             "name",
             text("[\\w.-]{1,50}", "a name"),
-            "Of the index, table, schema, collection or folder there; for Neo4j, of the database.");
+            "Name of the target index, table, schema, collection or folder. For Neo4j, the"
+                + " database name.");
     what =
         define(
             "what",
             text("pins|documents/.+", "pins, or documents/COLLECTION"),
             "pins",
-            "A server carries pins, `pinfold db feed` documents.");
+            "Data to deliver. The server delivers feeds of pins; `pinfold db feed` delivers"
+                + " feeds of documents.");
     where =
         unset(
             "where",
             ValueTypes.list(
                 ValueTypes.scalar(
-                    "a choice of owners",
-                    "NAME, BEGINNING*, K/N, each also behind !",
+                    "an owner filter",
+                    "NAME, PREFIX*, K/N, each optionally negated with !",
                     (term, _) -> OwnerChoice.isTerm(term) ? term : null)),
-            "The owners whose pins it gets; null for all.");
+            "Owners whose pins the feed delivers. null selects all owners.");
     user =
         unset(
             "user",
             text("[^:\\p{Cntrl}]+", "a name"),
-            "Who signs in; for Algolia, the application's id.");
+            "User name for the sink. For Algolia, the application ID.");
     secretFile =
         unset(
             "secret-file",
             ValueTypes.file(),
-            "Has the password or API key; for an object store it is like ~/.aws/credentials.");
+            "File with the password or API key. For an object store, a file in the format of"
+                + " ~/.aws/credentials.");
     caFile =
         unset(
             "ca-file",
             ValueTypes.file(),
-            "The authorities that vouch for the system, as PEM; null for those that Java trusts.");
+            "PEM file with the CA certificates for verifying the sink. null uses the JVM's"
+                + " trust store.");
     endpoint = unset("s3-endpoint", ValueTypes.httpUri(), BackupSettings.S3_ENDPOINT.about());
     region =
         define(
@@ -99,19 +106,20 @@ final class FeedSettings {
         unset(
             "heartbeat",
             ValueTypes.duration(Duration.ofMillis(100), Duration.ofDays(1)),
-            "How often the position is saved, and a Parquet file is written; null for what suits the system.");
+            "Interval for saving the feed position and, for Parquet, for writing a file. null"
+                + " uses the sink's default.");
     checkEvery =
         define(
             "check-every",
             ValueTypes.duration(Duration.ZERO, Duration.ofDays(366)),
             "1d",
-            "How often all rows are compared; 0s is never.");
+            "Interval between full comparisons of the sink with the source. 0s disables them.");
     alertAfter =
         define(
             "alert-after",
             ValueTypes.duration(Duration.ofSeconds(2), Duration.ofDays(7)),
             "5m",
-            "How long it may stand still, or be behind.");
+            "How long the feed may stall or lag before an alert fires.");
   }
 
   private <T> Setting<@Nullable T> unset(String key, ValueType<T> type, String about) {
@@ -129,17 +137,17 @@ final class FeedSettings {
     return ValueTypes.matching(Pattern.compile(pattern), what, what);
   }
 
-  /// A URL as it is written, or the absolute path of a directory.
+  /// Returns a URL unchanged, or a directory as an absolute path.
   private static @Nullable String address(String text, Path base) {
     if (text.matches("[\\w.-]+:\\d+")) {
-      throw new UnsuitableValueException("it lacks its scheme, such as http://");
+      throw new UnsuitableValueException("the URL needs a scheme, such as http://");
     }
     if (!text.contains("://") || text.startsWith("file:")) {
       return BackupSettings.place(text, base);
     }
     if (text.contains("@") || text.toLowerCase(Locale.ROOT).contains("password=")) {
       throw new UnsuitableValueException(
-          "credentials have no place in it: there are user and secret-file");
+          "must not contain credentials; use the keys user and secret-file");
     }
     try {
       URI uri = new URI(text);
@@ -149,13 +157,13 @@ final class FeedSettings {
     }
   }
 
-  /// The feed that a path is, or is in.
+  /// Returns the name of the feed that a key or section belongs to.
   static Optional<String> nameIn(String path) {
     Matcher parts = PATH.matcher(path);
     return parts.matches() ? Optional.of(parts.group(1)) : Optional.empty();
   }
 
-  /// The feed of which a variable sets a key.
+  /// Returns the name of the feed whose key an environment variable sets.
   static Optional<String> nameInVariable(String variable) {
     String start = Setting.variable(PREFIX);
     for (String key : KEYS) {
@@ -184,12 +192,12 @@ final class FeedSettings {
     return path.equals("feeds") || (parts.matches() && parts.group(2) == null);
   }
 
-  /// What is wrong with a path below `feeds` that is no key.
+  /// Returns the error for an unknown path under `feeds`.
   static ConfigMistake stranger(String path, String origin) {
     Matcher parts = PATH.matcher(path);
     if (!parts.matches()) {
-      return new ConfigMistake(path, "this is not the name of a feed", NAMES_ALLOWED, origin);
+      return new ConfigMistake(path, "invalid feed name", NAMES_ALLOWED, origin);
     }
-    return new ConfigMistake(path, "a feed has no such key", String.join(", ", KEYS), origin);
+    return new ConfigMistake(path, "unknown feed key", String.join(", ", KEYS), origin);
   }
 }

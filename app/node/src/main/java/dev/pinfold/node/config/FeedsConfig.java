@@ -5,16 +5,15 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The feeds, and what answers searches.
-///
-/// @param searched the feed that answers them; null for the server itself
+/// The configuration of all change feeds and of search.
+/// @param searched the feed whose sink serves searches; null if the server does
 public record FeedsConfig(List<FeedConfig> all, Index index, @Nullable String searched) {
   /// The name of the feed of the embedded index.
   public static final String INDEX = "index";
 
   private static final int FEEDS_MAX = 64;
 
-  /// When there is an embedded index.
+  /// When to build the embedded search index.
   public enum Index {
     AUTO,
     ALWAYS,
@@ -27,14 +26,17 @@ public record FeedsConfig(List<FeedConfig> all, Index index, @Nullable String se
       FeedConfig feed = FeedConfig.read(reader, keys);
       FeedConfig other = feed == null ? null : byPlace.putIfAbsent(feed.place(), feed);
       if (other != null) {
-        reader.wrong(keys.name, "the feed " + other.name() + " writes there", "another name");
+        reader.wrong(
+            keys.name,
+            "the feed " + other.name() + " already writes to this destination",
+            "another name");
       } else if (keys.feed.equals(INDEX)) {
         reader.wrong(
             keys.to,
-            "\"index\" is the name of the server's own search index",
-            "a feed of another name");
+            "the feed name \"index\" is reserved for the embedded search index",
+            "another feed name");
       } else if (byPlace.size() > FEEDS_MAX) {
-        reader.wrong(keys.to, "there are too many feeds", "up to " + FEEDS_MAX);
+        reader.wrong(keys.to, "too many feeds", "up to " + FEEDS_MAX);
       }
     }
     List<FeedConfig> all = List.copyOf(byPlace.values());
@@ -49,8 +51,8 @@ public record FeedsConfig(List<FeedConfig> all, Index index, @Nullable String se
                         && feed.where().isEmpty())) {
       reader.wrong(
           Settings.SEARCH_FEED,
-          "no feed of that name can answer searches",
-          "one of all pins to opensearch or elasticsearch");
+          "does not name a feed that can serve searches",
+          "a feed of all pins to opensearch or elasticsearch");
     }
     return new FeedsConfig(all, reader.get(Settings.SEARCH_INDEX), searched);
   }

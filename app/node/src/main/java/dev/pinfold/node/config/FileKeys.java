@@ -9,11 +9,9 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The keys of a configuration file.
-///
-/// A name with dots stands for the groups in it, wherever it is written: `cluster.tls.key-file`,
-/// and `tls.key-file` within `cluster`, are one key. Each name of the file becomes a value or a
-/// mistake; none is passed over.
+/// The keys in a configuration file.
+/// Dots in a name denote nesting: `cluster.tls.key-file` is the same key as `tls.key-file` inside
+/// `cluster`. Every name in the file yields either a value or an error.
 final class FileKeys {
 
   private final String fileName;
@@ -21,7 +19,7 @@ final class FileKeys {
   private final Set<String> feeds = new HashSet<>();
   private final List<ConfigMistake> mistakes = new ArrayList<>();
 
-  /// @param fileName to tell where a mistake is
+  /// @param fileName the name to use in error messages
   FileKeys(ConfigValue.Members root, String fileName) {
     this.fileName = fileName;
     gather("", root);
@@ -38,7 +36,7 @@ final class FileKeys {
       if (first != null) {
         mistakes.add(
             new ConfigMistake(
-                path, "it is written twice, first in line " + first.line(), "", place(value)));
+                path, "duplicate key, first set on line " + first.line(), "", place(value)));
       }
     } else if (!Settings.SECTIONS.containsKey(path) && !FeedSettings.isGroup(path)) {
       mistakes.add(
@@ -59,7 +57,7 @@ final class FileKeys {
     }
   }
 
-  /// The key that was probably meant: one in the same group, else any with that last name.
+  /// Suggests a similar key in the same section, or else any key with the same last component.
   private static @Nullable String closest(String group, String path) {
     String prefix = group;
     for (int dot = path.indexOf('.'); dot >= 0; dot = path.indexOf('.', dot + 1)) {
@@ -87,7 +85,7 @@ final class FileKeys {
     return values.get(setting.path());
   }
 
-  /// The file with the line of a value.
+  /// Returns the file name and line of a value.
   String place(ConfigValue value) {
     return value.line() == 0 ? fileName : fileName + ", line " + value.line();
   }
@@ -101,7 +99,7 @@ final class FileKeys {
     return fileName;
   }
 
-  /// Unknown keys, keys written twice, and groups that are none.
+  /// Returns the errors for unknown keys, duplicate keys and sections that are not maps.
   List<ConfigMistake> mistakes() {
     return List.copyOf(mistakes);
   }

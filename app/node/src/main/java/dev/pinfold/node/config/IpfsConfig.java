@@ -6,10 +6,10 @@ import java.net.URI;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// The IPFS daemon that works for the APIs themselves.
-///
-/// @param addApi adds content, resolves paths and collects garbage; null if nobody does
-/// @param addAuthorization value of the header `Authorization` there; null if it needs none
+/// The configuration of the IPFS daemon that the APIs call directly.
+/// @param addApi the RPC API for adding content, resolving paths and garbage collection; null if
+///     not configured
+/// @param addAuthorization the `Authorization` header for that API; null if it needs no credentials
 public record IpfsConfig(@Nullable URI addApi, @Nullable Secret addAuthorization) {
 
   static IpfsConfig read(ConfigReader reader) {
@@ -24,7 +24,7 @@ public record IpfsConfig(@Nullable URI addApi, @Nullable Secret addAuthorization
       return new Secret(ApiSecret.header(secret.text()));
     } catch (ProblemException e) {
       throw new UnsuitableValueException(
-          file + " does not hold an AuthSecret, such as bearer:TOKEN or basic:USER:PASSWORD");
+          file + " does not contain an AuthSecret, such as bearer:TOKEN or basic:USER:PASSWORD");
     }
   }
 }

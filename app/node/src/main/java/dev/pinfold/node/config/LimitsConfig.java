@@ -2,14 +2,13 @@ package dev.pinfold.node.config;
 
 import java.time.Duration;
 
-/// What each API puts up with.
-///
-/// @param bodyBytes of a body that is read as a whole
-/// @param headerBytes of the head of a request
-/// @param headTimeout until the head of a request is there
-/// @param readTimeout until a body, or one line of it, is there
-/// @param writeTimeout until the client has taken something of an answer
-/// @param idleTimeout of a connection between requests
+/// The request limits and timeouts of each API.
+/// @param bodyBytes the maximum size of a buffered request body
+/// @param headerBytes the maximum size of the request line and headers
+/// @param headTimeout the timeout for receiving the headers
+/// @param readTimeout the timeout for receiving a body, or one line of a streamed body
+/// @param writeTimeout how long a client may read nothing of a response
+/// @param idleTimeout how long a connection may be idle between requests
 public record LimitsConfig(
     int bodyBytes,
     int headerBytes,

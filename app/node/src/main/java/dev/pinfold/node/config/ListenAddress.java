@@ -6,15 +6,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Where a listener listens.
-///
-/// @param host a name or an address, without brackets
-/// @param port 0 for any that is free
+/// A host and port to listen on.
+/// @param host a host name or an IP address, without brackets
+/// @param port the port; 0 selects any free port
 public record ListenAddress(String host, int port) {
 
   private static final int PORT_MAX = 65_535;
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9]([A-Za-z0-9._-]{0,252})");
-  /// Not `10.1`, which counts as an address elsewhere.
+  /// Excludes short forms such as `10.1`, which other parsers accept.
   private static final Pattern QUAD_OR_SIX = Pattern.compile("\\d+(\\.\\d+){3}|.*:.*");
 
   private static final Pattern PAIR =
@@ -22,8 +21,8 @@ public record ListenAddress(String host, int port) {
   private static final Pattern MULTIADDR =
       Pattern.compile("/(?:ip4|ip6|dns|dns4|dns6)/(?<host>[^/]+)/tcp/(?<port>\\d{1,5})");
 
-  /// The address, or null if the text is none: `HOST:PORT`, `[IPV6]:PORT`, or a multiaddr as IPFS
-  /// Cluster has it, `/ip4/127.0.0.1/tcp/9094`.
+  /// Parses `HOST:PORT`, `[IPV6]:PORT`, or a multiaddr as IPFS Cluster uses it, such as
+  /// `/ip4/127.0.0.1/tcp/9094`. Returns null if the string is invalid.
   public static @Nullable ListenAddress parse(String text) {
     Matcher pair = PAIR.matcher(text);
     Matcher multiaddr = MULTIADDR.matcher(text);
@@ -59,14 +58,14 @@ public record ListenAddress(String host, int port) {
     }
   }
 
-  /// Whether only this machine can reach it. A name other than `localhost` may mean anything, so it
-  /// does not count.
+  /// Returns whether only this machine can reach the address. Host names other than `localhost` are
+  /// not resolved and count as reachable.
   public boolean isLoopback() {
     InetAddress address = literal(host);
     return address == null ? host.equalsIgnoreCase("localhost") : address.isLoopbackAddress();
   }
 
-  /// Whether both cannot be listened at.
+  /// Returns whether the two addresses cannot both be bound.
   boolean overlaps(ListenAddress other) {
     return port != 0
         && port == other.port

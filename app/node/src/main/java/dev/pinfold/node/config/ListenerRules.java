@@ -2,7 +2,7 @@ package dev.pinfold.node.config;
 
 import java.util.List;
 
-/// Checks the rules for all listeners together: no open API on the network, no port used twice.
+/// Validates the listeners together: no unauthenticated API on the network, and no port used twice.
 final class ListenerRules {
 
   private final NodeConfig config;
@@ -29,7 +29,7 @@ final class ListenerRules {
         && reader.sound(Settings.IPFS_ADD_API)) {
       reader.wrong(
           Settings.IPFS_PROXY.enabled(),
-          "there is no IPFS daemon behind it",
+          "the proxy requires an IPFS daemon",
           "false, or the daemon's RPC API in ipfs.add-api");
     }
     rules.checkPlaces();
@@ -41,10 +41,9 @@ final class ListenerRules {
         && reader.sound(listen, Settings.OPEN_TO_NETWORK)) {
       reader.wrong(
           listen,
-          "anyone who reaches " + open.listen() + " could use it, as it asks for no credentials",
-          "an address of this machine only such as 127.0.0.1, or "
-              + credentials
-              + ", or open-to-network: true");
+          open.listen()
+              + " is reachable from other machines, but the API requires no authentication",
+          "a loopback address such as 127.0.0.1, or " + credentials + ", or open-to-network: true");
     }
   }
 
@@ -56,8 +55,8 @@ final class ListenerRules {
         if (one.listen().overlaps(offered.get(i).listen()) && reader.sound(listen(one), other)) {
           reader.wrong(
               other,
-              listen(one).path() + " takes that port, with " + one.listen(),
-              "an address of its own");
+              "the port is already used by " + listen(one).path() + " (" + one.listen() + ")",
+              "a different port");
         }
       }
     }
@@ -71,20 +70,20 @@ final class ListenerRules {
         .listen();
   }
 
-  /// Refuses a listener for documents that would be less safe than the rest of the server.
+  /// Rejects a MongoDB listener that would be less safe than the rest of the server.
   static void checkDocuments(NodeConfig config, ConfigReader reader) {
     Endpoint endpoint = config.mongodb();
     if (endpoint.enabled() && config.store() == StoreKind.REPLICATED) {
       reader.wrong(
           Settings.MONGODB.enabled(),
-          "documents are not replicated",
-          "false; \"pinfold db serve\" is a server of its own");
+          "the replicated store does not replicate documents",
+          "false; run \"pinfold db serve\" as a separate server");
     }
     if (endpoint.isReachable() && (endpoint.tls() == null || config.admin().isOpen())) {
       reader.wrong(
           Settings.MONGODB.listen(),
-          "other machines can reach it",
-          "that with mongodb.tls and admin.token-file");
+          "is reachable from other machines without TLS or without authentication",
+          "a loopback address, or both mongodb.tls and admin.token-file");
     }
   }
 }

@@ -4,16 +4,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The log.
-///
-/// @param access the file that requests are logged to; null for none
-/// @param slowFrom from when on an operation of the pin store is logged as slow; zero for never
+/// The logging configuration.
+/// @param access the access log file; null disables the access log
+/// @param slowFrom the latency at which a store operation is logged as slow; zero disables this
 public record LogConfig(
     LogLevel level, LogFormat format, @Nullable Path access, Duration slowFrom) {
 
   private static final Duration SLOW = Duration.ofSeconds(1);
 
-  /// How it is before anything was read.
+  /// The configuration in effect before any is read.
   public static final LogConfig DEFAULT = new LogConfig(LogLevel.INFO, LogFormat.TEXT, null);
 
   public LogConfig(LogLevel level, LogFormat format, @Nullable Path access) {

@@ -1,9 +1,9 @@
 package dev.pinfold.node.config;
 
-/// What a line of the log looks like.
+/// The format of log lines.
 public enum LogFormat {
-  /// For people.
+  /// Human-readable text.
   TEXT,
-  /// For machines: one object a line.
+  /// One JSON object per line.
   JSON
 }

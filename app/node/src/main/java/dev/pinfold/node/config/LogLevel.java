@@ -1,6 +1,6 @@
 package dev.pinfold.node.config;
 
-/// How much is said in the log: this and what is more important.
+/// The minimum severity that is logged.
 public enum LogLevel {
   ERROR,
   WARN,

@@ -10,7 +10,7 @@ import java.net.Socket;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A member of a cluster, and where the others reach it.
+/// The name of a cluster member and the address at which other members reach it.
 public record MemberAddress(String name, ListenAddress address) {
 
   static final String ALLOWED = "NAME=HOST:PORT, such as one=10.0.0.1:9098";
@@ -18,7 +18,8 @@ public record MemberAddress(String name, ListenAddress address) {
   private static final int PORT = 9098;
   private static final int CONNECT_MILLIS = 1_000;
 
-  /// Reads `NAME=HOST:PORT`, or `NAME=HOST` for the usual port; null if the text is neither.
+  /// Parses `NAME=HOST:PORT`, or `NAME=HOST` with the default port. Returns null if the string is
+  /// invalid.
   static @Nullable MemberAddress parse(String text) {
     String[] parts = text.strip().split("=", 2);
     if (parts.length < 2 || !MemberOptions.NAME.matcher(parts[0]).matches()) {
@@ -33,8 +34,7 @@ public record MemberAddress(String name, ListenAddress address) {
         : new MemberAddress(parts[0], address);
   }
 
-  /// Reads it likewise.
-  ///
+  /// Parses `NAME=HOST:PORT` or `NAME=HOST`.
   /// @throws ProblemException `invalid_member`
   public static MemberAddress of(String text) {
     MemberAddress member = parse(text);
@@ -43,15 +43,16 @@ public record MemberAddress(String name, ListenAddress address) {
           Problem.of(
                   Problem.Kind.INVALID,
                   "invalid_member",
-                  "a member is " + ALLOWED + "; its name has letters, digits, '_' and '-'")
+                  "invalid member: expected "
+                      + ALLOWED
+                      + "; the name may contain letters, digits, '_' and '-'")
               .with("found", text));
     }
     return member;
   }
 
-  /// The one of a list that this server is; null if that has mistakes.
-  ///
-  /// @param option that names it, as it is added to an advice
+  /// Finds this server in a member list. Records an error and returns null if that is not possible.
+  /// @param option the command line option to mention in the error
   static @Nullable MemberAddress self(
       List<MemberAddress> members,
       ConfigReader reader,
@@ -62,7 +63,8 @@ public record MemberAddress(String name, ListenAddress address) {
     List<String> names = members.stream().map(MemberAddress::name).distinct().toList();
     if (Math.min(names.size(), members.stream().map(MemberAddress::address).distinct().count())
         < members.size()) {
-      reader.wrong(list, "a name or an address is there twice", "one of its own for each");
+      reader.wrong(
+          list, "contains a duplicate name or address", "a unique name and address for each");
       return null;
     }
     List<MemberAddress> found =
@@ -76,12 +78,12 @@ public record MemberAddress(String name, ListenAddress address) {
         named,
         name == null
             ? found.size() + " members have an address of this machine"
-            : "no member has that name",
+            : "no member has this name",
         "one of " + String.join(", ", names) + option);
     return null;
   }
 
-  /// Whether its address is one of this machine.
+  /// Returns whether the address belongs to this machine.
   boolean isHere() {
     try {
       InetAddress found = InetAddress.getByName(address.host());
@@ -91,7 +93,7 @@ public record MemberAddress(String name, ListenAddress address) {
     }
   }
 
-  /// Whether anything listens there.
+  /// Returns whether the address accepts TCP connections.
   public boolean answers() {
     try (Socket socket = new Socket()) {
       socket.connect(address.socketAddress(), CONNECT_MILLIS);

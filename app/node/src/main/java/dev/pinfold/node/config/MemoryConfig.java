@@ -1,8 +1,7 @@
 package dev.pinfold.node.config;
 
-/// Memory of the storage, beside the Java heap.
-///
-/// @param writeBufferBytes of one memory table; a large table has up to four
+/// The storage engine's memory, which is in addition to the Java heap.
+/// @param writeBufferBytes the size of one write buffer; a large table has up to four
 public record MemoryConfig(long blockCacheBytes, long writeBufferBytes) {
 
   static MemoryConfig read(ConfigReader reader) {

@@ -15,30 +15,30 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// All that the operator can choose. [#reference] explains each key.
+/// The validated server configuration. [#reference] documents each key.
 ///
-/// The command line counts more than the environment, which counts more than the file. Relative
-/// paths begin at the file's directory if they stand in it, else at the working directory.
+/// The command line overrides the environment, which overrides the file. Relative paths in the file
+/// are resolved against its directory, and others against the working directory.
 ///
 /// ```java
 /// NodeConfig config = NodeConfig.read(Path.of("pinfold.yaml"), Map.of("log.level", "debug"));
 /// ```
 ///
-/// @param data the directory that everything is kept in
-/// @param store where pins are kept
-/// @param volumes what the data directory lies on
-/// @param ipfsProxy where the IPFS daemon's API is offered with the cluster's pins
-/// @param openToNetwork whether an API that everyone may use may be reached from other machines
-/// @param hostNames by which clients reach APIs of this machine only that everyone may use
-/// @param service how pins are handled
-/// @param retry when a peer that failed is asked again
-/// @param changesKept how many changes the feed keeps
-/// @param backup null for none
-/// @param replicated null unless the store is
-/// @param shards null unless documents are kept in shards
-/// @param cql ScyllaDB or Cassandra, if pins are kept there
+/// @param data the data directory
+/// @param store the type of pin store
+/// @param volumes the ZFS volume of the data directory
+/// @param ipfsProxy the listener of the IPFS proxy
+/// @param openToNetwork whether an unauthenticated API may be reachable from other machines
+/// @param hostNames additional `Host` values accepted by unauthenticated loopback APIs
+/// @param service the replication, allocation and heartbeat settings
+/// @param retry the backoff for failed pin attempts
+/// @param changesKept the number of changes retained for change feeds
+/// @param backup null if backups are not configured
+/// @param replicated null unless the store is replicated
+/// @param shards null unless documents are sharded
+/// @param cql the ScyllaDB or Cassandra settings
 /// @param privateFiles the files that secrets were read from
-/// @param given what is not as by default, by its path, without secrets
+/// @param given the non-default values by key, without secrets
 public record NodeConfig(
     Path data,
     StoreKind store,
@@ -66,16 +66,15 @@ public record NodeConfig(
     List<Path> privateFiles,
     Map<String, String> given) {
 
-  /// What the problem of a wrong configuration lists its mistakes under.
+  /// The detail under which an `invalid_configuration` problem lists its errors.
   public static final String MISTAKES = "mistakes";
 
-  /// Where in the data directory the database is.
+  /// The database's subdirectory in the data directory.
   public static final String DATABASE = "pins";
 
-  /// Reads the configuration with the environment of this process.
-  ///
-  /// @param file null for none
-  /// @param overrides values by path, in the form that environment variables have
+  /// Reads the configuration, using the environment of this process.
+  /// @param file the configuration file; null to use the defaults
+  /// @param overrides values by key, in the same syntax as environment variables
   /// @throws ProblemException `invalid_configuration` with all [#mistakes], or
   ///     `configuration_unreadable`
   public static NodeConfig read(@Nullable Path file, Map<String, String> overrides) {
@@ -83,15 +82,13 @@ public record NodeConfig(
   }
 
   /// Reads the configuration.
-  ///
-  /// @param environment variables by name; those that are not Pinfold's do not matter
+  /// @param environment environment variables by name; unrelated ones are ignored
   public static NodeConfig read(
       @Nullable Path file, Map<String, String> environment, Map<String, String> overrides) {
     return parse(layers(file, environment, overrides));
   }
 
-  /// Every key with the value that counts and who says so, without secrets.
-  ///
+  /// Returns the effective value and source of every key, without secrets.
   /// @throws ProblemException as [#read(Path, Map)] does
   public static String effective(@Nullable Path file, Map<String, String> overrides) {
     return effective(file, System.getenv(), overrides);
@@ -126,7 +123,7 @@ public record NodeConfig(
       throw unreadable(file, e.wrong(), null);
     } catch (IOException e) {
       throw unreadable(
-          file, Files.exists(file) ? e.getClass().getSimpleName() : "there is no such file", e);
+          file, Files.exists(file) ? e.getClass().getSimpleName() : "file not found", e);
     }
   }
 
@@ -141,10 +138,9 @@ public record NodeConfig(
         cause);
   }
 
-  /// Reads a configuration that is a text.
-  ///
-  /// @param name of the text, to tell where a mistake is
-  /// @param base the directory that relative paths in the text begin at
+  /// Parses a configuration from a YAML string.
+  /// @param name the name to use in error messages
+  /// @param base the directory against which relative paths are resolved
   static NodeConfig parse(
       String yaml,
       String name,
@@ -206,18 +202,18 @@ public record NodeConfig(
                 List.of(
                     new ConfigMistake(
                         "",
-                        "the file does not hold keys with values",
+                        "the file does not contain a map of keys to values",
                         "YAML such as \"data: ./pinfold-data\"",
                         name)));
       };
     } catch (YamlText.SyntaxException e) {
       String origin = e.line() == 0 ? name : name + ", line " + e.line();
       throw invalid(
-          List.of(new ConfigMistake("", "the file cannot be read: " + e.getMessage(), "", origin)));
+          List.of(new ConfigMistake("", "cannot parse the file: " + e.getMessage(), "", origin)));
     }
   }
 
-  /// The APIs that are offered.
+  /// Returns the enabled APIs.
   public List<Endpoint> endpoints() {
     return Stream.of(cluster.endpoint(), pinning.endpoint(), admin.endpoint(), ipfsProxy)
         .filter(Endpoint::enabled)
@@ -226,16 +222,16 @@ public record NodeConfig(
 
   private static ProblemException invalid(List<ConfigMistake> mistakes) {
     return new ProblemException(
-        Problem.of(Problem.Kind.INVALID, "invalid_configuration", "The configuration has mistakes.")
+        Problem.of(Problem.Kind.INVALID, "invalid_configuration", "The configuration is invalid.")
             .with(MISTAKES, mistakes));
   }
 
-  /// The variables of an environment that set a key.
+  /// Returns the environment variables that set a key.
   public static List<String> variables(Map<String, String> environment) {
     return Variables.found(environment);
   }
 
-  /// The mistakes that a problem lists; none if it is about something else.
+  /// Returns the configuration errors in a problem. Empty for other kinds of problem.
   public static List<ConfigMistake> mistakes(Problem problem) {
     return problem.details().get(MISTAKES) instanceof List<?> listed
         ? listed.stream()
@@ -245,27 +241,27 @@ public record NodeConfig(
         : List.of();
   }
 
-  /// A file with every key, its default, and what it does.
+  /// Returns a YAML file with every key, its default and its description.
   public static String reference() {
     return Reference.print();
   }
 
-  /// Where the database is. The directory of data has room for other things beside it.
+  /// Returns the database directory, a subdirectory of the data directory.
   public Path databaseDirectory() {
     return databaseIn(data);
   }
 
-  /// Where a member of a cluster has its log.
+  /// Returns the directory of a cluster member's Raft log.
   public Path memberDirectory() {
     return data.resolve("member");
   }
 
-  /// Where the database is in a data directory.
+  /// Returns the database directory within a data directory.
   public static Path databaseIn(Path data) {
     return data.resolve(DATABASE);
   }
 
-  /// How the database is opened.
+  /// Returns the options for opening the database.
   public DatabaseOptions database() {
     EngineOptions engine = EngineOptions.DEFAULT;
     return DatabaseOptions.DEFAULT.with(

@@ -3,15 +3,14 @@ package dev.pinfold.node.config;
 import dev.pinfold.model.Priority;
 import java.util.List;
 
-/// The IPFS Pinning Service API.
-///
-/// @param delegates the multiaddrs that clients are told; empty for those of the peers
-/// @param corsOrigins the web pages that may use it
-/// @param highestPriority the priority above which owners may not ask for any
+/// The configuration of the IPFS Pinning Service API.
+/// @param delegates the multiaddrs returned to clients; empty to use those of the allocated peers
+/// @param corsOrigins the allowed CORS origins
+/// @param highestPriority the highest priority that owners may request
 public record PinningConfig(
     Endpoint endpoint, List<String> delegates, List<String> corsOrigins, Priority highestPriority) {
 
-  /// The most that an answer of the specification has.
+  /// The limit set by the specification.
   private static final int DELEGATES_MAX = 20;
 
   public PinningConfig {
@@ -24,7 +23,7 @@ public record PinningConfig(
     if (delegates.size() > DELEGATES_MAX) {
       reader.wrong(
           Settings.PINNING_DELEGATES,
-          "there are " + delegates.size(),
+          "too many addresses (" + delegates.size() + ")",
           "up to " + DELEGATES_MAX + " addresses");
     }
     return new PinningConfig(

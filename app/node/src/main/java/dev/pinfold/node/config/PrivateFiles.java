@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// What is the server's own: files with secrets, and the database with the names and metadata of
-/// all owners.
+/// Checks the permissions of files that must be private: secrets, and the database with all owners'
+/// names and metadata.
 public final class PrivateFiles {
 
   private PrivateFiles() {}
 
-  /// Those that every user of this machine can read, each with the command that closes it.
+  /// Returns the private files that are world-readable, each with the command that fixes this.
   public static List<Open> openToAll(NodeConfig config) {
     Stream<Path> keys =
         config.endpoints().stream()
@@ -31,7 +31,7 @@ public final class PrivateFiles {
         .map(file -> new Open(file, "chmod 600 " + file))
         .forEach(open::add);
     Path database = config.databaseDirectory();
-    // Where the way is closed, the rights of what is behind do not matter.
+    // The database is protected if others cannot traverse the data directory.
     if (isOpen(config.data(), PosixFilePermission.OTHERS_EXECUTE)
         && isOpen(database, PosixFilePermission.OTHERS_EXECUTE)) {
       open.add(new Open(database, "chmod 700 " + database));
@@ -39,9 +39,8 @@ public final class PrivateFiles {
     return open;
   }
 
-  /// What others can read.
-  ///
-  /// @param advice how to close it
+  /// A world-readable file.
+  /// @param advice the command that restricts its permissions
   public record Open(Path file, String advice) {}
 
   private static boolean isOpen(Path file, PosixFilePermission right) {
@@ -49,7 +48,7 @@ public final class PrivateFiles {
       Set<PosixFilePermission> rights = Files.getPosixFilePermissions(file);
       return rights.contains(right);
     } catch (IOException | UnsupportedOperationException _) {
-      // A file that is not there yet is made closed, and other systems have other rights.
+      // Missing files are created private, and other file systems have no POSIX permissions.
       return false;
     }
   }

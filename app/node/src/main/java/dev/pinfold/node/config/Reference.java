@@ -3,22 +3,23 @@ package dev.pinfold.node.config;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Prints every key with its default and its explanation, as a file to begin with.
+/// Prints a starter configuration file with every key, its default and its description.
 final class Reference {
 
   private static final int WIDTH_MAX = 100;
 
   private static final List<String> OPENING =
       List.of(
-          "All keys of Pinfold's configuration with their defaults. Leave out what may stay.",
+          "All Pinfold configuration keys with their defaults. Omit the keys that you do not"
+              + " change.",
           "",
-          "The command line counts more than the environment, which counts more than this file. The"
-              + " environment variable of a key is its path in upper case behind PINFOLD_, with _"
-              + " for . and -: PINFOLD_CLUSTER_LISTEN sets cluster.listen. Lists are separated by"
-              + " commas there.",
+          "The command line overrides the environment, which overrides this file. To get a"
+              + " key's environment variable, write it in upper case, replace . and - with _,"
+              + " and prefix PINFOLD_. For example, PINFOLD_CLUSTER_LISTEN sets"
+              + " cluster.listen. In variables, separate list items with commas.",
           "",
-          "Relative paths begin at the directory of this file. Durations are such as 500ms, 10s,"
-              + " 1h30m or 7d; sizes such as 4096, 64KiB or 1GiB.");
+          "Relative paths are resolved against the directory of this file. Write durations as"
+              + " 500ms, 10s, 1h30m or 7d, and sizes as 4096, 64KiB or 1GiB.");
 
   private final StringBuilder out = new StringBuilder();
 
@@ -41,16 +42,17 @@ final class Reference {
     return reference.out.toString();
   }
 
-  /// The keys of a feed, as a comment: there is none by default.
+  /// Prints the feed keys as comments, because no feed exists by default.
   private void feeds() {
     out.append(
-        "\n# Systems that pins or documents are carried to, each under a name.\n# feeds:\n#   NAME:\n");
+        "\n# Change feeds, which deliver pins or documents to other systems.\n# feeds:\n#"
+            + "   NAME:\n");
     for (Setting<?> setting : new FeedSettings("NAME").all) {
       key(setting, setting.path().substring(setting.path().lastIndexOf('.') + 1), "#     ");
     }
   }
 
-  /// Opens the groups that are not open yet.
+  /// Prints the headers of the sections that are not open yet.
   private void groups(List<String> open, List<String> wanted) {
     int same = 0;
     while (same < Math.min(open.size(), wanted.size()) && open.get(same).equals(wanted.get(same))) {

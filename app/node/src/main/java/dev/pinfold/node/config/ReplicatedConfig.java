@@ -8,10 +8,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A member of a replicated store.
-///
-/// @param tls null for none
-/// @param plaintext whether none may be used between machines
+/// The configuration of one member of a replicated store.
+/// @param tls null disables TLS
+/// @param plaintext whether unencrypted connections between machines are allowed
 public record ReplicatedConfig(
     MemberAddress self,
     List<MemberAddress> members,
@@ -20,7 +19,8 @@ public record ReplicatedConfig(
     boolean plaintext,
     MemberOptions.Tuning tuning) {
 
-  /// Reads it; null if the store is another one, or it has mistakes.
+  /// Reads the `replicated.*` keys. Returns null if the store is not replicated or the keys are
+  /// invalid.
   static @Nullable ReplicatedConfig read(ConfigReader reader, StoreKind store) {
     List<MemberAddress> members = reader.get(ReplicatedSettings.MEMBERS);
     reader.get(ReplicatedSettings.NAME);
@@ -41,8 +41,8 @@ public record ReplicatedConfig(
               .anyMatch(path -> path.startsWith(ReplicatedSettings.SECTION))) {
         reader.wrong(
             Settings.STORE,
-            "keys of a cluster are set, but this store would not be replicated",
-            "replicated, or no keys below replicated");
+            "replicated.* keys are set, but the store is not replicated",
+            "replicated, or no replicated.* keys");
       }
       return null;
     }
@@ -65,7 +65,7 @@ public record ReplicatedConfig(
     if (members.isEmpty() || members.size() > MemberOptions.MEMBERS_MAX) {
       reader.wrong(
           ReplicatedSettings.MEMBERS,
-          "there are " + members.size(),
+          "lists " + members.size() + " members",
           "1 to " + MemberOptions.MEMBERS_MAX + " of " + MemberAddress.ALLOWED + " (--cluster)");
       return null;
     }
@@ -73,7 +73,7 @@ public record ReplicatedConfig(
         members, reader, ReplicatedSettings.MEMBERS, ReplicatedSettings.NAME, " (--member)");
   }
 
-  /// Checks it against the rest of a configuration.
+  /// Checks the `replicated.*` keys against the rest of the configuration.
   static void check(NodeConfig config, ConfigReader reader) {
     ReplicatedConfig own = config.replicated();
     if (own == null) {
@@ -84,28 +84,30 @@ public record ReplicatedConfig(
             && own.members.stream().map(MemberAddress::address).allMatch(own::protects))) {
       reader.wrong(
           ReplicatedSettings.TLS,
-          "anyone who reaches a member could read and change everything",
-          "a directory that \"pinfold cluster certify\" has made (--member-tls), or replicated.plaintext: true");
+          "without TLS, anyone who can reach a member could read and change all data",
+          "a directory created by \"pinfold cluster certify\" (--member-tls), or"
+              + " replicated.plaintext: true");
     }
     for (Endpoint endpoint : config.endpoints()) {
       if (endpoint.listen().overlaps(own.listen)) {
         reader.wrong(
             ReplicatedSettings.MEMBERS,
-            endpoint.api() + ".listen takes the port of " + own.self,
-            "an address of its own");
+            endpoint.api() + ".listen uses the same port as " + own.self,
+            "a different port");
       }
     }
     if (config.volumes().file() != null) {
       reader.wrong(
           Settings.VOLUMES_FILE,
-          "a member must never be taken back to a checkpoint",
-          "null; the data directory may lie on ZFS all the same");
+          "is not supported on a cluster member, which must never be rolled back to a"
+              + " checkpoint",
+          "null; the data directory may still be on ZFS");
     }
     if (config.backup() != null && config.backup().restoreIfEmpty()) {
       reader.wrong(
           BackupSettings.RESTORE_IF_EMPTY,
-          "an empty member gets its data from the others",
-          "false; \"pinfold restore\" on one member if all are lost");
+          "is not supported on a cluster member, which gets its data from the other members",
+          "false; if all members are lost, run \"pinfold restore\" on one of them");
     }
   }
 
@@ -113,12 +115,12 @@ public record ReplicatedConfig(
     return self.name();
   }
 
-  /// Whether a member may be at an address.
+  /// Returns whether the TLS settings permit a member at this address.
   public boolean protects(ListenAddress address) {
     return tls != null || plaintext || address.isLoopback();
   }
 
-  /// How the member runs.
+  /// Returns the options for starting the member.
   public MemberOptions options(NodeConfig node) {
     SortedMap<String, String> addresses = new TreeMap<>();
     members.forEach(member -> addresses.put(member.name(), member.address().toString()));

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The keys of a replicated store.
+/// The `replicated.*` configuration keys.
 final class ReplicatedSettings {
 
   static final String SECTION = "replicated.";
@@ -30,74 +30,79 @@ final class ReplicatedSettings {
               ValueTypes.scalar(
                   "a member", MemberAddress.ALLOWED, (text, _) -> MemberAddress.parse(text))),
           "[]",
-          "Those who begin the cluster, or are asked to let this one in, and this one."
-              + " Later \"pinfold cluster add\" and \"remove\" change who is a member.");
+          "This member and the members with which it bootstraps the cluster, or through which"
+              + " it joins. Afterwards, change the membership with \"pinfold cluster add\""
+              + " and \"remove\".");
   static final Setting<@Nullable String> NAME =
       define(
           "name",
           ValueTypes.optional(
               ValueTypes.matching(MemberOptions.NAME, "a name", "letters, digits, '_' and '-'")),
           "null",
-          "Which of them this is; null for the one at an address of this machine.");
+          "Name of this member. null selects the member whose address belongs to this"
+              + " machine.");
   static final Setting<@Nullable ListenAddress> LISTEN =
       define(
           "listen",
           ValueTypes.optional(ValueTypes.address()),
           "null",
-          "Where it listens for the others; null for its address in the list.");
+          "Address to listen on for other members. null uses this member's address in"
+              + " replicated.members.");
   static final Setting<@Nullable Path> TLS =
       define(
           "tls",
           ValueTypes.protecting(ValueTypes.path()),
           "null",
-          "A directory with tls.crt, tls.key and ca.crt, as \"pinfold cluster certify\" makes it."
-              + " Whoever has a certificate of that authority counts as a member.");
+          "Directory with tls.crt, tls.key and ca.crt for mutual TLS, as created by \"pinfold"
+              + " cluster certify\". Anyone with a certificate from that CA is trusted as a"
+              + " member.");
   static final Setting<Boolean> PLAINTEXT =
       define(
           "plaintext",
           ValueTypes.flag(),
           "false",
-          "Whether members on several machines may do without TLS."
-              + " Whoever reaches one can then read and change everything.");
+          "Allow members on different machines to communicate without TLS. Anyone who can"
+              + " reach a member can then read and change all data.");
   static final Setting<Duration> ELECTION =
       define(
           "election-timeout",
           ValueTypes.duration(Duration.ofMillis(100), Duration.ofSeconds(3)),
           "600ms",
-          "The least silence of a leader after which another is elected:"
-              + " ten times the round trip between members, or more.");
+          "Minimum time without contact from the leader before an election starts (failover)."
+              + " Use at least ten times the round-trip time between members.");
   static final Setting<Long> LOG_MAX =
       define(
           "log-max",
           ValueTypes.size(64L << 10, 16L << 30),
           "256MiB",
-          "To what the log is kept. A member that has missed less than half"
-              + " needs no checkpoint.");
+          "Size limit of the Raft log. A member that has missed less than half of it catches"
+              + " up without a checkpoint transfer.");
   static final Setting<Duration> LOG_KEPT =
       define(
           "log-kept",
           ValueTypes.duration(Duration.ofSeconds(1), Duration.ofDays(30)),
           "6h",
-          "Likewise, in time.");
+          "Age limit of the entries in the Raft log.");
   static final Setting<Long> CHECKPOINT_RATE =
       define(
           "checkpoint-rate",
           ValueTypes.size(16L << 10, 16L << 30),
           "64MiB",
-          "The most that is sent of checkpoints in a second.");
+          "Rate limit for sending checkpoints to other members, in bytes per second.");
   static final Setting<Duration> COMPARE_EVERY =
       define(
           "compare-every",
           ValueTypes.duration(Duration.ofMinutes(1), Duration.ofDays(366)),
           "1d",
-          "How often all members read their whole databases, and compare them.");
+          "Interval between consistency checks, in which all members read their entire"
+              + " databases and compare them.");
   static final Setting<Long> UNDER_WAY =
       define(
           "groups-under-way",
           ValueTypes.number(1, 64),
           "1",
-          "How many groups of commits may wait for a majority at once."
-              + " More pay where members are far apart.");
+          "Maximum number of commit groups awaiting a quorum at once (pipelining). Higher"
+              + " values help when latency between members is high.");
 
   static final List<Setting<?>> ALL = List.copyOf(DEFINED);
 }

@@ -1,8 +1,7 @@
 package dev.pinfold.node.config;
 
-/// A text that is not printed.
-///
-/// @param text what it is
+/// A string that is masked when printed.
+/// @param text the secret value
 public record Secret(String text) {
 
   @Override

@@ -4,43 +4,41 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 
-/// Reads the files that hold secrets, so that these need not stand in the configuration.
+/// Reads secrets from files, so that they need not appear in the configuration.
 final class SecretFiles {
 
   private SecretFiles() {}
 
-  /// Reads the token in a file, without the white space around it.
-  ///
-  /// @throws UnsuitableValueException if it holds none
+  /// Reads a token from a file and strips surrounding whitespace.
+  /// @throws UnsuitableValueException if the file does not contain exactly one token
   static Secret token(Path file) {
     String token = text(file).strip();
     if (token.isEmpty() || token.chars().anyMatch(c -> c <= ' ' || c > '~')) {
-      throw new UnsuitableValueException(file + " does not hold one token in plain letters");
+      throw new UnsuitableValueException(
+          file + " must contain one token of printable ASCII characters");
     }
     return new Secret(token);
   }
 
-  /// Reads the one line of a file.
-  ///
-  /// @throws UnsuitableValueException if it has none, or more
+  /// Reads a single-line password from a file.
+  /// @throws UnsuitableValueException if the file is empty or has several lines
   static Secret password(Path file) {
     String line = text(file).strip();
     if (line.isEmpty() || line.chars().anyMatch(Character::isISOControl)) {
-      throw new UnsuitableValueException(file + " does not hold one line");
+      throw new UnsuitableValueException(file + " must contain exactly one line");
     }
     return new Secret(line);
   }
 
-  /// Reads users and passwords from a file of YAML.
-  ///
-  /// @throws UnsuitableValueException if it holds none
+  /// Reads users and passwords from a YAML file.
+  /// @throws UnsuitableValueException if the file is invalid or lists no users
   static Map<String, Secret> credentials(Path file) {
     try {
       return new CredentialsType().read(YamlText.parse(text(file)), file.toAbsolutePath());
     } catch (YamlText.SyntaxException e) {
-      throw new UnsuitableValueException(file + " cannot be read in line " + e.line());
+      throw new UnsuitableValueException(file + " has a syntax error on line " + e.line());
     } catch (UnsuitableValueException e) {
-      throw new UnsuitableValueException("in " + file + " " + e.wrong());
+      throw new UnsuitableValueException(file + ": " + e.wrong());
     }
   }
 

@@ -3,28 +3,27 @@ package dev.pinfold.node.config;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// A key of the configuration.
-///
-/// @param path its place, as `cluster.listen`
-/// @param type what it can hold
-/// @param fallback what it holds if nothing is said, as YAML in one line
-/// @param about what it does, in sentences for the operator
+/// The definition of one configuration key.
+/// @param path the full name, such as `cluster.listen`
+/// @param type the type of its values
+/// @param fallback the default, as single-line YAML
+/// @param about the description for operators
 record Setting<T extends @Nullable Object>(
     String path, ValueType<T> type, String fallback, String about) {
 
   private static final String PREFIX = "PINFOLD_";
 
-  /// The environment variable of a path.
+  /// Returns the environment variable for a key.
   static String variable(String path) {
     return PREFIX + path.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');
   }
 
-  /// The environment variable that sets it.
+  /// Returns the environment variable that sets this key.
   String variable() {
     return variable(path);
   }
 
-  /// Whether a variable of the environment may be meant for Pinfold.
+  /// Returns whether an environment variable has Pinfold's prefix.
   static boolean isVariable(String name) {
     return name.startsWith(PREFIX);
   }

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Every key there is, in the order of the reference.
+/// Defines all configuration keys, in the order of the reference.
 final class Settings {
 
   private static final Duration SECOND = Duration.ofSeconds(1);
@@ -40,22 +40,22 @@ final class Settings {
   private static EndpointSettings endpoint(String api, String enabled, String listen) {
     return new EndpointSettings(
         api,
-        define(api + ".enabled", ValueTypes.flag(), enabled, "Whether it is offered."),
+        define(api + ".enabled", ValueTypes.flag(), enabled, "Enable this listener."),
         define(
             api + ".listen",
             ValueTypes.address(),
             listen,
-            "Where it listens. Port 0 takes any that is free."),
+            "Address to listen on. Port 0 selects any free port."),
         define(
             api + ".tls.certificate-file",
             ValueTypes.protecting(ValueTypes.file()),
             "null",
-            "The certificate and those that vouch for it, as PEM. With null, plain HTTP is spoken."),
+            "PEM file with the TLS certificate and its chain. null disables TLS."),
         define(
             api + ".tls.key-file",
             ValueTypes.protecting(ValueTypes.file()),
             "null",
-            "The private key of the certificate, as PEM, not encrypted."));
+            "PEM file with the certificate's unencrypted private key."));
   }
 
   static final Setting<Path> DATA =
@@ -63,29 +63,30 @@ final class Settings {
           "data",
           ValueTypes.path(),
           "./pinfold-data",
-          "The directory that everything is kept in. It is made if it is not there.");
+          "Data directory. It is created if it does not exist.");
 
   static final Setting<StoreKind> STORE =
       define(
           "store",
           ValueTypes.choice(StoreKind.class),
           "embedded",
-          "Where pins are kept: in the data directory; on ScyllaDB or Cassandra, which several"
-              + " nodes may share; or in the data directories of all members of a cluster.");
+          "Pin store. embedded uses the data directory. cql uses ScyllaDB or Cassandra, which"
+              + " several nodes can share. replicated keeps a replica in the data directory"
+              + " of each cluster member, for high availability.");
 
   static final Setting<@Nullable Path> VOLUMES_FILE =
       define(
           "volumes.file",
           ValueTypes.optional(ValueTypes.file()),
           "null",
-          "The file of volumes, if the data directory is the mountpoint of a dataset of ZFS. With"
-              + " null it is a plain directory.");
+          "Volumes file, if the data directory is the mount point of a ZFS dataset. null"
+              + " treats it as a plain directory.");
   static final Setting<@Nullable String> VOLUMES_SHARD =
       define(
           "volumes.shard",
           ValueTypes.optional(ValueTypes.shard()),
           "null",
-          "Which shard of that file; with null the only one.");
+          "This server's shard in the volumes file. null if the file has only one.");
 
   // ---- cluster
 
@@ -95,25 +96,26 @@ final class Settings {
           "cluster.credentials",
           ValueTypes.protecting(new CredentialsType()),
           "null",
-          "Who may use it: each user is the owner of that name. With null, everyone may.");
+          "Users and passwords for basic authentication. Each user acts as the owner with the"
+              + " same name. null disables authentication.");
   static final Setting<@Nullable Path> CLUSTER_CREDENTIALS_FILE =
       define(
           "cluster.credentials-file",
           ValueTypes.protecting(ValueTypes.file()),
           "null",
-          "A file with the credentials, as YAML or JSON, instead.");
+          "YAML or JSON file with users and passwords. An alternative to cluster.credentials.");
   static final Setting<String> CLUSTER_OWNER =
       define(
           "cluster.owner",
           ValueTypes.owner(),
           "cluster",
-          "Whose the pins are that are made without credentials.");
+          "Owner of the pins that are created without credentials.");
   static final Setting<List<String>> CLUSTER_CORS_ORIGINS =
       define(
           "cluster.cors-origins",
           ValueTypes.list(ValueTypes.origin()),
           "[\"*\"]",
-          "The web pages that may use it.");
+          "Origins that may call this API from a browser (CORS).");
 
   // ---- pinning
 
@@ -123,21 +125,22 @@ final class Settings {
           "pinning.delegates",
           ValueTypes.list(ValueTypes.peerAddress()),
           "[]",
-          "The IPFS peers that clients are told to connect to, so that content arrives sooner."
-              + " With none, those of the peers that are to hold the content.");
+          "IPFS peers that clients should connect to so that content transfers sooner. If"
+              + " empty, the peers allocated to the pin are returned.");
   static final Setting<List<String>> PINNING_CORS_ORIGINS =
       define(
           "pinning.cors-origins",
           ValueTypes.list(ValueTypes.origin()),
           "[]",
-          "The web pages that may use it, with a token. \"*\" is for all.");
+          "Origins that may call this API from a browser (CORS). They still need a token."
+              + " \"*\" allows all origins.");
   static final Setting<Priority> PINNING_HIGHEST_PRIORITY =
       define(
           "pinning.highest-priority",
           ValueTypes.choice(Priority.class),
           "normal",
-          "The highest priority that owners may ask for. What is more urgent lets the pins of"
-              + " other owners wait.");
+          "Highest pin priority that owners may request. Higher priorities delay the pins of"
+              + " other owners.");
 
   // ---- admin
 
@@ -147,21 +150,23 @@ final class Settings {
           "admin.token-file",
           ValueTypes.protecting(ValueTypes.file()),
           "null",
-          "A file with the token that its users must bring. With null, everyone may use it.");
+          "File with the bearer token for the admin API. null disables authentication.");
 
   static final Setting<@Nullable URI> ADMIN_URL =
       define(
           "admin.url",
           ValueTypes.optional(ValueTypes.httpUri()),
           "null",
-          "Where browsers reach it behind a proxy: the other APIs link to its console.");
+          "Public URL of the admin API behind a reverse proxy. The other APIs use it to link"
+              + " to the console.");
 
   static final Setting<Duration> ADMIN_EVENTS_KEPT =
       define(
           "admin.events-kept",
           ValueTypes.duration(HOUR, DAY.multipliedBy(3_650)),
           "90d",
-          "How long it is kept who changed owners, tokens, quotas and whole pinsets.");
+          "Retention of audit events, which record who changed owners, tokens, quotas and"
+              + " whole pinsets.");
 
   // ---- the proxy
 
@@ -174,17 +179,17 @@ final class Settings {
           "open-to-network",
           ValueTypes.flag(),
           "false",
-          "Whether an API that everyone may use may listen on an address that other machines"
-              + " reach.");
+          "Allow an API without authentication to listen on an address that other machines"
+              + " can reach.");
 
   static final Setting<List<String>> HOST_NAMES =
       define(
           "host-names",
           ValueTypes.list(ValueTypes.hostName()),
           "[]",
-          "The names by which clients reach an API of this machine only that everyone may use,"
-              + " besides addresses and localhost: those that a proxy passes on, say. Any page in a"
-              + " browser could let another name lead here.");
+          "Host names that an unauthenticated API on a loopback address accepts in addition"
+              + " to IP addresses and localhost, such as the names that a reverse proxy"
+              + " forwards. Other names are rejected to prevent DNS rebinding attacks.");
 
   // ---- behaviour
 
@@ -193,63 +198,69 @@ final class Settings {
           "replication.min",
           ValueTypes.number(-1, REPLICATION_MAX),
           "-1",
-          "On how many peers a pin must be. -1, for all, needs -1 in both.");
+          "Minimum replication factor: the number of peers that must store a pin. -1 means"
+              + " all peers and must then be set in both keys.");
   static final Setting<Long> REPLICATION_MAX_PEERS =
       define(
           "replication.max",
           ValueTypes.number(-1, REPLICATION_MAX),
           "-1",
-          "On how many peers a pin should be.");
+          "Maximum replication factor: the number of peers that should store a pin.");
   static final Setting<List<String>> ALLOCATE_BY =
       define(
           "allocate-by",
           ValueTypes.list(ValueTypes.tag()),
           "[]",
-          "The tags of peers to spread the copies of a pin over, the most important first."
-              + " Within a tag, those with the most free space come first.");
+          "Peer tags across which the replicas of a pin are spread, most important first."
+              + " Within a tag value, peers with the most free space are preferred.");
   static final Setting<Duration> HEARTBEAT =
       define(
           "heartbeat",
           ValueTypes.duration(SECOND, HOUR),
           "10s",
-          "How often a peer is to tell that it lives. After three missed ones it is down.");
+          "Interval between peer heartbeats. A peer is considered down after three missed"
+              + " heartbeats.");
   static final Setting<Duration> REALLOCATE_AFTER =
       define(
           "reallocate-after",
           ValueTypes.duration(Duration.ZERO, DAY.multipliedBy(365)),
           "0s",
-          "How long a peer may be down before others take its pins. 0s is for ever.");
+          "How long a peer may be down before its pins are reallocated to other peers. 0s"
+              + " disables reallocation.");
   static final Setting<Duration> LEASE =
       define(
           "lease",
           ValueTypes.duration(SECOND, DAY),
           "5m",
-          "How long a peer may be silent about work that it took before it is handed out again.");
+          "How long a peer may report nothing about an assigned pin before the work is handed"
+              + " out again.");
   static final Setting<Duration> OPERATIONS_KEPT =
       define(
           "operations-kept",
           ValueTypes.duration(Duration.ofMinutes(1), DAY.multipliedBy(365)),
           "7d",
-          "How long the id of an operation stays known, so that it is done once.");
+          "How long idempotency keys are remembered, so that a repeated operation is applied"
+              + " only once.");
 
   static final Setting<Duration> RETRY_FIRST =
       define(
           "retry.first",
           ValueTypes.duration(SECOND, DAY),
           "10s",
-          "How long to wait after the first failure. The wait doubles with each one.");
+          "Backoff after the first failure. It doubles with each further failure.");
   static final Setting<Duration> RETRY_LONGEST =
       define(
           "retry.longest",
           ValueTypes.duration(SECOND, DAY.multipliedBy(30)),
           "1h",
-          "The longest wait between two attempts.");
+          "Maximum backoff between two attempts.");
   static final Setting<Long> RETRY_ATTEMPTS =
       define(
           "retry.attempts",
           ValueTypes.number(1, 1_000_000),
           "20",
-          "After how many failures a peer is not asked again until somebody asks for it.");
+          "Number of failed attempts after which a peer stops retrying until the pin is"
+              + " recovered manually.");
 
   // ---- limits
 
@@ -258,128 +269,134 @@ final class Settings {
           "limits.body-bytes",
           ValueTypes.size(1_024, 1 << 30),
           "1MiB",
-          "How long a request's body may be, unless it is read line by line.");
+          "Maximum size of a request body. It does not limit the total size of bodies that"
+              + " are streamed line by line.");
   static final Setting<Long> LIMITS_HEADER_BYTES =
       define(
           "limits.header-bytes",
           ValueTypes.size(1_024, 1 << 20),
           "4KiB",
-          "How long the head of a request may be; 4 KiB more are let through, as IPFS Cluster does.");
+          "Maximum size of the request line and headers. As in IPFS Cluster, 4 KiB more are"
+              + " tolerated.");
   static final Setting<Long> LIMITS_REQUESTS_IN_FLIGHT =
       define(
           "limits.requests-in-flight",
           ValueTypes.number(1, 1_000_000),
           "1024",
-          "How many requests one API works on at a time, half of them of one owner; more are answered"
-              + " 503.");
+          "Maximum number of concurrent requests per API. One owner may use half of them."
+              + " Further requests receive status 503.");
   static final Setting<Long> LIMITS_CONNECTIONS =
       define(
           "limits.connections",
           ValueTypes.number(1, 1_000_000),
           "4096",
-          "How many connections one API has; for more of them, idle and slow ones give way.");
+          "Maximum number of connections per API. At the limit, idle and slow connections are"
+              + " closed to admit new ones.");
   static final Setting<Duration> LIMITS_HEAD_TIMEOUT =
       define(
           "limits.head-timeout",
           ValueTypes.duration(Duration.ofMillis(100), HOUR),
           "5s",
-          "How long the head of a request may take to arrive.");
+          "Timeout for receiving the request headers.");
   static final Setting<Duration> LIMITS_READ_TIMEOUT =
       define(
           "limits.read-timeout",
           ValueTypes.duration(Duration.ofMillis(100), DAY),
           "1m",
-          "How long a body, or one line of it, may take to arrive.");
+          "Timeout for receiving a request body, or one line of a streamed body.");
   static final Setting<Duration> LIMITS_WRITE_TIMEOUT =
       define(
           "limits.write-timeout",
           ValueTypes.duration(Duration.ofMillis(100), DAY),
           "1m",
-          "How long a client may take no byte of an answer.");
+          "How long a client may read nothing of a response before it is disconnected.");
   static final Setting<Duration> LIMITS_IDLE_TIMEOUT =
       define(
           "limits.idle-timeout",
           ValueTypes.duration(Duration.ofMillis(100), DAY),
           "2m",
-          "How long a connection may be silent between requests.");
+          "How long a connection may be idle between requests.");
 
-  // ---- surroundings
+  // ---- IPFS, memory, logging and search
 
   static final Setting<@Nullable URI> IPFS_ADD_API =
       define(
           "ipfs.add-api",
           ValueTypes.optional(ValueTypes.httpUri()),
           "null",
-          "The RPC API of an IPFS daemon, such as http://127.0.0.1:5001: it adds content, resolves"
-              + " paths and collects garbage for the cluster API. With null those calls are refused.");
+          "RPC API of an IPFS daemon, such as http://127.0.0.1:5001. The cluster API uses it"
+              + " to add content, resolve paths and collect garbage. With null, those calls"
+              + " are rejected.");
   static final Setting<@Nullable Path> IPFS_ADD_AUTHORIZATION_FILE =
       define(
           "ipfs.add-authorization-file",
           ValueTypes.protecting(ValueTypes.file()),
           "null",
-          "A file with an AuthSecret of that daemon's API.Authorizations, such as bearer:TOKEN or"
-              + " basic:USER:PASSWORD; null if it has none.");
+          "File with an AuthSecret from that daemon's API.Authorizations, such as"
+              + " bearer:TOKEN or basic:USER:PASSWORD. null if the daemon needs no"
+              + " authentication.");
 
   static final Setting<Long> MEMORY_BLOCK_CACHE =
       define(
           "memory.block-cache",
           ValueTypes.size(8L << 20, 1L << 44),
           "256MiB",
-          "For what is read from disk. More makes reads faster.");
+          "Size of the block cache. A larger cache speeds up reads.");
   static final Setting<Long> MEMORY_WRITE_BUFFER =
       define(
           "memory.write-buffer",
           ValueTypes.size(1L << 20, 4L << 30),
           "64MiB",
-          "For what is being written. Each large table takes up to four of it.");
+          "Size of one write buffer (memtable). Each large table uses up to four.");
   static final Setting<Long> CHANGES_KEPT =
       define(
           "changes-kept",
           ValueTypes.number(10_000, 1_000_000_000),
           "100000",
-          "How many changes the feed keeps for those who follow it.");
+          "Number of recent changes retained for change feed consumers.");
 
   static final Setting<LogLevel> LOG_LEVEL =
-      define("log.level", ValueTypes.choice(LogLevel.class), "info", "How much is logged.");
+      define("log.level", ValueTypes.choice(LogLevel.class), "info", "Log level.");
   static final Setting<LogFormat> LOG_FORMAT =
       define(
           "log.format",
           ValueTypes.choice(LogFormat.class),
           "text",
-          "As lines of text for people, or of JSON for machines; both to standard error.");
+          "Log format: human-readable text or JSON lines. Both are written to standard error.");
 
   static final Setting<@Nullable Path> LOG_ACCESS =
       define(
           "log.access",
           ValueTypes.optional(ValueTypes.path()),
           "null",
-          "The file that gets a line for each request of the APIs; null for none. At 64 MiB it"
-              + " is renamed to FILE.1, that one to FILE.2, up to FILE.4. It may be renamed by others,"
-              + " too.");
+          "Access log file, with one line per API request. null disables it. At 64 MiB it is"
+              + " rotated to FILE.1, and so on up to FILE.4. External log rotation also"
+              + " works.");
 
   static final Setting<Duration> LOG_SLOW =
       define(
           "log.slow-operations",
           ValueTypes.duration(Duration.ZERO, Duration.ofHours(1)),
           "1s",
-          "From when on an operation of the pin store is logged as slow: of each kind at most a line"
-              + " in ten seconds. 0s is never.");
+          "Latency at which a pin store operation is logged as slow. At most one line per"
+              + " operation type is written every ten seconds. 0s disables this log.");
 
   static final Setting<FeedsConfig.Index> SEARCH_INDEX =
       define(
           "search.index",
           ValueTypes.choice(FeedsConfig.Index.class),
           "auto",
-          "The index in the data directory for parts of names and several conditions. With auto it is"
-              + " made when such a list is first asked of 10,000 pins or more, unless the store has"
-              + " over 100 million. With never it is deleted.");
+          "Embedded search index, for substring matches on names and for combined filters."
+              + " auto builds it on the first such query over 10,000 or more pins, unless the"
+              + " store has more than 100 million. never deletes it.");
 
   static final Setting<@Nullable String> SEARCH_FEED =
       define(
           "search.feed",
           ValueTypes.optional(FeedSettings.NAME),
           "null",
-          "The feed to OpenSearch or Elasticsearch that answers /v1/search; null for this server.");
+          "OpenSearch or Elasticsearch feed that serves /v1/search. With null, this server"
+              + " serves searches itself.");
 
   /// The APIs, in the order of the reference.
   static final List<EndpointSettings> ENDPOINTS = List.of(CLUSTER, PINNING, ADMIN, IPFS_PROXY);
@@ -395,63 +412,68 @@ final class Settings {
   /// All keys.
   static final List<Setting<?>> ALL = List.copyOf(DEFINED);
 
-  /// Their paths.
+  /// The names of all keys.
   static final Set<String> PATHS =
       ALL.stream().map(Setting::path).collect(Collectors.toCollection(LinkedHashSet::new));
 
-  /// Their environment variables.
+  /// The environment variables of all keys.
   static final Set<String> VARIABLES =
       ALL.stream().map(Setting::variable).collect(Collectors.toCollection(LinkedHashSet::new));
 
-  /// The groups of keys, with what they are about; empty if that goes without saying.
+  /// The configuration sections with their descriptions, which may be empty.
   static final Map<String, String> SECTIONS = sections();
 
   private static Map<String, String> sections() {
     Map<String, String> sections = new LinkedHashMap<>();
-    sections.put("volumes", "What the data lies on.");
-    sections.put("cluster", "The REST API of IPFS Cluster.");
+    sections.put("volumes", "ZFS storage for the data directory.");
+    sections.put("cluster", "The IPFS Cluster REST API.");
     sections.put("cluster.tls", "");
     sections.put(
         "pinning",
-        "The IPFS Pinning Service API. Its users bring tokens, which `pinfold token` makes.");
+        "The IPFS Pinning Service API. Clients authenticate with tokens created by `pinfold"
+            + " token`.");
     sections.put("pinning.tls", "");
     sections.put(
         "admin",
-        "Pinfold's own API: agents, owners, tokens, health and metrics. Without it nothing is pinned.");
+        "The admin API: agents, owners, tokens, health and metrics. Agents need it, so"
+            + " nothing is pinned without it.");
     sections.put("admin.tls", "");
     sections.put(
         "ipfs-proxy",
-        "The RPC API of the IPFS daemon of ipfs.add-api, with the cluster's pins in the place of the"
-            + " daemon's. It asks for the credentials of the cluster API. Whoever may use it may do"
-            + " all that the daemon can.");
+        "A proxy for the RPC API of the daemon at ipfs.add-api, in which pin commands act on"
+            + " the cluster. It uses the credentials of the cluster API. Its users have full"
+            + " control of the daemon.");
     sections.put("ipfs-proxy.tls", "");
     sections.put(
         "mongodb",
-        "Documents for MongoDB's drivers, and the pins for reading. The token of admin.token-file is the password of root.");
+        "The MongoDB wire protocol: a document database and read-only access to pins. The"
+            + " token in admin.token-file is the password of root.");
     sections.put("mongodb.tls", "");
-    sections.put("replication", "For pins that do not say it themselves.");
-    sections.put("retry", "When a peer that failed to pin something is asked again.");
-    sections.put("limits", "What each API puts up with.");
+    sections.put("replication", "Default replication factors for pins that specify none.");
+    sections.put("retry", "Retries after a peer fails to pin.");
+    sections.put("limits", "Request limits and timeouts, applied to each API.");
     sections.put("ipfs", "");
-    sections.put("memory", "Memory of the storage, beside the Java heap.");
+    sections.put("memory", "Memory of the storage engine, in addition to the Java heap.");
     sections.put("log", "");
     sections.put("search", "");
-    sections.put("redis", "Limits and a cache for all servers of a keyspace.");
-    sections.put("http-cache", "A proxy or CDN in front of the APIs.");
     sections.put(
-        "backup", "A continuous backup of the embedded store, from which every moment comes back.");
+        "redis", "Redis, for rate limits and a cache shared by all servers on a keyspace.");
+    sections.put("http-cache", "A caching proxy or CDN in front of the APIs.");
+    sections.put("backup", "Continuous backup of the embedded store, with point-in-time restore.");
     sections.put("backup.s3", "");
-    sections.put("replicated", "The members of a cluster, if the store is replicated.");
-    sections.put("shards", "The nodes that keep documents together, if this is one.");
-    sections.put("cql", "ScyllaDB or Cassandra, if pins are kept there.");
-    sections.put("cql.retry", "When a statement that failed is sent again.");
+    sections.put("replicated", "Raft cluster membership, for the replicated store.");
+    sections.put("shards", "Sharding of the document database across nodes.");
+    sections.put("cql", "ScyllaDB or Cassandra, for the cql store.");
+    sections.put("cql.retry", "Retries of failed statements.");
     sections.put(
-        "cql.breaker", "When the cluster is taken for lost, so that callers are told at once.");
+        "cql.breaker",
+        "The circuit breaker, which fails requests immediately while the cluster is"
+            + " unresponsive.");
     sections.put("cql.tls", "");
     return Collections.unmodifiableMap(sections);
   }
 
-  /// The names of keys and groups right below `prefix`, which is empty or ends in a dot.
+  /// Returns the keys and sections directly under `prefix`, which is empty or ends in a dot.
   static List<String> namesIn(String prefix) {
     return PATHS.stream()
         .filter(path -> path.startsWith(prefix))

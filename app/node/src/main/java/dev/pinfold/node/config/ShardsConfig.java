@@ -21,11 +21,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A node that keeps documents in shards.
-///
-/// @param self with a capacity of 0 if that of its file system counts
-/// @param tls null for none
-/// @param datasets of ZFS, by tier; empty for directories
+/// The configuration of a shard node.
+/// @param self this node; a capacity of 0 means the size of its file system
+/// @param tls null disables TLS
+/// @param datasets the parent ZFS dataset of each tier; empty to use plain directories
 public record ShardsConfig(
     Node self,
     String listenHost,
@@ -34,13 +33,13 @@ public record ShardsConfig(
     long copyMemory,
     MemberOptions.Tuning tuning,
     Steering steering) {
-  /// The tier of the first shards, and of the directory.
+  /// The tier of the initial shards and of the directory shard.
   private static final String FIRST_TIER = "hot";
 
   private static final long LOG_BYTES = 64 << 20;
   private static final int PORT_MAX = 65_535;
 
-  /// Reads it; null if there are no shards, or it has mistakes.
+  /// Reads the `shards.*` keys. Returns null if sharding is not configured or the keys are invalid.
   static @Nullable ShardsConfig read(ConfigReader reader, StoreKind store) {
     ShardsSettings.ALL.forEach(reader::get);
     List<MemberAddress> nodes = reader.get(ShardsSettings.NODES);
@@ -50,16 +49,16 @@ public record ShardsConfig(
               .anyMatch(path -> path.startsWith(ShardsSettings.SECTION))) {
         reader.wrong(
             ShardsSettings.NODES,
-            "keys of shards are set, but no node is named",
-            MemberAddress.ALLOWED + ", or no keys below shards");
+            "must be set, because other shards.* keys are set",
+            MemberAddress.ALLOWED + ", or no shards.* keys");
       }
       return null;
     }
     if (store == StoreKind.REPLICATED) {
       reader.wrong(
           ShardsSettings.NODES,
-          "a member of a replicated store keeps no documents",
-          "[]; nodes of shards are servers of their own");
+          "a member of a replicated store cannot be a shard node",
+          "[]; run shard nodes as separate servers");
     }
     MemberAddress self =
         reader.sound(ShardsSettings.NAME)
@@ -112,8 +111,8 @@ public record ShardsConfig(
     if (!datasets.isEmpty() && !datasets.containsKey(Tier.HOT)) {
       reader.wrong(
           ShardsSettings.DATASETS,
-          "the directory and the first shards have no place",
-          "hot=DATASET among them");
+          "the hot tier is missing; the directory and the initial shards need it",
+          "a list that includes hot=DATASET");
     }
     return datasets;
   }
@@ -152,8 +151,8 @@ public record ShardsConfig(
         && reader.sound(ShardsSettings.TLS)) {
       reader.wrong(
           ShardsSettings.TLS,
-          "anyone who reaches a node could read and change all documents",
-          "a directory that \"pinfold cluster certify\" has made, or shards.plaintext: true");
+          "without TLS, anyone who can reach a node could read and change all documents",
+          "a directory created by \"pinfold cluster certify\", or shards.plaintext: true");
     }
     if (self.port() + self.copiesMax() > PORT_MAX
         || nodes.stream()
@@ -171,7 +170,7 @@ public record ShardsConfig(
         && other.overlaps(new ListenAddress(self.host(), other.port()));
   }
 
-  /// Checks it against the rest of a configuration.
+  /// Checks the `shards.*` keys against the rest of the configuration.
   static void check(NodeConfig config, ConfigReader reader) {
     ShardsConfig own = config.shards();
     Stream.concat(
@@ -181,13 +180,12 @@ public record ShardsConfig(
             endpoint ->
                 reader.wrong(
                     ShardsSettings.NODES,
-                    endpoint.api() + ".listen takes one of the ports of this node",
-                    "a port with shards.copies-max free ones behind it"));
+                    endpoint.api() + ".listen uses a port in this node's port range",
+                    "a port followed by shards.copies-max free ports"));
   }
 
-  /// How the node runs.
-  ///
-  /// @param directory which is there
+  /// Returns the options for starting the node.
+  /// @param directory an existing directory
   public NodeOptions options(Path directory, Volumes volumes) {
     long capacity = self.capacity() == 0 ? directory.toFile().getTotalSpace() : self.capacity();
     return new NodeOptions(

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The keys of a node that keeps documents in shards.
+/// The `shards.*` configuration keys.
 final class ShardsSettings {
   static final String SECTION = "shards.";
 
@@ -35,14 +35,15 @@ final class ShardsSettings {
               ValueTypes.scalar(
                   "a node", MemberAddress.ALLOWED, (text, _) -> MemberAddress.parse(text))),
           "[]",
-          "Those who begin the cluster, or some that are in it, and this one. Empty for no shards.");
+          "This node and the nodes with which it bootstraps the cluster, or some nodes of an"
+              + " existing cluster. Empty disables sharding.");
 
   static final Setting<@Nullable String> NAME =
       define(
           "name",
           name(),
           "null",
-          "Which of them this is; null for the one at an address of this machine.");
+          "Name of this node. null selects the node whose address belongs to this machine.");
 
   static final Setting<@Nullable String> LISTEN =
       define(
@@ -53,52 +54,61 @@ final class ShardsSettings {
                   "a host",
                   "an address of this machine, such as 0.0.0.0")),
           "null",
-          "Where it listens; null for its host in the list.");
+          "Host to listen on. null uses this node's host in shards.nodes.");
 
   static final Setting<@Nullable Path> TLS =
       define(
           "tls",
           ValueTypes.protecting(ValueTypes.path()),
           "null",
-          "A directory that \"pinfold cluster certify\" has made. Whoever has a certificate of that authority can read and change all documents.");
+          "Directory for mutual TLS, as created by \"pinfold cluster certify\". Anyone with a"
+              + " certificate from that CA can read and change all documents.");
 
   static final Setting<Boolean> PLAINTEXT =
       define(
           "plaintext",
           ValueTypes.flag(),
           "false",
-          "Whether nodes on several machines may do without TLS. Whoever reaches one can then read and change all documents.");
+          "Allow nodes on different machines to communicate without TLS. Anyone who can reach"
+              + " a node can then read and change all documents.");
 
   static final Setting<@Nullable String> REGION =
-      define("region", name(), "null", "The copies of a shard stay in one region.");
+      define(
+          "region",
+          name(),
+          "null",
+          "Region of this node. All replicas of a shard stay in one region.");
 
   static final Setting<@Nullable String> ZONE =
       define(
           "zone",
           name(),
           "null",
-          "Nodes that may fail together have one zone, and the copies of a shard different ones; null for this node's host.");
+          "Failure zone of this node. The replicas of a shard are placed in different zones."
+              + " null uses this node's host.");
 
   static final Setting<@Nullable Long> CAPACITY =
       define(
           "capacity",
           ValueTypes.optional(ValueTypes.size(256L << 20, 1L << 60)),
           "null",
-          "What its copies may take; null for the size of the file system of the data directory.");
+          "Disk space that shard replicas may use on this node. null uses the size of the"
+              + " data directory's file system.");
 
   static final Setting<Long> COPIES_MAX =
       define(
           "copies-max",
           ValueTypes.number(4, 1_000),
           "64",
-          "How many copies it may have. Each listens at one of so many ports behind that of the node.");
+          "Maximum number of shard replicas on this node. Each needs a port, so this many"
+              + " ports after the node's own port are reserved.");
 
   static final Setting<Long> COPY_MEMORY =
       define(
           "copy-memory",
           ValueTypes.size(8L << 20, 64L << 30),
           "64MiB",
-          "What each copy has for its cache and its tables in memory.");
+          "Memory per shard replica, for its block cache and write buffers.");
 
   static final Setting<List<String>> DATASETS =
       define(
@@ -109,77 +119,86 @@ final class ShardsSettings {
                   "a tier with its dataset",
                   "TIER=DATASET, such as hot=fast/pinfold; the tiers are hot, warm and cold")),
           "[]",
-          "On ZFS: below which dataset each tier has its copies, a dataset for each. New clusters begin with hot. Empty for directories in the data directory.");
+          "Parent ZFS dataset of each storage tier. Each replica gets a child dataset. New"
+              + " clusters start in the hot tier. Empty uses directories in the data"
+              + " directory.");
 
   static final Setting<Duration> ELECTION =
       define(
           "election-timeout",
           ValueTypes.duration(Duration.ofMillis(100), Duration.ofSeconds(3)),
           "1s",
-          "The least silence of a shard's leader after which another is elected.");
+          "Minimum time without contact from a shard's leader before an election starts"
+              + " (failover).");
 
   static final Setting<Long> MOVE_RATE =
       define(
           "move-rate",
           ValueTypes.size(16L << 10, 16L << 30),
           "64MiB",
-          "The most that is sent of one shard in a second, when a copy moves.");
+          "Rate limit for moving one shard replica, in bytes per second.");
 
   static final Setting<Long> COPIES =
       define(
           "copies",
           ValueTypes.number(1, 7),
           "3",
-          "Of each shard. This key and the following count on the node that leads the directory: give all nodes the same.");
+          "Number of replicas per shard. This key and the following ones are read by the node"
+              + " that leads the directory, so set the same values on all nodes.");
 
   static final Setting<@Nullable Long> INITIAL =
       define(
           "initial",
           ValueTypes.optional(ValueTypes.number(1, 10_000)),
           "null",
-          "With how many shards a cluster begins; null for two for each node.");
+          "Initial number of shards. null creates two per node.");
 
   static final Setting<Boolean> BALANCE =
       define(
           "balance",
           ValueTypes.flag(),
           "false",
-          "Whether what \"pinfold cluster plan\" prints is done by itself. Else lost copies are replaced only by \"pinfold cluster apply\".");
+          "Automatically apply the rebalancing plan that \"pinfold cluster plan\" shows."
+              + " Otherwise even lost replicas are replaced only by \"pinfold cluster"
+              + " apply\".");
 
   static final Setting<Long> SPLIT_SIZE =
       define(
           "split-size",
           ValueTypes.size(64L << 10, 1L << 44),
           "32GiB",
-          "From this size a shard is split. Two are merged below a quarter of it, after a day.");
+          "Size at which a shard is split. Two shards that together are below a quarter of"
+              + " this size are merged after a day.");
 
   static final Setting<Long> SPLIT_RATE =
       define(
           "split-rate",
           ValueTypes.number(10, 10_000_000),
           "5000",
-          "Likewise, by requests a second.");
+          "Requests per second at which a shard is split. Shards are merged only if each is"
+              + " below an eighth of this rate.");
 
   static final Setting<Long> MOVES =
       define(
           "moves-per-node",
           ValueTypes.number(1, 64),
           "2",
-          "How many copies may be on their way to one node.");
+          "Maximum number of concurrent replica moves to one node.");
 
   static final Setting<Duration> PAUSE =
       define(
           "pause",
           ValueTypes.duration(Duration.ZERO, Duration.ofDays(30)),
           "10m",
-          "Before a shard that has changed is moved for balance.");
+          "Minimum time after a shard's last change in the shard map before it is moved for"
+              + " rebalancing.");
 
   static final Setting<Duration> LOST_AFTER =
       define(
           "lost-after",
           ValueTypes.duration(Duration.ofSeconds(10), Duration.ofDays(30)),
           "10m",
-          "After so long a silence the copies of a node count as gone.");
+          "How long a node may be unresponsive before its replicas are considered lost.");
 
   static final List<Setting<?>> ALL = List.copyOf(DEFINED);
 }

@@ -2,7 +2,7 @@ package dev.pinfold.node.config;
 
 import java.util.Locale;
 
-/// The systems that a feed can be carried to, with the form of their addresses and names.
+/// The supported sink types, with the valid forms of their addresses and names.
 public enum SinkKind {
   OPENSEARCH(Forms.HTTP, "https://HOST:9200", Forms.INDEX, "pinfold"),
   ELASTICSEARCH(Forms.HTTP, "https://HOST:9200", Forms.INDEX, "pinfold"),
@@ -46,7 +46,7 @@ public enum SinkKind {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /// Whether it can answer the searches of the server.
+  /// Returns whether this sink can serve the server's searches.
   boolean searches() {
     return this == OPENSEARCH || this == ELASTICSEARCH;
   }

@@ -6,7 +6,8 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Sizes as people write them: `256MiB`, `256M` as Java and ZFS have it, `1GB`, `4096`.
+/// Parses and formats sizes such as `256MiB`, `1GB` and `4096`. As in Java and ZFS, `256M` is
+/// binary.
 final class SizeText {
 
   private static final Pattern SIZE = Pattern.compile("(\\d{1,18}) ?([A-Za-z]*)");
@@ -31,7 +32,7 @@ final class SizeText {
 
   private SizeText() {}
 
-  /// How many bytes, or -1 if the text is no size.
+  /// Returns the size in bytes, or -1 if the string is invalid.
   static long parse(String text) {
     Matcher matcher = SIZE.matcher(text);
     if (!matcher.matches()) {
@@ -48,7 +49,7 @@ final class SizeText {
     }
   }
 
-  /// A text that parses to that many bytes.
+  /// Formats a size in a form that [#parse] accepts.
   static String print(long bytes) {
     String[] names = {"TiB", "GiB", "MiB", "KiB"};
     for (int i = 0; i < names.length; i++) {

@@ -2,16 +2,16 @@ package dev.pinfold.node.config;
 
 import java.util.Locale;
 
-/// Where pins are kept.
+/// The type of pin store.
 public enum StoreKind {
   /// In the data directory of this process.
   EMBEDDED,
   /// On ScyllaDB or Cassandra.
   CQL,
-  /// In the data directories of several processes, each of which has all.
+  /// Replicated in full to the data directory of each cluster member.
   REPLICATED;
 
-  /// Its name in configurations and on the wire.
+  /// Returns the name used in the configuration and the API.
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }

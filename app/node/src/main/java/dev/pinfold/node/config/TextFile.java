@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Reads small files in the encodings of Unicode, with or without a byte order mark.
+/// Reads small text files in UTF-8, UTF-16 or UTF-32, with or without a byte order mark.
 final class TextFile {
 
   static final int BYTES_MAX = 1 << 20;
@@ -19,9 +19,8 @@ final class TextFile {
 
   private TextFile() {}
 
-  /// The text without its byte order mark.
-  ///
-  /// @throws UnsuitableValueException if it is too large, or in another encoding
+  /// Returns the file's text without a byte order mark.
+  /// @throws UnsuitableValueException if the file is too large or uses another encoding
   static String read(Path file) throws IOException {
     byte[] bytes;
     try (InputStream in = Files.newInputStream(file)) {
@@ -37,15 +36,15 @@ final class TextFile {
     if (result.isError()) {
       long line = 1 + text.chars().filter(c -> c == '\n').count();
       throw new UnsuitableValueException(
-          file + " is not " + encoding + " in line " + line + "; save it as UTF-8");
+          file + " is not valid " + encoding + " on line " + line + "; save it as UTF-8");
     }
     return !text.isEmpty() && text.charAt(0) == BYTE_ORDER_MARK
         ? text.subSequence(1, text.length()).toString()
         : text.toString();
   }
 
-  /// Tells the encoding by the byte order mark, or by the zeros around a first letter of ASCII, as
-  /// YAML wants it.
+  /// Detects the encoding as YAML specifies: from the byte order mark, or from the zero bytes
+  /// around an ASCII first character.
   private static Charset encoding(byte[] bytes) {
     int first = at(bytes, 0);
     int second = at(bytes, 1);

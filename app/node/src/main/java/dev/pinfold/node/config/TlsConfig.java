@@ -3,13 +3,12 @@ package dev.pinfold.node.config;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// The certificate of a listener.
-///
-/// @param certificateFile PEM, the server's own first
-/// @param keyFile PEM, not encrypted
+/// The TLS certificate of a listener.
+/// @param certificateFile the PEM chain, starting with the server's certificate
+/// @param keyFile the unencrypted PEM private key
 public record TlsConfig(Path certificateFile, Path keyFile) {
 
-  /// Reads both keys; null without TLS.
+  /// Reads both keys. Returns null if TLS is not configured.
   static @Nullable TlsConfig read(
       ConfigReader reader, Setting<@Nullable Path> certificate, Setting<@Nullable Path> key) {
     Path certificateFile = reader.get(certificate);
@@ -20,8 +19,7 @@ public record TlsConfig(Path certificateFile, Path keyFile) {
     if (reader.sound(certificate, key) && (certificateFile != null || keyFile != null)) {
       Setting<?> missing = certificateFile == null ? certificate : key;
       Setting<?> given = certificateFile == null ? key : certificate;
-      reader.wrong(
-          missing, "it is missing beside " + given.path(), "both of them, or none of them");
+      reader.wrong(missing, "must be set together with " + given.path(), "both keys or neither");
     }
     return null;
   }

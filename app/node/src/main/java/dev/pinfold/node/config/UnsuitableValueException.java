@@ -2,7 +2,7 @@ package dev.pinfold.node.config;
 
 import java.io.Serial;
 
-/// Says what is wrong with a value. Never leaves this package.
+/// Reports an invalid configuration value. It never leaves this package.
 final class UnsuitableValueException extends RuntimeException {
 
   @Serial private static final long serialVersionUID = 1L;
@@ -14,7 +14,7 @@ final class UnsuitableValueException extends RuntimeException {
     this.wrong = wrong;
   }
 
-  /// What is wrong, in words.
+  /// Returns the description of the error.
   String wrong() {
     return wrong;
   }

@@ -3,19 +3,18 @@ package dev.pinfold.node.config;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// What a key can hold.
+/// Parses and validates the values of a configuration key.
 interface ValueType<T extends @Nullable Object> {
 
-  /// The value that was meant.
-  ///
-  /// @param base the directory that relative paths begin at
-  /// @throws UnsuitableValueException if the value is not of this type
+  /// Converts a raw value.
+  /// @param base the directory against which relative paths are resolved
+  /// @throws UnsuitableValueException if the value is invalid
   T read(ConfigValue value, Path base);
 
-  /// What can stand there, in words.
+  /// Describes the valid values.
   String allowed();
 
-  /// Whether a text that begins with `[` or `{` is YAML and not just a text.
+  /// Returns whether a string that starts with `[` or `{` is parsed as YAML.
   default boolean structured() {
     return false;
   }

@@ -17,7 +17,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The types that keys have.
+/// Factories for the value types of configuration keys.
 final class ValueTypes {
 
   private static final int TEXT_MAX = 4_096;
@@ -30,7 +30,7 @@ final class ValueTypes {
 
   private ValueTypes() {}
 
-  /// A type of a single text.
+  /// A type parsed from a single string.
   private record Scalar<T>(
       BiFunction<String, Path, @Nullable T> parser, String name, String allowed)
       implements ValueType<T> {
@@ -43,7 +43,10 @@ final class ValueTypes {
           return parsed;
         }
       }
-      throw new UnsuitableValueException(value.shown() + " is not " + name);
+      throw new UnsuitableValueException(
+          value instanceof ConfigValue.Nothing
+              ? "must not be empty"
+              : value.shown() + " is not " + name);
     }
   }
 
@@ -52,24 +55,24 @@ final class ValueTypes {
     return new Scalar<>(parser, name, allowed);
   }
 
-  /// A text of a form.
+  /// A string that matches a pattern.
   static ValueType<String> matching(Pattern pattern, String name, String allowed) {
     return scalar(name, allowed, (text, _) -> pattern.matcher(text).matches() ? text : null);
   }
 
   /// The name of an owner.
   static ValueType<String> owner() {
-    return matching(OWNER, "the name of an owner", "1 to 64 letters, digits, '.', '_', '-' or '@'");
+    return matching(OWNER, "a valid owner name", "1 to 64 letters, digits, '.', '_', '-' or '@'");
   }
 
-  /// The name of a shard in the file of volumes.
+  /// The name of a shard in the volumes file.
   static ValueType<String> shard() {
-    return matching(SHARD, "the name of a shard", "up to 63 of a-z, 0-9, '_' and '-'");
+    return matching(SHARD, "a valid shard name", "up to 63 of a-z, 0-9, '_' and '-'");
   }
 
-  /// The name of a tag of peers, as `tag:region` or `region`.
+  /// The name of a peer tag, such as `tag:region` or `region`.
   static ValueType<String> tag() {
-    return matching(TAG, "the name of a tag", "1 to 255 characters without spaces");
+    return matching(TAG, "a valid name", "1 to 255 characters without spaces");
   }
 
   /// An origin of web pages or browser extensions, in lower case as browsers send it.
@@ -83,10 +86,10 @@ final class ValueTypes {
         });
   }
 
-  /// A name of a host, in lower case.
+  /// A host name, converted to lower case.
   static ValueType<String> hostName() {
     return scalar(
-        "the name of a host",
+        "a host name",
         "such as pins.example.org",
         (text, _) -> HOST_NAME.matcher(text).matches() ? text.toLowerCase(Locale.ROOT) : null);
   }
@@ -94,15 +97,15 @@ final class ValueTypes {
   /// The multiaddr of a peer, with its id.
   static ValueType<String> peerAddress() {
     return problematic(
-        "the multiaddr of a peer",
-        "such as /dns4/ipfs.example.org/tcp/4001/p2p/ and the peer's id",
+        "a peer multiaddr",
+        "such as /dns4/ipfs.example.org/tcp/4001/p2p/PEER_ID",
         text -> {
           Multiaddr address = Multiaddr.parse(text);
           return address.hasPeerId() ? address.toString() : null;
         });
   }
 
-  /// Yes or no.
+  /// A boolean.
   static ValueType<Boolean> flag() {
     return scalar(
         "true or false",
@@ -130,7 +133,7 @@ final class ValueTypes {
         });
   }
 
-  /// A part of a whole.
+  /// A fraction from 0 to 1.
   static ValueType<Double> share() {
     return scalar(
         "a number from 0 to 1",
@@ -144,7 +147,7 @@ final class ValueTypes {
         });
   }
 
-  /// What something else reads, which throws a problem if it cannot.
+  /// A type whose parser throws a [ProblemException] for invalid input.
   static <T> ValueType<T> problematic(
       String name, String allowed, Function<String, @Nullable T> parser) {
     return scalar(
@@ -171,7 +174,7 @@ final class ValueTypes {
         });
   }
 
-  /// A length of time.
+  /// A duration.
   static ValueType<Duration> duration(Duration min, Duration max) {
     String range = DurationText.print(min) + " to " + DurationText.print(max);
     return scalar(
@@ -185,7 +188,7 @@ final class ValueTypes {
         });
   }
 
-  /// Where to listen.
+  /// A listen address.
   static ValueType<ListenAddress> address() {
     return scalar(
         "an address with a port",
@@ -209,10 +212,10 @@ final class ValueTypes {
         });
   }
 
-  /// The address of an HTTP service.
+  /// An HTTP or HTTPS URL.
   static ValueType<URI> httpUri() {
     return scalar(
-        "an address of an HTTP service",
+        "an HTTP URL",
         "http://HOST:PORT, https://HOST:PORT",
         (text, _) -> {
           try {
@@ -226,7 +229,7 @@ final class ValueTypes {
         });
   }
 
-  /// A place in the file system that need not exist.
+  /// A file system path, which need not exist.
   static ValueType<Path> path() {
     return scalar("a path", "a path", ValueTypes::resolve);
   }
@@ -237,7 +240,9 @@ final class ValueTypes {
     } catch (InvalidPathException _) {
       if (text.chars().anyMatch(c -> c > '~')) {
         throw new UnsuitableValueException(
-            '"' + text + "\" has letters that the locale has not; set LC_ALL=C.UTF-8");
+            "\""
+                + text
+                + "\" contains characters that the current locale cannot encode; set LC_ALL=C.UTF-8");
       }
       return null;
     }
@@ -251,22 +256,22 @@ final class ValueTypes {
       public Path read(ConfigValue value, Path base) {
         Path file = path.read(value, base);
         if (!Files.exists(file)) {
-          throw new UnsuitableValueException("there is no file " + file);
+          throw new UnsuitableValueException("file not found: " + file);
         }
         if (!Files.isRegularFile(file) || !Files.isReadable(file)) {
-          throw new UnsuitableValueException(file + " cannot be read, or is no file");
+          throw new UnsuitableValueException(file + " is not a readable file");
         }
         return file;
       }
 
       @Override
       public String allowed() {
-        return "a file that can be read";
+        return "a readable file";
       }
     };
   }
 
-  /// A type, or nothing.
+  /// Makes a type nullable.
   static <T> ValueType<@Nullable T> optional(ValueType<T> type) {
     return new ValueType<>() {
       @Override
@@ -286,15 +291,15 @@ final class ValueTypes {
     };
   }
 
-  /// A type, or `null`, which must be written: an empty value may be a variable that was never set,
-  /// and must not take a protection away.
+  /// Makes a type nullable, but only by an explicit `null`. An empty value may come from an unset
+  /// variable and must not disable a protection.
   static <T> ValueType<@Nullable T> protecting(ValueType<T> type) {
     ValueType<@Nullable T> optional = optional(type);
     return new ValueType<>() {
       @Override
       public @Nullable T read(ConfigValue value, Path base) {
         if (value instanceof ConfigValue.Nothing nothing && !nothing.explicit()) {
-          throw new UnsuitableValueException("there is no value");
+          throw new UnsuitableValueException("must not be empty");
         }
         return optional.read(value, base);
       }
@@ -311,8 +316,7 @@ final class ValueTypes {
     };
   }
 
-  /// A list. A text alone is one too, its items separated by commas, so that it fits into an
-  /// environment variable.
+  /// A list. A comma-separated string is also accepted, for use in environment variables.
   static <T> ValueType<List<T>> list(ValueType<T> item) {
     return new ValueType<>() {
       @Override

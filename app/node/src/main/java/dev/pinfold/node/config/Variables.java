@@ -11,16 +11,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Tells which environment variables set a key, and which were meant to and miss it.
-///
-/// Others may have variables that begin with `PINFOLD_`, too. One that belongs to a group of keys,
-/// as `PINFOLD_CLUSTER_USERS` does, is taken for a mistake, except in the forms that Kubernetes
-/// gives to the services of a namespace.
+/// Finds the environment variables that set a key, and detects misspelled ones.
+/// Other programs may also define variables that start with `PINFOLD_`. An unknown variable within
+/// a configuration section, such as `PINFOLD_CLUSTER_USERS`, is an error unless it has the form of
+/// a Kubernetes service variable.
 final class Variables {
 
   private static final int EDITS_MAX = 2;
 
-  /// Variables of the commands that are clients, which a server may have around it.
+  /// Variables of the client commands, which may also be set in a server's environment.
   private static final Set<String> CLIENT =
       Set.of(
           "PINFOLD_HOST",
@@ -72,8 +71,8 @@ final class Variables {
     return KUBERNETES.matcher(name).matches() || (name.endsWith("_PORT") && value.contains("://"));
   }
 
-  /// The variable that was probably meant: one of an API whose name was left out, else one that is
-  /// written almost so.
+  /// Suggests the intended variable: one with a missing API name inserted, or else one with a
+  /// similar spelling.
   private static @Nullable String closest(String plain) {
     for (EndpointSettings endpoint : Settings.ENDPOINTS) {
       String whole = plain.replaceFirst("_", "_" + endpoint.api().toUpperCase(Locale.ROOT) + "_");

@@ -3,10 +3,9 @@ package dev.pinfold.node.config;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// What the data directory lies on.
-///
-/// @param file of volumes; null if it is a plain directory, of which nothing of ZFS is asked
-/// @param shard of the file; null for the only one
+/// The configuration of the data directory's ZFS volume.
+/// @param file the volumes file; null for a plain directory, in which case ZFS is not used
+/// @param shard this server's shard in the file; null if the file has only one
 public record VolumesConfig(@Nullable Path file, @Nullable String shard) {
 
   static VolumesConfig read(ConfigReader reader) {
@@ -15,10 +14,7 @@ public record VolumesConfig(@Nullable Path file, @Nullable String shard) {
     if (config.file() == null
         && config.shard() != null
         && reader.sound(Settings.VOLUMES_FILE, Settings.VOLUMES_SHARD)) {
-      reader.wrong(
-          Settings.VOLUMES_SHARD,
-          "there is no file of volumes that it could be in",
-          "volumes.file");
+      reader.wrong(Settings.VOLUMES_SHARD, "requires a volumes file", "volumes.file");
     }
     return config;
   }

@@ -13,9 +13,8 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Reads YAML, and so JSON, into values that know their lines.
-///
-/// No aliases: a configuration that needs them is too large.
+/// Parses YAML, including JSON, into values with line numbers.
+/// Aliases are not supported.
 final class YamlText {
 
   private static final int DEPTH_MAX = 16;
@@ -30,7 +29,7 @@ final class YamlText {
     this.parser = parser;
   }
 
-  /// Why a text cannot be read.
+  /// A YAML syntax error.
   static final class SyntaxException extends Exception {
 
     private static final long serialVersionUID = 1L;
@@ -42,15 +41,15 @@ final class YamlText {
       this.line = line;
     }
 
-    /// Where, from 1; 0 if that is not known.
+    /// Returns the 1-based line, or 0 if it is unknown.
     int line() {
       return line;
     }
   }
 
-  /// The value that the text holds.
+  /// Parses one YAML document.
   static ConfigValue parse(String text) throws SyntaxException {
-    // JSON may be indented with tabs, which the parser of YAML does not take.
+    // JSON may be indented with tabs, which the YAML parser rejects.
     boolean json = text.stripLeading().startsWith("{");
     String plain = json ? INDENT.matcher(text).replaceAll("") : text;
     try (YAMLParser parser = YAML.createParser(plain)) {
@@ -59,7 +58,7 @@ final class YamlText {
       ConfigValue value =
           first == null ? new ConfigValue.Nothing(false, 0) : yaml.value(first, 0, yaml.line());
       if (parser.nextToken() != null) {
-        throw new SyntaxException("there is a second document", yaml.line());
+        throw new SyntaxException("multiple YAML documents are not supported", yaml.line());
       }
       return value;
     } catch (JsonProcessingException e) {
@@ -69,8 +68,8 @@ final class YamlText {
     }
   }
 
-  /// The reason and its line. Lines that begin with a space repeat the text, which may hold
-  /// secrets.
+  /// Extracts the reason and line number. Indented lines quote the input, which may contain
+  /// secrets, so they are dropped.
   private static SyntaxException syntax(JsonProcessingException e) {
     int line = e.getLocation() == null ? 0 : Math.max(0, e.getLocation().getLineNr());
     List<String> reasons = new ArrayList<>();
@@ -92,15 +91,15 @@ final class YamlText {
   private ConfigValue value(JsonToken token, int depth, int line)
       throws IOException, SyntaxException {
     if (depth > DEPTH_MAX) {
-      throw new SyntaxException("it is nested too deeply", line());
+      throw new SyntaxException("values are nested too deeply", line());
     }
     if (parser.isCurrentAlias()) {
-      throw new SyntaxException("aliases are not read", line());
+      throw new SyntaxException("YAML aliases are not supported", line());
     }
     String tag = parser.getTypeId();
     if (tag != null
         && (!tag.startsWith(STANDARD_TAG) || token == JsonToken.VALUE_EMBEDDED_OBJECT)) {
-      throw new SyntaxException("the tag " + tag + " is not read", line());
+      throw new SyntaxException("the YAML tag " + tag + " is not supported", line());
     }
     return switch (token) {
       case START_OBJECT -> members(depth, line);
@@ -126,7 +125,7 @@ final class YamlText {
       ConfigValue first = members.put(name, value(next(), depth + 1, nameLine));
       if (first != null) {
         throw new SyntaxException(
-            "\"" + name + "\" is written twice, first in line " + first.line(), nameLine);
+            "duplicate key \"" + name + "\", first set on line " + first.line(), nameLine);
       }
     }
     return new ConfigValue.Members(members, line);
@@ -135,7 +134,7 @@ final class YamlText {
   private JsonToken next() throws IOException, SyntaxException {
     JsonToken token = parser.nextToken();
     if (token == null) {
-      throw new SyntaxException("it ends too early", line());
+      throw new SyntaxException("unexpected end of input", line());
     }
     return token;
   }

@@ -1,8 +1,6 @@
-/// What the operator chose: one YAML file, the environment, and the command line, checked as a
-/// whole.
-///
-/// This package does not open what the configuration names, beyond reading the small files that
-/// belong to it: credentials and tokens.
+/// Reads and validates the configuration from a YAML file, the environment and the command line.
+/// This package opens none of the configured resources, except small files with credentials and
+/// tokens.
 @NullMarked
 package dev.pinfold.node.config;
 

@@ -19,24 +19,27 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Serves a database of documents beside the pins, and the pins for reading. The operator's token
-/// is the password of `root`; all other tokens come as the password of PLAIN.
+/// Serves a document database and a read-only view of the pins over the MongoDB wire protocol. The
+/// admin token is the password of `root`. Other tokens authenticate as PLAIN passwords.
 public final class DocumentsListener implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DocumentsListener.class);
 
   private final Database database;
   private final MongoServer server;
 
-  /// @param shards that have the documents; null if they are in the data directory
+  /// @param shards the shard node that stores the documents; null to use the data directory
   public DocumentsListener(NodeConfig config, Services services, @Nullable ShardsPort shards) {
     Path directory = config.data().resolve("documents");
     if (shards != null && Database.isIn(directory)) {
       LOG.warn(
-          "the documents in {} are not served: `pinfold cluster load` puts them into the shards",
+          "the documents in {} are not served; run `pinfold cluster load` to load them into"
+              + " the shards",
           directory);
     } else if (shards == null && (config.backup() != null || config.store() == StoreKind.CQL)) {
       LOG.warn(
-          "the documents are in {} alone: neither the backup nor a keyspace has them", directory);
+          "documents are stored only in {}; they are not included in the backup or the CQL"
+              + " keyspace",
+          directory);
     }
     MongoServer.Options options =
         new MongoServer.Options(
@@ -67,7 +70,7 @@ public final class DocumentsListener implements AutoCloseable {
     return config.admin().token() == null ? null : config.admin().token().text();
   }
 
-  /// A token is for pins, unless it is an administrator's.
+  /// Maps a token to an account. Only administrator tokens may access more than the pins.
   static @Nullable Account account(@Nullable Token token) {
     if (token == null || Right.ofToken(token.right(), token.owner() != null) == Right.NONE) {
       return null;
@@ -83,16 +86,16 @@ public final class DocumentsListener implements AutoCloseable {
     return server.uri();
   }
 
-  /// Takes the certificate and the operator's token of a configuration that was read again.
+  /// Applies the certificate and admin token of a reloaded configuration.
   public void take(NodeConfig changed) {
     Optional.ofNullable(password(changed)).ifPresent(server::setPassword);
     Optional.ofNullable(tls(changed)).ifPresent(server::renew);
   }
 
-  /// Why its database cannot write before a new start; null if it can.
+  /// Returns why the database cannot write until a restart, or null if it can write.
   public @Nullable String failure() {
     Problem failure = database.failure();
-    return failure == null ? null : "start the server again: " + failure.message();
+    return failure == null ? null : "restart the server: " + failure.message();
   }
 
   @Override

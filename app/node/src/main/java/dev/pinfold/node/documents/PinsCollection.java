@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.Nullable;
 
-/// The requests of the pin store as the collection `pinfold.pins`. The store narrows them by `_id`,
-/// `cid` and `owner`; without these all pins are walked.
+/// Exposes pin requests as the collection `pinfold.pins`. Filters on `_id`, `cid` and `owner` are
+/// pushed down to the store. Other queries scan all pins.
 record PinsCollection(Services services) implements Foreign {
   static final Namespace NAME = new Namespace("pinfold", "pins");
 
@@ -81,7 +81,7 @@ record PinsCollection(Services services) implements Foreign {
   private BsonDocument document(PinRequest request) {
     PinSpec spec = request.spec();
     BsonDocument metadata = new BsonDocument();
-    // A name of BSON ends at U+0000.
+    // A BSON field name cannot contain U+0000.
     spec.metadata()
         .forEach((key, value) -> metadata.put(key.replace('\0', '\uFFFD'), Values.of(value)));
     return Values.document(

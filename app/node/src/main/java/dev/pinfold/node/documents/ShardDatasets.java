@@ -20,10 +20,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Gives each copy of a shard a dataset of ZFS, below that which its tier names. A tier that this
-/// node has no dataset for lies below that of `hot`.
-///
-/// @param roots by tier
+/// Creates a ZFS dataset for each shard replica under its tier's parent dataset. A tier without a
+/// parent on this node uses that of `hot`.
+/// @param roots the parent dataset of each tier
 public record ShardDatasets(Zfs zfs, Map<Tier, DatasetName> roots) implements Volumes {
   private static final List<String> MOUNT = List.of("mountpoint", "mounted");
 
@@ -44,7 +43,9 @@ public record ShardDatasets(Zfs zfs, Map<Tier, DatasetName> roots) implements Vo
                     Problem.of(
                         Problem.Kind.INVALID,
                         "volume_missing",
-                        "there is no dataset " + root + ": make it, or change shards.datasets"));
+                        "dataset "
+                            + root
+                            + " does not exist: create it, or change shards.datasets"));
               }
               return tree.values().stream()
                   .filter(dataset -> dataset.name().equals(root.child(name(dataset))));
@@ -64,13 +65,14 @@ public record ShardDatasets(Zfs zfs, Map<Tier, DatasetName> roots) implements Vo
   public Path open(String name, String word) {
     Dataset dataset =
         find(name).orElseGet(() -> create(name, Tier.valueOf(word.toUpperCase(Locale.ROOT))));
-    // What is written below a mountpoint that nothing is mounted at is on another disk.
+    // Writing to an unmounted mount point would put the data on the wrong disk.
     if (!dataset.property("mounted").value().equals("yes")) {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.UNAVAILABLE,
               "volume_not_mounted",
-              "the dataset is not mounted; load its key if it has one, then: zfs mount "
+              "the dataset is not mounted; load its key if it is encrypted, then run: zfs"
+                  + " mount "
                   + dataset.name()));
     }
     return Path.of(dataset.property("mountpoint").value());
@@ -92,7 +94,7 @@ public record ShardDatasets(Zfs zfs, Map<Tier, DatasetName> roots) implements Vo
     return copies().map(ShardDatasets::name).toList();
   }
 
-  /// One with snapshots stays, and fails: they are somebody's.
+  /// Destroys a replica's dataset. Fails if it has snapshots, which someone may still need.
   @Override
   public void delete(String name) {
     find(name)

@@ -20,9 +20,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A node of shards as Pinfold's own API knows it.
+/// Adapts a [ShardNode] to the admin API's [Shards] interface.
 public record ShardsPort(ShardNode node) implements Shards {
-  /// Starts the node of a configuration.
+  /// Starts the configured shard node.
   public static ShardsPort start(ShardsConfig config, Path data) {
     Path directory = data.resolve("shards");
     try { // A server on CQL may have no data directory yet.

@@ -1,4 +1,4 @@
-/// The server's listener for MongoDB's drivers.
+/// The server's MongoDB listener and its shard node.
 @NullMarked
 package dev.pinfold.node.documents;
 

@@ -33,17 +33,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The feeds of a server that writes, and its own search index. That one begins when it is first
-/// of use, so a server whose users never search does not pay for it.
-///
-/// Safe for use by many threads.
+/// Runs the change feeds and the embedded search index of a writable node. By default the index is
+/// built on first use, so it costs nothing if nobody searches.
+/// Thread-safe.
 public final class FeedWork implements Feeds, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FeedWork.class);
 
-  /// Fewer requests are walked in milliseconds.
+  /// Below this number of requests, a scan takes only milliseconds.
   private static final long INDEXED_FROM = 10_000;
 
-  /// An index of more pins takes so much disk that the operator is to ask for it.
+  /// A larger index needs so much disk space that the operator must enable it explicitly.
   private static final long UNASKED_MAX = 100_000_000;
 
   private final FeedsConfig config;
@@ -64,7 +63,7 @@ public final class FeedWork implements Feeds, AutoCloseable {
     this.pins = new PinSource(() -> serving.now().pins(), services.owners()::nameOf);
   }
 
-  /// Starts them; waits for no sink.
+  /// Starts the feeds without waiting for their sinks.
   public void start() {
     if (config.index() == FeedsConfig.Index.NEVER) {
       deleteIndex();
@@ -80,7 +79,7 @@ public final class FeedWork implements Feeds, AutoCloseable {
         start(feed);
       } else {
         LOG.warn(
-            "the feed {} is of documents: `pinfold db feed` carries it, not the server",
+            "skipping feed {}: the server does not run document feeds; use `pinfold db feed`",
             feed.name());
       }
     }
@@ -113,7 +112,7 @@ public final class FeedWork implements Feeds, AutoCloseable {
     try {
       Disk.deleteTree(indexDirectory());
     } catch (IOException e) {
-      LOG.warn("the search index cannot be deleted: {}", e.toString());
+      LOG.warn("cannot delete the search index: {}", e.toString());
     }
   }
 
@@ -145,7 +144,7 @@ public final class FeedWork implements Feeds, AutoCloseable {
     return search;
   }
 
-  /// Ends them side by side, as each may wait for its sink.
+  /// Stops the feeds in parallel, because each may wait for its sink.
   @Override
   public synchronized void close() {
     closed = true;

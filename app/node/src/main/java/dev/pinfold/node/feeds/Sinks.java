@@ -20,13 +20,12 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Objects;
 
-/// Makes the sink that a configuration names.
+/// Creates the sink of a configured feed.
 public final class Sinks {
   private Sinks() {}
 
-  /// Asks the system nothing yet.
-  ///
-  /// @param scratch a directory that is the feed's alone
+  /// Creates a sink without connecting to it.
+  /// @param scratch a directory dedicated to the feed
   public static Sink of(FeedConfig config, Path scratch, Clock clock) {
     Row.Kind kind = config.collection() == null ? Row.Kind.PINS : Row.Kind.DOCUMENTS;
     String name = config.there();
@@ -55,7 +54,7 @@ public final class Sinks {
         config.authorities());
   }
 
-  /// The files of a feed to Parquet; their target is to be closed.
+  /// Opens the files of a Parquet feed. The caller must close their target.
   public static ParquetFiles files(FeedConfig config) {
     return new ParquetFiles(
         config.bucket() == null

@@ -1,4 +1,4 @@
-/// Makes the feeds that a configuration names, and runs those of a server.
+/// Creates the configured change feeds and runs them in a server.
 @NullMarked
 package dev.pinfold.node.feeds;
 

@@ -17,14 +17,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Appends lines to a file in the background, so that no caller waits for the disk.
-///
-/// A full file is renamed to `FILE.1`, that one to `FILE.2`, and so on; the last is deleted. The
-/// file is opened for each batch, so another program may rename it, too. The first failure is
-/// logged. Lines that cannot be written, or come faster than the disk takes them, are lost; a line
-/// in the file says how many.
-///
-/// Safe for use by many threads.
+/// Appends lines to a file on a background thread, so that callers never wait for the disk.
+/// A full file is rotated to `FILE.1`, `FILE.2` and so on, and the oldest is deleted. The file is
+/// reopened for each batch, so external log rotation also works. The first write failure is logged.
+/// Lines that cannot be written, or that arrive too fast, are dropped, and a line in the file
+/// records how many.
+/// Thread-safe.
 public final class LineFile implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(LineFile.class);
@@ -34,7 +32,7 @@ public final class LineFile implements AutoCloseable {
   private static final int WAITING_MAX = 4_096;
   private static final long PATIENCE_SECONDS = 5;
 
-  /// Ends the thread. No line holds a line break.
+  /// The sentinel that stops the thread. Real lines never contain a line break.
   private static final String END = "\n";
 
   private final Path file;
@@ -43,7 +41,7 @@ public final class LineFile implements AutoCloseable {
   private final AtomicLong lost = new AtomicLong();
   private final Thread thread;
 
-  /// Only the thread uses it.
+  /// Accessed by the writer thread only.
   private boolean failing;
 
   private LineFile(Path file, long bytesMax) {
@@ -53,12 +51,12 @@ public final class LineFile implements AutoCloseable {
         Thread.ofPlatform().name("lines of " + file.getFileName()).daemon().unstarted(this::run);
   }
 
-  /// Makes the file and its directory, or logs why they cannot be made.
+  /// Creates the file and its directory. A failure is logged.
   public static LineFile open(Path file) {
     return open(file, BYTES_MAX);
   }
 
-  /// @param bytesMax how long the file grows, give or take a batch
+  /// @param bytesMax the rotation size, which one batch may exceed
   static LineFile open(Path file, long bytesMax) {
     LineFile lines = new LineFile(file, bytesMax);
     lines.append(List.of());
@@ -66,7 +64,7 @@ public final class LineFile implements AutoCloseable {
     return lines;
   }
 
-  /// Takes a line without its line break.
+  /// Queues a line, which must not contain a line break.
   public void write(String line) {
     if (!waiting.offer(line)) {
       lost.incrementAndGet();
@@ -108,7 +106,7 @@ public final class LineFile implements AutoCloseable {
         LOG.atWarn()
             .addKeyValue("file", file)
             .addKeyValue("reason", e)
-            .log("lines cannot be written to a file, and are lost until they can");
+            .log("cannot write to the log file; dropping lines until it is writable");
       }
     }
   }
@@ -128,7 +126,7 @@ public final class LineFile implements AutoCloseable {
           channel.write(left);
         }
       } catch (IOException e) {
-        // No half of a line stays.
+        // Remove any partially written line.
         channel.truncate(before);
         throw e;
       }
@@ -148,7 +146,7 @@ public final class LineFile implements AutoCloseable {
     return file.resolveSibling(file.getFileName() + "." + number);
   }
 
-  /// Writes what is left, for some seconds at most.
+  /// Flushes the queued lines, waiting a few seconds at most.
   @Override
   public void close() {
     try {

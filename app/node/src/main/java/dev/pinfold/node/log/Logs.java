@@ -12,33 +12,33 @@ import dev.pinfold.node.config.LogFormat;
 import dev.pinfold.node.config.LogLevel;
 import org.slf4j.LoggerFactory;
 
-/// Sets the log up.
+/// Configures Logback.
 public final class Logs {
 
-  /// Line ends in a message would let whoever chose a part of it forge lines.
+  /// Line breaks in messages are replaced to prevent log injection.
   private static final String PATTERN =
       "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0}: %replace(%msg){'[\\r\\n]+', ' '}"
           + "%replace( %kvp){'^ $', ''}%n%ex";
 
-  /// Libraries that tell at INFO what only their developers ask for.
+  /// Libraries whose INFO messages are useful only to their developers.
   private static final String[] TALKATIVE = {"org.eclipse.jetty", "io.prometheus"};
 
-  /// The driver of ScyllaDB and Cassandra, and what it brings.
+  /// The CQL driver and its dependencies.
   private static final String[] DRIVER = {"com.datastax", "io.netty"};
 
-  /// Says an error, with a stack, for each session of the driver that is closed.
+  /// This logger reports a harmless error with a stack trace whenever a driver session closes.
   private static final String CLOSING = "io.netty.util.concurrent.DefaultPromise.rejectedExecution";
 
   private Logs() {}
 
-  /// From now on the log is like this.
+  /// Applies a logging configuration.
   public static void apply(LogConfig config) {
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
       apply(context, config);
     }
   }
 
-  /// From now on the driver of ScyllaDB and Cassandra says that much, but not more than the rest.
+  /// Sets the CQL driver's log level, which is never more verbose than the root level.
   public static void driver(LogLevel wanted) {
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
       Level root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).getLevel();
@@ -62,7 +62,7 @@ public final class Logs {
     Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     root.setLevel(level);
     root.addAppender(appender);
-    // Ratis tells of each call that fails, with a stack. The member says once what that means.
+    // Ratis logs a stack trace for every failed call. The member logs one summary instead.
     context
         .getLogger("org.apache.ratis")
         .setLevel(level.isGreaterOrEqual(Level.INFO) ? Level.OFF : Level.INFO);

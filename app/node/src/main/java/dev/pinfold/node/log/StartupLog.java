@@ -8,8 +8,8 @@ import dev.pinfold.node.config.LogConfig;
 import dev.pinfold.node.config.LogFormat;
 import dev.pinfold.node.config.LogLevel;
 
-/// The log before the configuration was read. Without it, the library would write all there is to
-/// standard output, which belongs to the command.
+/// Configures logging until the configuration has been read. Logback's default would write
+/// everything to standard output, which is reserved for command output.
 @ConfiguratorRank(ConfiguratorRank.CUSTOM_TOP_PRIORITY)
 public final class StartupLog extends ContextAwareBase implements Configurator {
 

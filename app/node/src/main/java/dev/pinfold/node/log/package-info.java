@@ -1,5 +1,5 @@
-/// The log: standard error, for all that is said through SLF4J or the platform's own loggers, and
-/// files of lines for what is too much for it.
+/// Logging: SLF4J and platform loggers write to standard error, and high-volume logs such as the
+/// access log write to rotated files.
 @NullMarked
 package dev.pinfold.node.log;
 

@@ -16,15 +16,13 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The dataset that a server's data directory lies on.
-///
-/// @param spec what the operator wants of all datasets
-/// @param shard the one of this server
-/// @param place where its database is
+/// The ZFS dataset that contains a server's data directory.
+/// @param spec the desired state of all datasets
+/// @param shard this server's shard
+/// @param place the location of its database
 public record Volume(VolumesSpec spec, ShardSpec shard, ShardVolume place, Zfs zfs) {
 
-  /// That of a configuration; null if its data lies in a plain directory.
-  ///
+  /// Returns the configured volume, or null if the data directory is a plain directory.
   /// @throws ProblemException `invalid_volumes`, `no_such_shard`, `shard_needed`
   public static @Nullable Volume of(NodeConfig config) {
     Path file = config.volumes().file();
@@ -49,16 +47,15 @@ public record Volume(VolumesSpec spec, ShardSpec shard, ShardVolume place, Zfs z
           Problem.of(
               Problem.Kind.INVALID,
               "shard_needed",
-              "the file of volumes has several shards; set volumes.shard to one of "
+              "the volumes file has several shards; set volumes.shard to one of "
                   + String.join(", ", spec.shards().keySet())));
     }
     return spec.shards().values().iterator().next();
   }
 
-  /// Makes sure that a directory is where the dataset is mounted: what is written below a
-  /// mountpoint that nothing is mounted at is on another disk, and out of sight once something is.
-  ///
-  /// @throws ProblemException `volume_missing`, `volume_not_mounted`, `volume_elsewhere`, or of a
+  /// Checks that the dataset is mounted at the given directory. Otherwise data would be written to
+  /// another disk and hidden by a later mount.
+  /// @throws ProblemException `volume_missing`, `volume_not_mounted`, `volume_elsewhere`, or a
   ///     [dev.pinfold.volumes.tool.FailureType]
   public void verifyMounted(Path data) {
     Path mountpoint = mountpoint();
@@ -66,27 +63,28 @@ public record Volume(VolumesSpec spec, ShardSpec shard, ShardVolume place, Zfs z
       Problem problem =
           failure(
               "volume_elsewhere",
-              "the data directory is not where the dataset is mounted; set data to " + mountpoint);
+              "the data directory is not the dataset's mount point; set data to " + mountpoint);
       throw new ProblemException(problem.with("data", data.toString()));
     }
   }
 
-  /// Where the dataset is mounted.
-  ///
-  /// @throws ProblemException `volume_missing`, `volume_not_mounted`, or of a
+  /// Returns the dataset's mount point.
+  /// @throws ProblemException `volume_missing`, `volume_not_mounted`, or a
   ///     [dev.pinfold.volumes.tool.FailureType]
   public Path mountpoint() {
     Dataset dataset = zfs.dataset(place.dataset(), List.of("mountpoint", "mounted"));
     if (dataset == null) {
       throw new ProblemException(
-          failure("volume_missing", "there is no such dataset; pinfold zfs apply makes it"));
+          failure(
+              "volume_missing", "the dataset does not exist; create it with `pinfold zfs apply`"));
     }
     String mountpoint = dataset.property("mountpoint").value();
     if (!dataset.property("mounted").value().equals("yes") || !mountpoint.startsWith("/")) {
       throw new ProblemException(
           failure(
               "volume_not_mounted",
-              "the dataset is not mounted; load its key if it has one, then: zfs mount "
+              "the dataset is not mounted; load its key if it is encrypted, then run: zfs"
+                  + " mount "
                   + place.dataset()));
     }
     return Path.of(mountpoint);
@@ -96,7 +94,7 @@ public record Volume(VolumesSpec spec, ShardSpec shard, ShardVolume place, Zfs z
     try {
       return path.toRealPath();
     } catch (IOException _) {
-      // It is not there, so it is no other path's real one.
+      // A missing path cannot be the target of a symbolic link that resolves.
       return path.toAbsolutePath().normalize();
     }
   }

@@ -23,11 +23,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// All that a server does for the dataset that its data lies on: its key is loaded before the
-/// database is opened and unloaded after it was closed; between, checkpoints are made and replicas
-/// kept up to date, and pools and datasets are watched.
-///
-/// Safe for use by many threads, once it is started.
+/// Manages the server's ZFS dataset. It loads the encryption key before the database opens and
+/// unloads it after the database closes. In between it runs checkpoints, ZFS replication and volume
+/// monitoring.
+/// Thread-safe once started.
 public final class VolumeWork implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(VolumeWork.class);
@@ -35,9 +34,9 @@ public final class VolumeWork implements AutoCloseable {
   private final Volume volume;
   private final Path data;
   private final boolean loadedKey;
-  private @Nullable Checkpointing checkpointing;
+  private @Nullable CheckpointScheduler checkpointing;
   private @Nullable Replicator replicator;
-  private volatile @Nullable Watching watching;
+  private volatile @Nullable VolumeMonitor watching;
 
   private VolumeWork(Volume volume, Path data, boolean loadedKey) {
     this.volume = volume;
@@ -45,11 +44,10 @@ public final class VolumeWork implements AutoCloseable {
     this.loadedKey = loadedKey;
   }
 
-  /// Makes a dataset ready to be written to.
-  ///
+  /// Prepares a dataset for writing.
   /// @param data the server's data directory
-  /// @throws ProblemException `dataset_fenced` if a replica took its place, `volume_missing` and
-  ///     its like, or what is wrong with the key
+  /// @throws ProblemException `dataset_fenced` if a replica was promoted, or if the dataset is
+  ///     missing or unmounted, or its key is unusable
   public static VolumeWork prepare(Volume volume, Path data) {
     DatasetName dataset = volume.place().dataset();
     Promotion.verifyWritable(new Side(volume.zfs(), dataset));
@@ -69,28 +67,27 @@ public final class VolumeWork implements AutoCloseable {
       return false;
     }
     keys.load(dataset, volume.shard().key());
-    LOG.atInfo().addKeyValue("dataset", dataset).log("the key is loaded");
+    LOG.atInfo().addKeyValue("dataset", dataset).log("encryption key loaded");
     volume.zfs().tool().run(ZfsCommand.zfs(dataset, "mount", dataset));
     return true;
   }
 
-  /// Begins with checkpoints and replicas, and with watching.
-  ///
-  /// @param database that lies on the dataset; null while no store uses it
+  /// Starts checkpoints, replication and monitoring.
+  /// @param database supplies the database on the dataset, or null while no store uses it
   public void start(Supplier<@Nullable Database> database, CheckpointMetrics metrics, Clock clock) {
-    Checkpointing checkpoints = new Checkpointing(volume, database, metrics, clock);
+    CheckpointScheduler checkpoints = new CheckpointScheduler(volume, database, metrics, clock);
     checkpointing = checkpoints;
     checkpoints.start();
     Database open = database.get();
     if (open != null && !volume.spec().replicas().isEmpty()) {
       replicate(open, clock);
     }
-    watching = Watching.start(volume, data, replicator, checkpoints, clock);
+    watching = VolumeMonitor.start(volume, data, replicator, checkpoints, clock);
   }
 
   private void replicate(Database open, Clock clock) {
     String shard = volume.shard().name();
-    // Other shards of the file have servers of their own.
+    // The other shards in the file are replicated by their own servers.
     Replicator started =
         new Replicator(
             volume.spec().only(volume.shard()),
@@ -101,31 +98,31 @@ public final class VolumeWork implements AutoCloseable {
     started.start();
   }
 
-  /// Makes checkpoints.
-  public @Nullable Checkpointing checkpointing() {
+  /// Returns the checkpoint scheduler.
+  public @Nullable CheckpointScheduler checkpointing() {
     return checkpointing;
   }
 
-  /// How replicas do; none if there are none.
+  /// Returns the status of each ZFS replica.
   public List<ReplicaStatus> replicas() {
     Replicator running = replicator;
     return running == null ? List.of() : running.statuses();
   }
 
-  /// What the last round of watching found; null before the first, or if this server does not
-  /// watch.
+  /// Returns the last monitoring result. Null before the first one, or if this server does not
+  /// monitor.
   public Watcher.@Nullable Found watched() {
-    Watching running = watching;
+    VolumeMonitor running = watching;
     return running == null ? null : running.last();
   }
 
-  /// Ends watching, checkpoints and replication; what is being made is finished, what is being sent
-  /// is resumed by the next start. The database is still open.
+  /// Stops monitoring, checkpoints and replication. A running checkpoint completes, and a running
+  /// send resumes after the next startup. The database must still be open.
   @Override
   public void close() {
-    Watching running = watching;
+    VolumeMonitor running = watching;
     if (running != null) {
-      // First: it would tell of what the rest leaves, and heal it.
+      // Stop monitoring first, or it would report and repair the effects of the shutdown.
       running.close();
     }
     if (replicator != null) {
@@ -136,7 +133,7 @@ public final class VolumeWork implements AutoCloseable {
     }
   }
 
-  /// Unloads the key, if this loaded it. The database is closed.
+  /// Unloads the key if this instance loaded it. The database must be closed.
   public void release() {
     if (!loadedKey) {
       return;
@@ -145,13 +142,13 @@ public final class VolumeWork implements AutoCloseable {
     try {
       volume.zfs().tool().run(ZfsCommand.zfs(dataset, "unmount", dataset));
       new Keys(volume.zfs()).unload(dataset);
-      LOG.atInfo().addKeyValue("dataset", dataset).log("the key is unloaded");
+      LOG.atInfo().addKeyValue("dataset", dataset).log("encryption key unloaded");
     } catch (ProblemException e) {
-      // Somebody looks into the dataset. The server ends all the same.
+      // Another process is using the dataset. This must not prevent shutdown.
       LOG.atWarn()
           .setCause(e)
           .addKeyValue("dataset", dataset)
-          .log("the key stays loaded; unload it by hand: pinfold zfs key unload");
+          .log("cannot unload the encryption key; run `pinfold zfs key unload`");
     }
   }
 }

@@ -9,7 +9,7 @@ import dev.pinfold.volumes.watch.alert.Alert;
 import dev.pinfold.volumes.watch.measure.Measurement;
 import java.util.function.BiConsumer;
 
-/// The volumes as Pinfold's own API knows them.
+/// Adapts [VolumeWork] to the admin API's [Volumes] interface.
 public record VolumesPort(VolumeWork work) implements Volumes {
 
   @Override

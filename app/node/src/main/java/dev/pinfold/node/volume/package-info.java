@@ -1,5 +1,4 @@
-/// The dataset that a server's data lies on, the checkpoints that it makes of itself, and how it
-/// watches.
+/// ZFS support in the server: its dataset, scheduled checkpoints, replication and monitoring.
 @NullMarked
 package dev.pinfold.node.volume;
 

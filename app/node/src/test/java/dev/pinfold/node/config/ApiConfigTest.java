@@ -22,8 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ApiConfigTest {
 
-  private static final String ONE_OF_ITS_OWN =
-      "; allowed: an address of its own (pinfold.yaml, line 1)";
+  private static final String ONE_OF_ITS_OWN = "; allowed: a different port (pinfold.yaml, line 1)";
 
   @TempDir Path directory;
 
@@ -164,8 +163,7 @@ class ApiConfigTest {
         parse("cluster: {credentials-file: " + users + "}").cluster().credentials());
     assertEquals(
         List.of(
-            "cluster.credentials-file: there are cluster.credentials, too; allowed: one of them,"
-                + " or none of them (pinfold.yaml, line 1)"),
+            "cluster.credentials-file: conflicts with cluster.credentials; allowed: at most one of the two keys (pinfold.yaml, line 1)"),
         mistakes("cluster: {credentials-file: " + users + ", credentials: {bob: y}}"));
   }
 
@@ -173,30 +171,29 @@ class ApiConfigTest {
   void namesMistakesOfCredentials() throws IOException {
     String allowed = "; allowed: null, or {USER: PASSWORD, ...} (pinfold.yaml, line 1)";
     assertMistake(
-        "cluster.credentials: there is no user, so nobody could ask for anything" + allowed,
+        "cluster.credentials: no users are listed, so every request would be rejected" + allowed,
         "cluster: {credentials: {}}");
     assertMistake(
         "cluster.credentials: the user \"ada\" has no password" + allowed,
         "cluster: {credentials: {ada: }}");
     assertMistake(
-        "cluster.credentials: \"a b\" is not the name of an owner" + allowed,
+        "cluster.credentials: \"a b\" is not a valid owner name" + allowed,
         "cluster: {credentials: {a b: secret}}");
     assertMistake(
-        "cluster.credentials: there are no users with passwords" + allowed,
+        "cluster.credentials: expected a map of users to passwords" + allowed,
         "cluster: {credentials: secret}");
     Path broken = file("broken", "[");
     assertMistake(
         "cluster.credentials-file: "
             + broken
-            + " cannot be read in line 1; allowed: null, or a"
-            + " file that can be read (pinfold.yaml, line 1)",
+            + " has a syntax error on line 1; allowed: null, or a readable file (pinfold.yaml, line 1)",
         "cluster: {credentials-file: " + broken + "}");
     Path empty = file("empty", " \n");
     assertMistake(
         "admin.token-file: "
             + empty
-            + " does not hold one token in plain letters; allowed: null,"
-            + " or a file that can be read (pinfold.yaml, line 1)",
+            + " must contain one token of printable ASCII characters; allowed: null,"
+            + " or a readable file (pinfold.yaml, line 1)",
         "admin: {token-file: " + empty + "}");
   }
 
@@ -204,36 +201,30 @@ class ApiConfigTest {
   void namesMistakesOfTls() throws IOException {
     Path key = file("key.pem", "key");
     assertMistake(
-        "cluster.tls.certificate-file: it is missing beside cluster.tls.key-file; allowed: both of"
-            + " them, or none of them (default)",
+        "cluster.tls.certificate-file: must be set together with cluster.tls.key-file; allowed: both keys or neither (default)",
         "cluster: {tls: {key-file: " + key + "}}");
     assertMistake(
-        "pinning.tls.key-file: it is missing beside pinning.tls.certificate-file; allowed: both of"
-            + " them, or none of them (default)",
+        "pinning.tls.key-file: must be set together with pinning.tls.certificate-file; allowed: both keys or neither (default)",
         "pinning: {tls: {certificate-file: " + key + "}}");
     assertMistake(
-        "admin.tls.key-file: there is no file nowhere.pem; allowed: null, or a file that can be"
-            + " read (pinfold.yaml, line 1)",
+        "admin.tls.key-file: file not found: nowhere.pem; allowed: null, or a readable file (pinfold.yaml, line 1)",
         "admin: {tls: {certificate-file: " + key + ", key-file: nowhere.pem}}");
     assertMistake(
         "admin.tls.key-file: "
             + directory
-            + " cannot be read, or is no file; allowed: null, or a"
-            + " file that can be read (pinfold.yaml, line 1)",
+            + " is not a readable file; allowed: null, or a readable file (pinfold.yaml, line 1)",
         "admin: {tls: {certificate-file: " + key + ", key-file: " + directory + "}}");
   }
 
   @Test
   void doesNotOpenToTheNetworkByAccident() throws IOException {
     assertMistake(
-        "cluster.listen: anyone who reaches 0.0.0.0:9094 could use it, as it asks for no"
-            + " credentials; allowed: an address of this machine only such as 127.0.0.1, or"
+        "cluster.listen: 0.0.0.0:9094 is reachable from other machines, but the API requires no authentication; allowed: a loopback address such as 127.0.0.1, or"
             + " cluster.credentials or cluster.credentials-file, or open-to-network: true"
             + " (pinfold.yaml, line 1)",
         "cluster: {listen: 0.0.0.0:9094}");
     assertMistake(
-        "admin.listen: anyone who reaches pins.example.org:9096 could use it, as it asks for no"
-            + " credentials; allowed: an address of this machine only such as 127.0.0.1, or"
+        "admin.listen: pins.example.org:9096 is reachable from other machines, but the API requires no authentication; allowed: a loopback address such as 127.0.0.1, or"
             + " admin.token-file, or open-to-network: true (pinfold.yaml, line 1)",
         "admin: {listen: pins.example.org:9096}");
     parse("cluster: {listen: 0.0.0.0:9094}\nopen-to-network: true");
@@ -246,14 +237,13 @@ class ApiConfigTest {
   @Test
   void theProxyNeedsADaemonAndTheCredentialsOfTheCluster() {
     assertMistake(
-        "ipfs-proxy.enabled: there is no IPFS daemon behind it; allowed: false, or the daemon's RPC"
+        "ipfs-proxy.enabled: the proxy requires an IPFS daemon; allowed: false, or the daemon's RPC"
             + " API in ipfs.add-api (pinfold.yaml, line 1)",
         "ipfs-proxy: {enabled: true}");
     String proxy =
         "ipfs-proxy: {enabled: true, listen: 0.0.0.0:9095}\nipfs.add-api: http://a:5001\n";
     assertMistake(
-        "ipfs-proxy.listen: anyone who reaches 0.0.0.0:9095 could use it, as it asks for no"
-            + " credentials; allowed: an address of this machine only such as 127.0.0.1, or"
+        "ipfs-proxy.listen: 0.0.0.0:9095 is reachable from other machines, but the API requires no authentication; allowed: a loopback address such as 127.0.0.1, or"
             + " cluster.credentials or cluster.credentials-file, or open-to-network: true"
             + " (pinfold.yaml, line 1)",
         proxy);
@@ -263,10 +253,12 @@ class ApiConfigTest {
   @Test
   void noTwoListenersShareAPlace() {
     assertMistake(
-        "pinning.listen: cluster.listen takes that port, with 127.0.0.1:9094" + ONE_OF_ITS_OWN,
+        "pinning.listen: the port is already used by cluster.listen (127.0.0.1:9094)"
+            + ONE_OF_ITS_OWN,
         "pinning: {listen: 127.0.0.1:9094}");
     assertMistake(
-        "pinning.listen: cluster.listen takes that port, with 127.0.0.1:9094" + ONE_OF_ITS_OWN,
+        "pinning.listen: the port is already used by cluster.listen (127.0.0.1:9094)"
+            + ONE_OF_ITS_OWN,
         "pinning: {listen: '[::]:9094'}");
     parse("cluster: {listen: 127.0.0.2:9097}");
     parse("cluster: {listen: 127.0.0.1:0}\npinning: {listen: 127.0.0.1:0}");
@@ -276,12 +268,12 @@ class ApiConfigTest {
   @Test
   void namesMistakesOfListsAndLimits() {
     assertMistake(
-        "pinning.delegates: \"/dnsaddr/ipfs.example.org\" is not the multiaddr of a peer; allowed: a"
-            + " list of: such as /dns4/ipfs.example.org/tcp/4001/p2p/ and the peer's id"
+        "pinning.delegates: \"/dnsaddr/ipfs.example.org\" is not a peer multiaddr; allowed: a"
+            + " list of: such as /dns4/ipfs.example.org/tcp/4001/p2p/PEER_ID"
             + " (pinfold.yaml, line 1)",
         "pinning: {delegates: [/dnsaddr/ipfs.example.org]}");
     assertMistake(
-        "pinning.delegates: there are 21; allowed: up to 20 addresses (pinfold.yaml, line 1)",
+        "pinning.delegates: too many addresses (21); allowed: up to 20 addresses (pinfold.yaml, line 1)",
         IntStream.range(0, 21)
             .mapToObj(
                 i ->
@@ -314,7 +306,7 @@ class ApiConfigTest {
 
     Path bad = file("bad", "digest:s3cret\n");
     String mistake = mistakes("ipfs.add-authorization-file: " + bad).toString();
-    assertTrue(mistake.contains("does not hold an AuthSecret"), mistake);
+    assertTrue(mistake.contains("does not contain an AuthSecret"), mistake);
     assertFalse(mistake.contains("s3cret"), mistake);
   }
 }

@@ -34,17 +34,17 @@ class BackupConfigTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "backup.to:                                        | there is no value",
-        "backup.to: gs://pins                              | neither a directory nor a bucket",
-        "backup.to: s3:/pins                               | neither a directory nor a bucket",
-        "backup.to: s3://id:hush@pins/a                    | neither a directory nor a bucket",
+        "backup.to:                                        | must not be empty",
+        "backup.to: gs://pins                              | must be a directory or an S3 bucket",
+        "backup.to: s3:/pins                               | must be a directory or an S3 bucket",
+        "backup.to: s3://id:hush@pins/a                    | must be a directory or an S3 bucket",
         "backup.to: pinfold-data/backup                    | would be lost with it",
-        "backup.restore-if-empty: true                     | but not its place",
-        "{store: cql, backup.to: /b}                       | only the embedded store",
-        "backup: {to: /b, keep-bases: weekly}              | is not a grid",
-        "backup: {to: /b, key-file: }                      | there is no value",
-        "backup: {to: /b, key-file: pom.xml, key-command: cat} | key-file, too",
-        "backup: {to: pins, s3.endpoint: \"http://localhost\"} | names an object store",
+        "backup.restore-if-empty: true                     | other backup keys are set",
+        "{store: cql, backup.to: /b}                       | requires the embedded or replicated",
+        "backup: {to: /b, keep-bases: weekly}              | is not a retention grid",
+        "backup: {to: /b, key-file: }                      | must not be empty",
+        "backup: {to: /b, key-file: pom.xml, key-command: cat} | conflicts with backup.key-file
+        "backup: {to: pins, s3.endpoint: \"http://localhost\"} | backup.s3.endpoint is set",
       })
   void whatWouldProtectNothingIsRefused(String yaml, String words) {
     List<String> found = mistakes(yaml);

@@ -51,11 +51,10 @@ class BehaviourConfigTest {
         "replication.max: 2 is less than replication.min, 3 (pinfold.yaml, line 1)",
         "replication: {min: 3, max: 2}");
     assertMistake(
-        "replication.min: only one of replication.min and replication.max is -1; allowed: -1 in"
-            + " both of them, or in none of them (pinfold.yaml, line 1)",
+        "replication.min: only one of replication.min and replication.max is -1; allowed: -1 in both keys or in neither (pinfold.yaml, line 1)",
         "replication: {min: 3}");
     assertMistake(
-        "replication.min: 0 peers are none; allowed: -1 for all, or 1 and more"
+        "replication.min: must not be 0; allowed: -1 for all peers, or 1 or more"
             + " (pinfold.yaml, line 1)",
         "replication: {min: 0, max: 2}");
     assertMistake(
@@ -63,7 +62,7 @@ class BehaviourConfigTest {
             + " (pinfold.yaml, line 1)",
         "replication: {min: few, max: 2}");
     assertMistake(
-        "reallocate-after: others would take the pins before the peer counts as down; allowed: 0s,"
+        "reallocate-after: is too short: pins would be reallocated before the peer is considered down; allowed: 0s,"
             + " or at least three heartbeats, 30s (pinfold.yaml, line 1)",
         "reallocate-after: 20s");
     assertMistake("retry.longest: 1h is less than retry.first, 2h (default)", "retry: {first: 2h}");
@@ -72,7 +71,7 @@ class BehaviourConfigTest {
             + " allowed: 1 to 1000000 (pinfold.yaml, line 1)",
         "retry: {attempts: 0}");
     assertMistake(
-        "allocate-by: \"\" is not the name of a tag; allowed: a list of: 1 to 255 characters"
+        "allocate-by: \"\" is not a valid name; allowed: a list of: 1 to 255 characters"
             + " without spaces (pinfold.yaml, line 1)",
         "allocate-by: 'region,'");
   }

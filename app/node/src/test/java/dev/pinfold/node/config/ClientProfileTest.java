@@ -49,9 +49,9 @@ class ClientProfileTest {
     Path file = directory.resolve("profiles.yaml");
     assertEquals(
         List.of(
-            "a.hots: there is no such key, did you mean host? (" + file + ", line 2)",
-            "a.ca: a list is no text (" + file + ", line 3)",
-            "b: \"z\" is no profile; allowed: host, admin, credentials-file, token-file, ca ("
+            "a.hots: unknown key, did you mean host? (" + file + ", line 2)",
+            "a.ca: a list is not a string (" + file + ", line 3)",
+            "b: \"z\" is not a profile; allowed: host, admin, credentials-file, token-file, ca ("
                 + file
                 + ", line 4)"),
         NodeConfig.mistakes(refused.problem()).stream().map(ConfigMistake::line).toList());

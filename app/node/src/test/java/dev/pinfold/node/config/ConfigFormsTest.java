@@ -122,7 +122,7 @@ class ConfigFormsTest {
       String expected;
       if (kind < slips.size()) {
         tree.put(List.of(slips.get(kind)), value);
-        expected = slips.get(kind) + ": there is no such key";
+        expected = slips.get(kind) + ": unknown key";
       } else {
         tree.put(List.of(path), value);
         boolean grouped = path.contains(".");
@@ -131,7 +131,7 @@ class ConfigFormsTest {
         } else {
           tree.twice = path;
         }
-        expected = grouped ? path + ": it is written twice" : '"' + path + "\" is written twice";
+        expected = grouped ? path + ": duplicate key" : "duplicate key \"" + path + '"';
       }
       String text = tree.block("", random);
       Object result = read(encode(text, random), Map.of(), Map.of());

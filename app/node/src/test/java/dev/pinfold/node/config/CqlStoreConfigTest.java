@@ -131,11 +131,10 @@ class CqlStoreConfigTest {
   @Test
   void weakConsistencyIsRefusedWithTheReason() {
     assertMistake(
-        "cql.consistency: \"one\" is not safe: a later read may ask only replicas that did not hear"
-            + " of the write; allowed: local_quorum, quorum, each_quorum (pinfold.yaml, line 1)",
+        "cql.consistency: \"one\" is not safe: a later read may reach only replicas that missed the write; allowed: local_quorum, quorum, each_quorum (pinfold.yaml, line 1)",
         "cql: {consistency: one}");
     assertMistake(
-        "cql.consistency: \"ALL\" is not safe: every write fails while one replica is away; allowed:"
+        "cql.consistency: \"ALL\" is not safe: every write fails while one replica is down; allowed:"
             + " local_quorum, quorum, each_quorum (pinfold.yaml, line 1)",
         "cql: {consistency: ALL}");
   }
@@ -143,26 +142,26 @@ class CqlStoreConfigTest {
   @Test
   void namesMistakes() {
     assertMistake(
-        "cql.keyspace: \"Pins\" is not the name of a keyspace; allowed: a letter, then up to 47 of"
+        "cql.keyspace: \"Pins\" is not a keyspace name; allowed: a letter, then up to 47 of"
             + " a-z, 0-9 and _ (pinfold.yaml, line 1)",
         "cql: {keyspace: Pins}");
     assertMistake(
-        "cql.replication: \"dc1\" is not a replication; allowed: null, or such as dc1=3,dc2=3"
+        "cql.replication: \"dc1\" is not a list of replication factors; allowed: null, or such as dc1=3,dc2=3"
             + " (pinfold.yaml, line 1)",
         "cql: {replication: dc1}");
     assertMistake(
-        "cql.attempt-timeout: 30s is not possible; allowed: at most request-timeout"
+        "cql.attempt-timeout: 30s is not valid; allowed: at most request-timeout"
             + " (pinfold.yaml, line 1)",
         "cql: {attempt-timeout: 30s}");
     assertMistake(
-        "cql.password-file: it is missing beside cql.user; allowed: both of them, or none of them"
+        "cql.password-file: must be set together with cql.user; allowed: both keys or neither"
             + " (default)",
         "cql: {user: ada}");
     assertMistake(
         "cql.tracing: \"2\" is not a number from 0 to 1; allowed: 0 to 1 (pinfold.yaml, line 1)",
         "cql: {tracing: 2}");
     assertMistake(
-        "cql.hosts: [] is not possible; allowed: 1 to 100 hosts (pinfold.yaml, line 1)",
+        "cql.hosts: [] is not valid; allowed: 1 to 100 hosts (pinfold.yaml, line 1)",
         "cql: {hosts: []}");
   }
 }

@@ -70,12 +70,12 @@ class NodeConfigTest {
   void namesEveryMistakeAtOnce() {
     assertEquals(
         List.of(
-            "clustr: there is no such key, did you mean cluster? (pinfold.yaml, line 1)",
-            "pinning.enable: there is no such key, did you mean pinning.enabled?"
+            "clustr: unknown key, did you mean cluster? (pinfold.yaml, line 1)",
+            "pinning.enable: unknown key, did you mean pinning.enabled?"
                 + " (pinfold.yaml, line 4)",
             "log: \"info\" is not a group of keys; allowed: the keys level, format, access,"
                 + " slow-operations (pinfold.yaml, line 8)",
-            "wholly-unknown: there is no such key (pinfold.yaml, line 9)",
+            "wholly-unknown: unknown key (pinfold.yaml, line 9)",
             "pinning.listen: \"127.0.0.1:99999\" is not an address with a port; allowed: HOST:PORT,"
                 + " \"[IPV6]:PORT\" or /ip4/HOST/tcp/PORT, with a port up to 65535"
                 + " (pinfold.yaml, line 5)",
@@ -112,7 +112,7 @@ class NodeConfigTest {
             + " allowed: 10000 to 1000000000 (pinfold.yaml, line 1)",
         "changes-kept: 9999");
     assertMistake(
-        "ipfs.add-api: \"127.0.0.1:5001\" is not an address of an HTTP service; allowed: null, or"
+        "ipfs.add-api: \"127.0.0.1:5001\" is not an HTTP URL; allowed: null, or"
             + " http://HOST:PORT, https://HOST:PORT (pinfold.yaml, line 1)",
         "ipfs: {add-api: 127.0.0.1:5001}");
     assertMistake(
@@ -122,17 +122,16 @@ class NodeConfigTest {
     assertMistake(
         "log.format: a list is not one of text, json; allowed: text, json (pinfold.yaml, line 1)",
         "log: {format: [json]}");
-    assertMistake("data: nothing is not a path; allowed: a path (pinfold.yaml, line 1)", "data:");
+    assertMistake("data: must not be empty; allowed: a path (pinfold.yaml, line 1)", "data:");
   }
 
   @Test
   void aShardIsOneOfAFileOfVolumes() {
     assertMistake(
-        "volumes.shard: there is no file of volumes that it could be in; allowed: volumes.file"
-            + " (pinfold.yaml, line 1)",
+        "volumes.shard: requires a volumes file; allowed: volumes.file" + " (pinfold.yaml, line 1)",
         "volumes: {shard: main}");
     assertMistake(
-        "volumes.shard: \"Main\" is not the name of a shard; allowed: null, or up to 63 of a-z, 0-9,"
+        "volumes.shard: \"Main\" is not a valid shard name; allowed: null, or up to 63 of a-z, 0-9,"
             + " '_' and '-' (pinfold.yaml, line 1)",
         "volumes: {shard: Main}");
   }
@@ -141,20 +140,21 @@ class NodeConfigTest {
   void tellsWhereAFileIsNotYaml() {
     assertEquals(
         List.of(
-            "the file cannot be read: \"data\" is written twice, first in line 1"
+            "cannot parse the file: duplicate key \"data\", first set on line 1"
                 + " (pinfold.yaml, line 2)"),
         mistakes("data: a\ndata: b\n"));
-    assertTrue(mistakes("cluster: {\n").getFirst().startsWith("the file cannot be read: "));
+    assertTrue(mistakes("cluster: {\n").getFirst().startsWith("cannot parse the file: "));
     assertEquals(
         List.of(
-            "the file does not hold keys with values; allowed: YAML such as"
+            "the file does not contain a map of keys to values; allowed: YAML such as"
                 + " \"data: ./pinfold-data\" (pinfold.yaml)"),
         mistakes("- a\n- b\n"));
     assertEquals(
-        List.of("the file cannot be read: aliases are not read (pinfold.yaml, line 2)"),
+        List.of("cannot parse the file: YAML aliases are not supported (pinfold.yaml, line 2)"),
         mistakes("data: &d here\nheartbeat: *d\n"));
     assertEquals(
-        List.of("the file cannot be read: there is a second document (pinfold.yaml, line 3)"),
+        List.of(
+            "cannot parse the file: multiple YAML documents are not supported (pinfold.yaml, line 3)"),
         mistakes("data: a\n---\ndata: b\n"));
   }
 
@@ -199,7 +199,7 @@ class NodeConfigTest {
   void mistakesTellWhichLayerTheyAreIn() {
     assertEquals(
         List.of(
-            "heartbeats: there is no such key, did you mean heartbeat? (command line)",
+            "heartbeats: unknown key, did you mean heartbeat? (command line)",
             "heartbeat: \"x\" is not a duration from 1s to 1h; allowed: 1s to 1h"
                 + " (environment variable PINFOLD_HEARTBEAT)"),
         mistakes("", Map.of("PINFOLD_HEARTBEAT", "x"), Map.of("heartbeats", "1s")));
@@ -210,7 +210,7 @@ class NodeConfigTest {
   void strangeVariables() {
     assertEquals(
         List.of(
-            "PINFOLD_ADMIN_TOKEN_FIEL: there is no such key, did you mean"
+            "PINFOLD_ADMIN_TOKEN_FIEL: unknown key, did you mean"
                 + " PINFOLD_ADMIN_TOKEN_FILE? (environment)"),
         mistakes(
             "",
@@ -238,12 +238,12 @@ class NodeConfigTest {
     environment.put("pinfold.cluster.listen", "127.0.0.1:1");
     assertEquals(
         List.of(
-            "PINFOLD_ADMIN_PORT: there is no such key (environment)",
-            "PINFOLD_CLUSTER_USERS: there is no such key (environment)",
-            "PINFOLD_CREDENTIALS: there is no such key, did you mean PINFOLD_CLUSTER_CREDENTIALS?"
+            "PINFOLD_ADMIN_PORT: unknown key (environment)",
+            "PINFOLD_CLUSTER_USERS: unknown key (environment)",
+            "PINFOLD_CREDENTIALS: unknown key, did you mean PINFOLD_CLUSTER_CREDENTIALS?"
                 + " (environment)",
-            "PINFOLD_REPLICATION: there is no such key (environment)",
-            "pinfold.cluster.listen: there is no such key, did you mean PINFOLD_CLUSTER_LISTEN?"
+            "PINFOLD_REPLICATION: unknown key (environment)",
+            "pinfold.cluster.listen: unknown key, did you mean PINFOLD_CLUSTER_LISTEN?"
                 + " (environment)"),
         mistakes("", environment, Map.of()));
   }
@@ -251,7 +251,7 @@ class NodeConfigTest {
   @Test
   @DisplayName("an empty value does not take a protection away, in any layer")
   void emptyValues() {
-    String wrong = ": there is no value; allowed: null, or ";
+    String wrong = ": must not be empty; allowed: null, or ";
     for (String key :
         List.of(
             "cluster.credentials",
@@ -276,10 +276,10 @@ class NodeConfigTest {
   @Test
   void namesBothPlacesOfAKeyThatIsWrittenTwice() {
     assertMistake(
-        "replication.min: it is written twice, first in line 1 (pinfold.yaml, line 3)",
+        "replication.min: duplicate key, first set on line 1 (pinfold.yaml, line 3)",
         "replication.min: 2\nreplication:\n  min: 2\n  max: 3\n");
     assertMistake(
-        "cluster.credentials.ada: there is no such key, did you mean cluster.credentials?"
+        "cluster.credentials.ada: unknown key, did you mean cluster.credentials?"
             + " (pinfold.yaml, line 1)",
         "cluster.credentials.ada: secret");
   }
@@ -287,12 +287,11 @@ class NodeConfigTest {
   @Test
   void refusesWhatOnlySomeReadersOfYamlKnow() {
     assertMistake(
-        "the file cannot be read: the tag vault is not read (pinfold.yaml, line 1)",
+        "cannot parse the file: the YAML tag vault is not supported (pinfold.yaml, line 1)",
         "cluster.credentials: {ada: !vault secret}");
+    assertMistake("<<: unknown key (pinfold.yaml, line 1)", "<<: {cluster.listen: '127.0.0.1:1'}");
     assertMistake(
-        "<<: there is no such key (pinfold.yaml, line 1)", "<<: {cluster.listen: '127.0.0.1:1'}");
-    assertMistake(
-        "the file cannot be read: while scanning for the next token, found character '\\t(TAB)' that"
+        "cannot parse the file: while scanning for the next token, found character '\\t(TAB)' that"
             + " cannot start any token. (Do not use \\t(TAB) for indentation)"
             + " (pinfold.yaml, line 2)",
         "replication:\n\tmin: 2\n");
@@ -306,7 +305,8 @@ class NodeConfigTest {
         assertThrows(ProblemException.class, () -> NodeConfig.read(file, Map.of(), Map.of()));
     assertEquals("configuration_unreadable", e.problem().code());
     assertEquals(
-        file + " is not UTF-8 in line 2; save it as UTF-8", e.problem().details().get("reason"));
+        file + " is not valid UTF-8 on line 2; save it as UTF-8",
+        e.problem().details().get("reason"));
   }
 
   @Test
@@ -323,7 +323,7 @@ class NodeConfigTest {
             ProblemException.class,
             () -> NodeConfig.read(directory.resolve("none.yaml"), Map.of(), Map.of()));
     assertEquals("configuration_unreadable", e.problem().code());
-    assertEquals("there is no such file", e.problem().details().get("reason"));
+    assertEquals("file not found", e.problem().details().get("reason"));
   }
 
   @Test

@@ -104,7 +104,7 @@ class DoctorTest {
     assertFound(
         Status.FAILED,
         "configuration",
-        "there is no such file",
+        "file not found",
         doctor.examine(directory.resolve("none"), Map.of(), Map.of()));
   }
 

@@ -28,36 +28,33 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A server watches the volumes of its host, as the file of volumes says: all datasets below the
-/// root, and their pool. Where several servers of a host have the same file, the first watches:
-/// else each would tell the same.
-///
-/// Nothing of it ever stops the server: what cannot be watched is logged.
-///
-/// Safe for use by many threads.
-final class Watching implements AutoCloseable {
+/// Monitors the host's volumes as the volumes file specifies: all datasets under the root, and
+/// their pool. If several servers on a host share the file, only the first monitors, to avoid
+/// duplicate alerts.
+/// Monitoring failures are logged and never stop the server.
+/// Thread-safe.
+final class VolumeMonitor implements AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Watching.class);
+  private static final Logger LOG = LoggerFactory.getLogger(VolumeMonitor.class);
   private static final String LOCK = "lock";
 
   private final Watcher watcher;
   private final FileChannel lock;
 
-  private Watching(Watcher watcher, FileChannel lock) {
+  private VolumeMonitor(Watcher watcher, FileChannel lock) {
     this.watcher = watcher;
     this.lock = lock;
   }
 
-  /// Begins to watch.
-  ///
-  /// @param replicator tries again when healing asks for it; null if there are no replicas
-  /// @param checkpointing prunes when healing asks for it
-  /// @return null if nothing is watched
-  static @Nullable Watching start(
+  /// Starts monitoring.
+  /// @param replicator retries a send when a repair requests it; null without replicas
+  /// @param checkpointing prunes checkpoints when a repair requests it
+  /// @return null if this server does not monitor
+  static @Nullable VolumeMonitor start(
       Volume volume,
       Path data,
       @Nullable Replicator replicator,
-      Checkpointing checkpointing,
+      CheckpointScheduler checkpointing,
       Clock clock) {
     WatchSpec spec = volume.spec().watch();
     if (spec.every().isZero()) {
@@ -79,23 +76,23 @@ final class Watching implements AutoCloseable {
               clock);
       Watcher watcher = new Watcher(spec, measuring, lags(replicator, clock), healer);
       watcher.start();
-      return new Watching(watcher, lock);
+      return new VolumeMonitor(watcher, lock);
     } catch (RuntimeException e) {
-      LOG.error("volumes are not watched directory={}", spec.state(), e);
+      LOG.error("cannot start volume monitoring directory={}", spec.state(), e);
       release(lock);
       return null;
     }
   }
 
-  /// The right to watch; null if another server has it, or if nothing can be written there.
+  /// Acquires the monitoring lock. Returns null if another server holds it or the directory is not
+  /// writable.
   private static @Nullable FileChannel lock(Path state, Path data) {
     try {
       Files.createDirectories(state);
       if (state.toRealPath().startsWith(data.toRealPath())) {
-        // It would wait with the pool that it is to tell of.
+        // Monitoring would hang together with the pool whose failure it should report.
         LOG.warn(
-            "watch.state lies on the volume that is watched: set it to another disk directory={}",
-            state);
+            "watch.state is on the monitored volume; move it to another disk directory={}", state);
       }
       FileChannel channel =
           FileChannel.open(
@@ -104,16 +101,19 @@ final class Watching implements AutoCloseable {
         return channel;
       }
       channel.close();
-      LOG.info("another server of this host watches the volumes directory={}", state);
+      LOG.info("another server on this host monitors the volumes directory={}", state);
     } catch (IOException e) {
-      LOG.error("volumes are not watched: set watch.state to a directory of the server", e);
+      LOG.error(
+          "cannot start volume monitoring; set watch.state to a directory that the server can"
+              + " write to",
+          e);
     }
     return null;
   }
 
   private static boolean isLocked(FileChannel channel) throws IOException {
     try {
-      // It lasts as long as the channel.
+      // The lock is held until the channel closes.
       FileLock taken = channel.tryLock();
       return taken != null;
     } catch (OverlappingFileLockException _) {
@@ -122,7 +122,8 @@ final class Watching implements AutoCloseable {
     }
   }
 
-  /// How far replicas are behind. One that has nothing yet is behind since the start.
+  /// Supplies the lag of each replica. For a replica with no data yet, that is the time since
+  /// startup.
   private static Supplier<Map<String, Duration>> lags(
       @Nullable Replicator replicator, Clock clock) {
     Instant start = clock.instant();
@@ -139,37 +140,37 @@ final class Watching implements AutoCloseable {
     };
   }
 
-  /// What the server's other parts do for healing.
-  private record Others(@Nullable Replicator replicator, Checkpointing checkpointing)
+  /// The repair actions that other server components provide.
+  private record Others(@Nullable Replicator replicator, CheckpointScheduler checkpointing)
       implements Healer.Others {
 
     @Override
     public void resumeSend() {
       if (replicator == null) {
         throw new ProblemException(
-            Problem.of(Problem.Kind.CONFLICT, "no_replicas", "this server sends to no replica"));
+            Problem.of(Problem.Kind.CONFLICT, "no_replicas", "this server has no ZFS replicas"));
       }
       replicator.retry();
     }
 
     @Override
     public String prune() {
-      return checkpointing.pruneNow() + " bytes are free";
+      return checkpointing.pruneNow() + " bytes reclaimed";
     }
 
     @Override
     public List<Path> copies(Path database) {
-      // Replicas are not mounted, and its own database is open: a person does that, by command.
+      // Replicas are unmounted and the local database is open, so an operator must do this repair.
       return List.of();
     }
   }
 
-  /// What the last round found; null before the first.
+  /// Returns the last monitoring result, or null before the first one.
   Watcher.@Nullable Found last() {
     return watcher.last();
   }
 
-  /// Ends it, soon even if a pool does not answer.
+  /// Stops monitoring promptly, even if a pool is unresponsive.
   @Override
   public void close() {
     watcher.close();
@@ -180,7 +181,7 @@ final class Watching implements AutoCloseable {
     try {
       lock.close();
     } catch (IOException e) {
-      LOG.warn("the lock of watching was not released", e);
+      LOG.warn("cannot release the volume monitoring lock", e);
     }
   }
 }

@@ -20,17 +20,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A server makes checkpoints of itself on schedule, and destroys those that its grid does not
-/// keep.
-///
-/// The schedule counts from the newest checkpoint that there is, so a server that is started often
-/// makes no more of them. A failure is logged and counted; the next try is when the next one is
-/// due, or after a minute if that is later. Nothing of it ever stops the server.
-///
-/// Safe for use by many threads; checkpoints are made one after the other.
-public final class Checkpointing implements Checkpoints, AutoCloseable {
+/// Creates checkpoints of the server's database on a schedule and destroys those outside the
+/// retention grid.
+/// The interval is measured from the latest existing checkpoint, so restarts cause no extra
+/// checkpoints. A failure is logged and counted, and retried after a minute or after the checkpoint
+/// interval, whichever is shorter. It never stops the server.
+/// Thread-safe. Checkpoints are created one at a time.
+public final class CheckpointScheduler implements Checkpoints, AutoCloseable {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Checkpointing.class);
+  private static final Logger LOG = LoggerFactory.getLogger(CheckpointScheduler.class);
   private static final Duration AGAIN_AFTER = Duration.ofMinutes(1);
 
   private final Volume volume;
@@ -42,15 +40,15 @@ public final class Checkpointing implements Checkpoints, AutoCloseable {
   private final Pruning pruning;
   private final Thread thread;
 
-  /// Held while one is made.
+  /// Held while a checkpoint is created.
   private final Object making = new Object();
 
   @GuardedBy("this")
   private boolean closed;
 
-  /// @param database that lies on the volume; null while no store uses it
+  /// @param database supplies the database on the volume, or null while no store uses it
   /// @throws ProblemException `invalid_grid`
-  public Checkpointing(
+  public CheckpointScheduler(
       Volume volume,
       Supplier<@Nullable Database> database,
       CheckpointMetrics metrics,
@@ -65,7 +63,7 @@ public final class Checkpointing implements Checkpoints, AutoCloseable {
     this.thread = Thread.ofPlatform().daemon().name("pinfold-checkpoints").unstarted(this::run);
   }
 
-  /// Begins with the schedule, if there is one.
+  /// Starts the schedule, if one is configured.
   public void start() {
     if (!volume.spec().checkpoints().every().isZero()) {
       thread.start();
@@ -89,7 +87,7 @@ public final class Checkpointing implements Checkpoints, AutoCloseable {
     }
   }
 
-  /// How long until the next one; zero if it is due.
+  /// Returns the time until the next checkpoint, or zero if it is due.
   private Duration untilDue() {
     List<Checkpoint> all = made();
     if (all.isEmpty()) {
@@ -97,7 +95,7 @@ public final class Checkpointing implements Checkpoints, AutoCloseable {
     }
     Duration since = Duration.between(all.getLast().time(), clock.instant());
     Duration wait = volume.spec().checkpoints().every().minus(since);
-    // One from the future, of a clock that was wrong, does not put off the next for long.
+    // A checkpoint dated in the future by a wrong clock must not delay the next one.
     return wait.isNegative() || since.isNegative() ? Duration.ZERO : wait;
   }
 
@@ -112,13 +110,13 @@ public final class Checkpointing implements Checkpoints, AutoCloseable {
     return Duration.ZERO;
   }
 
-  /// Does a part of the schedule; says how long to wait after it failed.
+  /// Runs one step of the schedule and returns the time to wait afterwards.
   private Duration attempt(Supplier<Duration> part, Duration afterFailure) {
     try {
       return part.get();
     } catch (RuntimeException e) {
-      // Whatever it was, the server serves.
-      warn("no checkpoint was made; it is tried again", e);
+      // No checkpoint failure may stop the server.
+      warn("checkpoint failed; will retry", e);
       return afterFailure;
     }
   }
@@ -154,7 +152,7 @@ public final class Checkpointing implements Checkpoints, AutoCloseable {
       LOG.atInfo()
           .addKeyValue("checkpoint", made.name())
           .addKeyValue("sequence", made.sequence())
-          .log("a checkpoint is made");
+          .log("checkpoint created");
       prune();
       return view(made);
     }
@@ -167,24 +165,22 @@ public final class Checkpointing implements Checkpoints, AutoCloseable {
           Problem.of(
               Problem.Kind.CONFLICT,
               "database_not_open",
-              "the server's pins are not in the data directory, so there is nothing to make a"
-                  + " checkpoint of"));
+              "cannot create a checkpoint: the active pin store is not in the data directory"));
     }
     return there;
   }
 
-  /// What is due to go goes. A failure of that is no failure of the checkpoint.
+  /// Destroys expired checkpoints. A failure here does not fail the new checkpoint.
   private void prune() {
     try {
       destroyDue();
     } catch (RuntimeException e) {
-      warn("checkpoints that are due to go were not destroyed", e);
+      warn("cannot destroy expired checkpoints", e);
     }
   }
 
-  /// Destroys what the grid does not keep, now.
-  ///
-  /// @return how many bytes are free then
+  /// Destroys the checkpoints outside the retention grid.
+  /// @return the number of bytes reclaimed
   long pruneNow() {
     synchronized (making) {
       return destroyDue();
@@ -213,7 +209,7 @@ public final class Checkpointing implements Checkpoints, AutoCloseable {
 
   @Override
   public List<View> list() {
-    return catalogue.of(volume.place().dataset()).stream().map(Checkpointing::view).toList();
+    return catalogue.of(volume.place().dataset()).stream().map(CheckpointScheduler::view).toList();
   }
 
   private static View view(Checkpoint one) {
@@ -226,7 +222,7 @@ public final class Checkpointing implements Checkpoints, AutoCloseable {
         one.holds());
   }
 
-  /// Ends the schedule; one that is being made is finished.
+  /// Stops the schedule and waits for a checkpoint in progress.
   @Override
   public void close() {
     synchronized (this) {

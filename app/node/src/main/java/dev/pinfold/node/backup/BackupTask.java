@@ -11,12 +11,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Work that is done again and again in a thread of its own, and remembers why it last failed.
-///
-/// Safe for use by many threads.
-final class Chore {
+/// Runs a backup step repeatedly on its own thread and records its last failure.
+/// Thread-safe.
+final class BackupTask {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Chore.class);
+  private static final Logger LOG = LoggerFactory.getLogger(BackupTask.class);
 
   interface Step {
     void run() throws IOException, InterruptedException;
@@ -29,10 +28,10 @@ final class Chore {
   private final CountDownLatch ending = new CountDownLatch(1);
   private volatile @Nullable String failure;
 
-  /// @param every from the beginning of a step to that of the next
-  /// @param longest to which pauses grow while steps fail
-  /// @param last runs when it is told to end
-  Chore(String name, Duration every, Duration longest, Step step, Step last) {
+  /// @param every the interval between the starts of consecutive steps
+  /// @param longest the maximum backoff while steps fail
+  /// @param last runs once after [#finish]
+  BackupTask(String name, Duration every, Duration longest, Step step, Step last) {
     this.every = every;
     this.longest = longest;
     this.step = step;
@@ -46,7 +45,7 @@ final class Chore {
                     repeat();
                     failure = attempt(last);
                   } catch (InterruptedException | CancellationException _) {
-                    failure = "it was broken off";
+                    failure = "the operation was interrupted";
                   }
                 });
   }
@@ -67,7 +66,7 @@ final class Chore {
     } while (!ending.await(left, TimeUnit.NANOSECONDS));
   }
 
-  /// Runs a step, and says why it failed; null if it did not.
+  /// Runs a step. Returns the reason if it fails, otherwise null.
   static @Nullable String attempt(Step step) throws InterruptedException {
     try {
       step.run();
@@ -79,28 +78,29 @@ final class Chore {
     } catch (CancellationException e) {
       throw e;
     } catch (RuntimeException | OutOfMemoryError e) {
-      LOG.error("a step of the backup failed", e);
+      LOG.error("backup step failed", e);
       return e.toString();
     }
   }
 
-  /// Why the last step failed; null if it did not.
+  /// Returns why the last step failed, or null if it succeeded.
   @Nullable String failure() {
     return failure;
   }
 
-  /// Tells it to end behind the step under way.
+  /// Stops the task after its current step.
   void finish() {
     ending.countDown();
   }
 
-  /// Tells it to end at once.
+  /// Interrupts the task.
   void cancel() {
     finish();
     thread.interrupt();
   }
 
-  /// Waits for its end, and says whether that came: a share that hangs holds its caller for ever.
+  /// Waits for the task to stop and returns whether it did. The wait is limited because a hung
+  /// network share can block a step indefinitely.
   boolean await(Duration patience) {
     try {
       return thread.join(patience);

@@ -2,11 +2,11 @@ package dev.pinfold.http;
 
 import java.util.concurrent.Semaphore;
 
-/// What a request has, while it is there, of what all share: a place among those that are worked
-/// on, memory, and, if it computes for long, a turn. Used by one thread at a time.
-final class Stay {
+/// The shared resources that one request holds: an in-flight slot, memory, and a CPU slot for long
+/// computation. Not thread-safe.
+final class RequestPermit {
 
-  /// How many compute for long at a time: others need processors, too.
+  /// Limits long computations to half of the processors.
   private static final Semaphore TURNS =
       new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors() / 2), true);
 
@@ -17,28 +17,29 @@ final class Stay {
   private boolean hasTurn;
   private long bytes;
 
-  /// @param caller whose share it is of
-  Stay(String caller, RequestsInFlight places, RequestMemory memory) {
+  /// @param caller the key of the fair share to charge
+  RequestPermit(String caller, RequestsInFlight places, RequestMemory memory) {
     this.caller = caller;
     this.places = places;
     this.memory = memory;
   }
 
-  /// Takes a place.
-  ///
-  /// @throws FailureException 503 if there is none
+  /// Acquires an in-flight slot.
+  /// @throws FailureException 503 if no slot is free
   void enter() {
     inside = places.enter(caller);
     if (!inside) {
-      throw Failure.of(503, "too_many_requests_in_flight", "The server is busy.")
+      throw Failure.of(
+              503,
+              "too_many_requests_in_flight",
+              "The server is handling too many requests. Retry later.")
           .header("Retry-After", "1")
           .raise();
     }
   }
 
-  /// Gives the place back, as nothing but waiting is done.
-  ///
-  /// @return whether there was one
+  /// Releases the in-flight slot while the request only waits.
+  /// @return whether a slot was held
   boolean leave() {
     boolean had = inside;
     if (inside) {
@@ -48,15 +49,14 @@ final class Stay {
     return had;
   }
 
-  /// Takes memory, until the end.
-  ///
-  /// @throws FailureException 503 if there is none
+  /// Reserves memory until the request ends.
+  /// @throws FailureException 503 if no memory is available
   void hold(long more) {
     memory.take(caller, more);
     bytes += more;
   }
 
-  /// Waits for a turn, and keeps it.
+  /// Waits for a CPU slot.
   void takeTurn() {
     if (!hasTurn) {
       TURNS.acquireUninterruptibly();
@@ -64,7 +64,7 @@ final class Stay {
     }
   }
 
-  /// Gives the turn back, as while the client takes what was computed.
+  /// Releases the CPU slot, for example while the client reads.
   void endTurn() {
     if (hasTurn) {
       hasTurn = false;

@@ -23,12 +23,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Verifies the backup on schedule and on request, against the database that is being written.
-///
-/// [#step] is for one thread, the rest for any.
-final class Verifying {
+/// Verifies the backup against the live database, on a schedule and on request.
+/// Only one thread may call [#step]. The other methods are thread-safe.
+final class BackupVerifier {
 
-  private static final Logger LOG = LoggerFactory.getLogger(Verifying.class);
+  private static final Logger LOG = LoggerFactory.getLogger(BackupVerifier.class);
 
   private static final Duration RETRY = Duration.ofHours(1);
   private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -46,13 +45,13 @@ final class Verifying {
   private volatile Verification.@Nullable Passed passed;
   private volatile @Nullable String failure;
 
-  /// Numbers of verifications.
+  /// Sequence numbers of verifications.
   private final AtomicLong begun = new AtomicLong();
 
   private final AtomicLong wanted = new AtomicLong();
   private volatile long ended;
 
-  Verifying(
+  BackupVerifier(
       Database database, Archive archive, Archiver archiver, BackupConfig config, Clock clock) {
     this.database = database;
     this.archive = archive;
@@ -62,16 +61,16 @@ final class Verifying {
     this.started = clock.instant();
   }
 
-  /// Asks for one that begins from now on, and returns its number.
+  /// Requests a verification that starts after this call, and returns its number.
   long request() {
     return wanted.accumulateAndGet(begun.get() + 1, Math::max);
   }
 
-  /// Verifies if that is due.
+  /// Runs a verification if one is due.
   void step() throws InterruptedException {
     if (wanted.get() > ended || isDue()) {
       long number = begun.incrementAndGet();
-      failure = Chore.attempt(this::verify);
+      failure = BackupTask.attempt(this::verify);
       tried = clock.instant();
       ended = number;
     }
@@ -95,7 +94,7 @@ final class Verifying {
             : isOver(tried, Collections.min(List.of(every, RETRY))));
   }
 
-  /// A time in the future is of a clock that was wrong, and counts likewise.
+  /// A time in the future comes from a wrong clock, so the absolute difference is used.
   private boolean isOver(Instant since, Duration length) {
     return Duration.between(since, clock.instant()).abs().compareTo(length) >= 0;
   }
@@ -111,9 +110,9 @@ final class Verifying {
       LOG.atInfo()
           .addKeyValue("commit", now.commit())
           .addKeyValue("documents", now.documents())
-          .log("the backup was restored for a trial, and has what the database has");
+          .log("test restore succeeded and matches the database");
     } catch (ProblemException e) {
-      // What is equal to the database and not well gets no better by another copy.
+      // If the live database has the same inconsistency, a new base backup would not help.
       if (e.problem().kind() == Problem.Kind.CORRUPT
           && !e.problem().code().equals("backup_inconsistent")) {
         archiver.distrust();
@@ -130,13 +129,13 @@ final class Verifying {
       }
       Thread.sleep(LOOK);
     }
-    throw notReady("the archive does not catch up with the database");
+    throw notReady("the archive is not catching up with the database");
   }
 
   static ProblemException notReady(String why) {
     return new ProblemException(
         Problem.of(
-            Problem.Kind.CONFLICT, "backup_not_ready", "nothing can be verified now: " + why));
+            Problem.Kind.CONFLICT, "backup_not_ready", "cannot verify the backup now: " + why));
   }
 
   long ended() {
@@ -148,17 +147,17 @@ final class Verifying {
     return last == null ? null : new Backups.Verified(last.at(), last.commit(), last.documents());
   }
 
-  /// Why the last one failed; null if it did not.
+  /// Returns why the last verification failed, or null if it succeeded.
   @Nullable String failure() {
     return failure;
   }
 
-  /// Says that the last one that passed is too long ago; null if it is not.
+  /// Returns an alert message if the last successful verification is too old, otherwise null.
   @Nullable String overdue() {
     Verification.Passed last = passed;
     Instant since = last == null ? started : last.at();
     return !config.verifyEvery().isZero() && isOver(since, config.verifyEvery().multipliedBy(2))
-        ? "no trial restore has passed since " + since
+        ? "no test restore has succeeded since " + since
         : null;
   }
 }

@@ -6,16 +6,15 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
 
-/// Gives an answer that caches may keep its validator and its time, and answers 304 to who has it.
-/// Browsers always ask again. Shared caches may keep it for each `Authorization` apart, and never
-/// keep one that was asked for with a cookie.
-///
-/// @param shared how long those may answer by themselves; zero if they are not to keep it
-/// @param tag by which it is purged
-record Keeping(Duration shared, String tag) {
+/// Adds `ETag` and `Cache-Control` to a cacheable response, and sends 304 if the client's copy is
+/// current. Browsers always revalidate. Shared caches may store a response per `Authorization`
+/// value, but never one requested with a cookie.
+/// @param shared how long shared caches may serve the response; zero forbids them to store it
+/// @param tag the cache tag for purging
+record CacheHeaders(Duration shared, String tag) {
   private static final int DIGEST_BYTES = 18;
 
-  /// Sends a whole answer of success, and returns its status.
+  /// Sends a complete successful response and returns its status.
   int answer(Transport transport, byte[] body) {
     String validator = '"' + digest(body) + '"';
     transport.setHeader("ETag", validator);
@@ -27,7 +26,7 @@ record Keeping(Duration shared, String tag) {
           "Cache-Control", "s-maxage=" + shared.toSeconds() + ", max-age=0, must-revalidate");
       transport.setHeader("Surrogate-Key", "pinfold " + tag);
     }
-    // Also among others, or made weak by a proxy that compresses.
+    // The ETag may be one of several, or weakened by a compressing proxy.
     boolean has =
         transport.headers("If-None-Match").stream()
             .anyMatch(known -> known.equals("*") || known.contains(validator));
@@ -41,7 +40,7 @@ record Keeping(Duration shared, String tag) {
           .encodeToString(
               Arrays.copyOf(MessageDigest.getInstance("SHA-256").digest(body), DIGEST_BYTES));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available", e);
     }
   }
 }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Of a pool that is not there: what a server does then needs no ZFS to be seen.
-class WatchingTest {
+class VolumeMonitorTest {
 
   private static final String POOL = "no-such-pool-of-pinfold";
   private static final Clock CLOCK = Clock.systemUTC();
@@ -44,18 +44,18 @@ class WatchingTest {
         new Zfs(new Tool(Host.HERE)));
   }
 
-  private @Nullable Watching start(Volume volume) throws IOException {
+  private @Nullable VolumeMonitor start(Volume volume) throws IOException {
     Path data = Files.createDirectories(directory.resolve("data"));
-    Checkpointing checkpointing =
-        new Checkpointing(volume, () -> null, new NodeMetrics().checkpoints(), CLOCK);
-    return Watching.start(volume, data, null, checkpointing, CLOCK);
+    CheckpointScheduler checkpointing =
+        new CheckpointScheduler(volume, () -> null, new NodeMetrics().checkpoints(), CLOCK);
+    return VolumeMonitor.start(volume, data, null, checkpointing, CLOCK);
   }
 
   @Test
   void tellsWhatCannotBeMeasuredAndEndsSoon() throws IOException, InterruptedException {
     Volume volume = volume("state: " + directory.resolve("state"));
     Instant closing;
-    try (Watching watching = start(volume)) {
+    try (VolumeMonitor watching = start(volume)) {
       assertNotNull(watching);
       Instant until = Instant.now().plusSeconds(30);
       while (watching.last() == null && Instant.now().isBefore(until)) {
@@ -72,11 +72,11 @@ class WatchingTest {
   @Test
   void theFirstServerOfAHostWatches() throws IOException {
     Volume volume = volume("state: " + directory.resolve("state"));
-    try (Watching first = start(volume)) {
+    try (VolumeMonitor first = start(volume)) {
       assertNotNull(first);
       assertNull(start(volume));
     }
-    try (Watching next = start(volume)) {
+    try (VolumeMonitor next = start(volume)) {
       assertNotNull(next);
     }
   }

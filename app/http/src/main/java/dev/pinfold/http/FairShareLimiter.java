@@ -3,20 +3,21 @@ package dev.pinfold.http;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Something that many share, and of which nobody can take all: whoever asks may have as much as is
-/// free. So one alone has half, two have a third each, and there is always some for who comes next.
-public final class Shares {
+/// Divides a limited resource so that no caller can take all of it. A caller may hold at most as
+/// much as is currently free. One caller thus gets half, two get a third each, and some always
+/// remains for the next.
+public final class FairShareLimiter {
 
   private final long max;
   private final Map<String, Long> held = new HashMap<>();
   private long taken;
 
-  /// @param max how much there is
-  public Shares(long max) {
+  /// @param max the total amount
+  public FairShareLimiter(long max) {
     this.max = max;
   }
 
-  /// Takes some, which [#give] gives back, or returns false.
+  /// Tries to acquire an amount, which [#give] releases. Returns whether it succeeded.
   public synchronized boolean take(String who, long amount) {
     long own = held.getOrDefault(who, 0L) + amount;
     if (own > max - taken) {
@@ -27,7 +28,7 @@ public final class Shares {
     return true;
   }
 
-  /// Gives back what somebody took.
+  /// Releases an amount.
   public synchronized void give(String who, long amount) {
     taken -= amount;
     held.computeIfPresent(who, (_, own) -> own <= amount ? null : own - amount);
