@@ -43,7 +43,7 @@ class BackupConfigTest {
         "{store: cql, backup.to: /b}                       | requires the embedded or replicated",
         "backup: {to: /b, keep-bases: weekly}              | is not a retention grid",
         "backup: {to: /b, key-file: }                      | must not be empty",
-        "backup: {to: /b, key-file: pom.xml, key-command: cat} | conflicts with backup.key-file
+        "backup: {to: /b, key-file: pom.xml, key-command: cat} | conflicts with backup.key-file",
         "backup: {to: pins, s3.endpoint: \"http://localhost\"} | backup.s3.endpoint is set",
       })
   void whatWouldProtectNothingIsRefused(String yaml, String words) {
