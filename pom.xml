@@ -64,6 +64,7 @@
     <module>app/node</module>
     <module>app/cli</module>
     <module>trials/lint</module>
+    <module>trials/compatibility</module>
     <module>trials/bench</module>
     <module>trials/acceptance</module>
   </modules>
@@ -92,6 +93,7 @@
     <jspecify.version>1.0.1</jspecify.version>
     <errorprone.version>2.50.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
+    <japicmp.version>0.27.0</japicmp.version>
     <google-java-format.version>1.28.0</google-java-format.version>
     <junit.version>5.14.4</junit.version>
     <jqwik.version>1.9.3</jqwik.version>

@@ -8,12 +8,11 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// All that users hold on to, one item a line: the library, commands, HTTP interfaces, metrics and
-/// keys of the configuration of whatever release is on the class path.
+/// Lists the commands, HTTP routes, metrics and configuration keys of the Pinfold version on the
+/// class path, one item per line.
 ///
-/// A line is a promise that stands for itself, so that what a release adds changes no line. Where a
-/// line says `needs`, it is what a user must do: there it is an addition that breaks, see
-/// [Comparison].
+/// Each line is an independent guarantee, so additions change no existing line. A line with `needs`
+/// is a requirement on users; adding one can break them, see [Comparison].
 final class Listing {
 
   private Listing() {}
@@ -26,7 +25,6 @@ final class Listing {
 
   static SortedSet<String> all() throws Exception {
     SortedSet<String> items = new TreeSet<>();
-    items.addAll(LibraryItems.list("dev.pinfold.base", "dev.pinfold.documents"));
     items.addAll(CommandItems.list());
     items.addAll(ConfigItems.list(Program.run("doctor", "--print-config")));
     Path data = Files.createTempDirectory("pinfold-listing");

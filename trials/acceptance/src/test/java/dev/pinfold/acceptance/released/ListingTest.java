@@ -1,23 +1,33 @@
 package dev.pinfold.acceptance.released;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/// A program that was written against a release keeps working.
+/// The commands, routes, metrics and configuration keys of every release still exist.
 class ListingTest {
 
   @Test
   void whatWasReleasedIsThere() throws Exception {
-    SortedSet<String> released = new TreeSet<>(Resources.lines("listing.txt"));
+    SortedSet<String> today = Listing.all();
+    assertAll(
+        () -> assertBreaks("5e3dcfe", Resources.lines("corrected.txt"), today),
+        () -> assertBreaks("e2df7b64", List.of(), today));
+  }
+
+  private static void assertBreaks(String release, List<String> accepted, Set<String> today)
+      throws IOException {
+    SortedSet<String> released = new TreeSet<>(Resources.lines("listing-" + release + ".txt"));
     assertEquals(
-        String.join("\n", Resources.lines("corrected.txt")),
-        String.join("\n", Comparison.broken(released, Listing.all())),
-        "broken promises");
+        String.join("\n", accepted),
+        String.join("\n", Comparison.broken(released, today)),
+        "incompatible changes since " + release);
   }
 
   @Test
