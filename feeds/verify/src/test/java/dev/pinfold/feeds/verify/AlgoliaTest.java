@@ -15,7 +15,9 @@ import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 
+@Tag("feeds")
 final class AlgoliaTest extends SinkContract {
   @Override
   SystemProcess start() throws IOException {

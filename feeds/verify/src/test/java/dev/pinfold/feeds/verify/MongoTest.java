@@ -16,7 +16,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
+@Tag("feeds")
 final class MongoTest extends SinkContract {
   @Override
   SystemProcess start() throws IOException {

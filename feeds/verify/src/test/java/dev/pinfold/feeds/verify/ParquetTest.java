@@ -18,12 +18,14 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+/// Needs no server, so it runs the contract among the quick tests.
 final class ParquetTest extends SinkContract {
   @Override
   SystemProcess start() throws IOException {
-    return SystemProcess.disk(true);
+    return SystemProcess.disk(false);
   }
 
   @Override
@@ -72,6 +74,16 @@ final class ParquetTest extends SinkContract {
                 + ") * FROM @ ORDER BY stamp DESC) t WHERE NOT removed")
         .stream()
         .map(SinkContract::json);
+  }
+
+  /// Only this test needs a file system that can be filled, which requires a mount.
+  @Override
+  @Test
+  @Tag("feeds")
+  void isRightAfterAHundredThousandChangesInAllTrouble() throws Exception {
+    system.close();
+    system = SystemProcess.disk(true);
+    super.isRightAfterAHundredThousandChangesInAllTrouble();
   }
 
   @Test

@@ -19,8 +19,10 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("feeds")
 final class PostgresTest extends SinkContract {
   @Override
   SystemProcess start() throws IOException {

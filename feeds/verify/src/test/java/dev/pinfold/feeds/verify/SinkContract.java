@@ -47,7 +47,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /// What every sink does with its real system. What it has is read by the system's own means.
-@Tag("feeds")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class SinkContract extends WithPins {
   SystemProcess system;
@@ -225,6 +224,7 @@ abstract class SinkContract extends WithPins {
   }
 
   @Test
+  @Tag("feeds")
   void isRightAfterAHundredThousandChangesInAllTrouble() throws Exception {
     Runnable changes = () -> pins.change(12_500, 15_000);
     changes.run();
