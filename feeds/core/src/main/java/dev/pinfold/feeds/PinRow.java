@@ -1,9 +1,9 @@
 package dev.pinfold.feeds;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import dev.pinfold.feeds.Column.Type;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
-import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.Placement;
 import dev.pinfold.pins.PinEvent;
 import java.io.IOException;
@@ -26,6 +26,58 @@ public record PinRow(
     List<PinEvent> events,
     IntFunction<String> owners)
     implements Row {
+  /// A request with the name of its owner.
+  public record Owned(String owner, PinRequest request) {}
+
+  /// Metadata is a list of pairs so that owners cannot add fields to a search index.
+  private static final List<Column<Map.Entry<String, String>>> METADATA =
+      List.of(
+          Column.of("key", Type.TEXT, Map.Entry::getKey),
+          Column.of("value", Type.TEXT, Map.Entry::getValue));
+
+  public static final List<Column<Owned>> REQUEST_COLUMNS =
+      List.of(
+          Column.of("id", Type.UUID, r -> r.request().id()),
+          Column.of("owner", Type.TEXT, Owned::owner),
+          Column.of("owner_id", Type.INT, r -> r.request().owner()),
+          Column.of("name", Type.TEXT, r -> r.request().spec().name()),
+          Column.of("priority", Type.TEXT, r -> r.request().spec().priority().word()),
+          Column.of("created", Type.TIME, r -> r.request().created()),
+          Column.of("expires", Type.NULLABLE_TIME, r -> r.request().spec().expireAt()),
+          Column.of("tags", Type.TEXT_ARRAY, r -> r.request().spec().tags()),
+          Column.rows("metadata", METADATA, r -> r.request().spec().metadata().entrySet()));
+
+  public static final List<Column<Map.Entry<String, Placement>>> PLACEMENT_COLUMNS =
+      List.of(
+          Column.of("peer", Type.TEXT, Map.Entry::getKey),
+          Column.of("status", Type.TEXT, p -> p.getValue().status().word()),
+          Column.of("attempts", Type.INT, p -> p.getValue().attempts()),
+          Column.of("error", Type.TEXT, p -> p.getValue().error()),
+          Column.of("since", Type.TIME, p -> p.getValue().observed()));
+
+  /// The columns of a pin. Every sink derives its schema from this list.
+  public static final List<Column<PinRow>> COLUMNS =
+      List.of(
+          Column.of("cid", Type.TEXT, PinRow::key),
+          Column.of("status", Type.ENUM, row -> row.pin().status().word()),
+          Column.of("size", Type.LONG, row -> row.pin().size()),
+          Column.of("replication_min", Type.INT, row -> row.pin().replicationMin()),
+          Column.of("replication_max", Type.INT, row -> row.pin().replicationMax()),
+          Column.of("updated", Type.TIME, row -> row.pin().updated()),
+          Column.rows("requests", REQUEST_COLUMNS, PinRow::ownedRequests),
+          Column.rows("placements", PLACEMENT_COLUMNS, row -> row.pin().placements().entrySet()));
+
+  private static final Column<PinRow> EVENTS =
+      Column.rows(
+          "events",
+          List.<Column<PinEvent>>of(
+              Column.of("at", Type.TIME, PinEvent::at),
+              Column.of("kind", Type.TEXT, event -> event.kind().name().toLowerCase(Locale.ROOT)),
+              Column.of("owner_id", Type.INT, PinEvent::owner),
+              Column.of("peer", Type.TEXT, PinEvent::peer),
+              Column.of("details", Type.TEXT, PinEvent::details)),
+          PinRow::events);
+
   private static final int PART_BYTES = 200;
 
   @Override
@@ -39,69 +91,17 @@ public record PinRow(
 
   @Override
   public void members(JsonGenerator json) throws IOException {
-    json.writeStringField("cid", key);
-    json.writeStringField("status", pin.status().word());
-    json.writeNumberField("size", pin.size());
-    json.writeNumberField("replication_min", pin.replicationMin());
-    json.writeNumberField("replication_max", pin.replicationMax());
-    RowJson.time("updated", pin.updated(), json);
-    json.writeArrayFieldStart("requests");
-    for (PinRequest request : requests) {
-      write(request, json);
+    for (Column<PinRow> column : COLUMNS) {
+      column.writer().write(this, json);
     }
-    json.writeEndArray();
-    json.writeArrayFieldStart("placements");
-    for (Map.Entry<String, Placement> placed : pin.placements().entrySet()) {
-      json.writeStartObject();
-      json.writeStringField("peer", placed.getKey());
-      json.writeStringField("status", placed.getValue().status().word());
-      json.writeNumberField("attempts", placed.getValue().attempts());
-      json.writeStringField("error", placed.getValue().error());
-      RowJson.time("since", placed.getValue().observed(), json);
-      json.writeEndObject();
-    }
-    json.writeEndArray();
   }
 
-  /// Writes the member `events`.
+  /// Writes the `events` field.
   public void writeEvents(JsonGenerator json) throws IOException {
-    json.writeArrayFieldStart("events");
-    for (PinEvent event : events) {
-      json.writeStartObject();
-      RowJson.time("at", event.at(), json);
-      json.writeStringField("kind", event.kind().name().toLowerCase(Locale.ROOT));
-      json.writeNumberField("owner_id", event.owner());
-      json.writeStringField("peer", event.peer());
-      json.writeStringField("details", event.details());
-      json.writeEndObject();
-    }
-    json.writeEndArray();
+    EVENTS.writer().write(this, json);
   }
 
-  private void write(PinRequest request, JsonGenerator json) throws IOException {
-    PinSpec spec = request.spec();
-    json.writeStartObject();
-    json.writeStringField("id", request.id().toString());
-    json.writeStringField("owner", owners.apply(request.owner()));
-    json.writeNumberField("owner_id", request.owner());
-    json.writeStringField("name", spec.name());
-    json.writeStringField("priority", spec.priority().word());
-    RowJson.time("created", request.created(), json);
-    RowJson.time("expires", spec.expireAt(), json);
-    json.writeArrayFieldStart("tags");
-    for (String tag : spec.tags()) {
-      json.writeString(tag);
-    }
-    json.writeEndArray();
-    // Pairs, so that owners cannot add fields to an index.
-    json.writeArrayFieldStart("metadata");
-    for (Map.Entry<String, String> entry : spec.metadata().entrySet()) {
-      json.writeStartObject();
-      json.writeStringField("key", entry.getKey());
-      json.writeStringField("value", entry.getValue());
-      json.writeEndObject();
-    }
-    json.writeEndArray();
-    json.writeEndObject();
+  private List<Owned> ownedRequests() {
+    return requests.stream().map(each -> new Owned(owners.apply(each.owner()), each)).toList();
   }
 }

@@ -4,10 +4,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.feeds.Batch;
+import dev.pinfold.feeds.Column;
 import dev.pinfold.feeds.Copy;
 import dev.pinfold.feeds.HttpLink;
 import dev.pinfold.feeds.Pace;
 import dev.pinfold.feeds.Page;
+import dev.pinfold.feeds.PinRow;
 import dev.pinfold.feeds.Remote;
 import dev.pinfold.feeds.Row;
 import dev.pinfold.feeds.RowJson;
@@ -42,32 +44,21 @@ public final class ClickHouseSink implements Sink.Rebuildable {
   private static final String AS_WRITTEN =
       " SETTINGS date_time_output_format = 'iso', output_format_json_quote_64bit_integers = 0, output_format_json_named_tuples_as_objects = 1 FORMAT JSONEachRow";
 
-  private static final String PINS =
-      """
-      cid String, status LowCardinality(String), size Int64, replication_min Int32, replication_max Int32,
-      updated DateTime64(3, 'UTC'),
-      requests Array(Tuple(id UUID, owner String, owner_id Int32, name String, priority String,
-        created DateTime64(3, 'UTC'), expires Nullable(DateTime64(3, 'UTC')), tags Array(String),
-        metadata Array(Tuple(key String, value String)))),
-      placements Array(Tuple(peer String, status String, attempts Int32, error String, since DateTime64(3, 'UTC')))
-      """;
+  static final String PINS = Column.join(PinRow.COLUMNS, ClickHouseSink::definition);
 
   private static final String PRESENT =
       "SELECT * EXCEPT (stamp, removed, progress) FROM %s FINAL WHERE removed = 0";
 
-  private static final Map<String, String> VIEWS =
+  static final Map<String, String> VIEWS =
       Map.of(
           "_requests",
-          """
-          SELECT r.id AS id, r.owner AS owner, cid, r.name AS name, status, size, r.priority AS priority,
-            r.created AS created, r.expires AS expires, r.tags AS tags, CAST(r.metadata, 'Map(String, String)') AS metadata
-          FROM %s ARRAY JOIN requests AS r
-          """,
+          "SELECT r.id AS id, r.owner AS owner, cid, r.name AS name, status, size, "
+              + Column.join(Column.after("name", PinRow.REQUEST_COLUMNS), each -> field("r", each))
+              + " FROM %s ARRAY JOIN requests AS r",
           "_placements",
-          """
-          SELECT cid, size, p.peer AS peer, p.status AS status, p.attempts AS attempts, p.error AS error, p.since AS since
-          FROM %s ARRAY JOIN placements AS p
-          """);
+          "SELECT cid, size, "
+              + Column.join(PinRow.PLACEMENT_COLUMNS, each -> field("p", each))
+              + " FROM %s ARRAY JOIN placements AS p");
 
   private final HttpLink link;
   private final String name;
@@ -78,6 +69,27 @@ public final class ClickHouseSink implements Sink.Rebuildable {
     this.link = new HttpLink(remote);
     this.name = name;
     this.kind = kind;
+  }
+
+  private static String definition(Column<?> column) {
+    return column.name()
+        + switch (column.type()) {
+          case TEXT -> " String";
+          case ENUM -> " LowCardinality(String)";
+          case UUID -> " UUID";
+          case INT -> " Int32";
+          case LONG -> " Int64";
+          case TIME -> " DateTime64(3, 'UTC')";
+          case NULLABLE_TIME -> " Nullable(DateTime64(3, 'UTC'))";
+          case TEXT_ARRAY -> " Array(String)";
+          case ROWS ->
+              " Array(Tuple(" + Column.join(column.fields(), ClickHouseSink::definition) + "))";
+        };
+  }
+
+  private static String field(String tuple, Column<?> column) {
+    String value = column.name().equals("metadata") ? "CAST(%s, 'Map(String, String)')" : "%s";
+    return value.formatted(tuple + "." + column.name()) + " AS " + column.name();
   }
 
   @Override

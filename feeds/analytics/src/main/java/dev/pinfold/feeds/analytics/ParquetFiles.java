@@ -2,6 +2,8 @@ package dev.pinfold.feeds.analytics;
 
 import dev.pinfold.backup.targets.DirectoryTarget;
 import dev.pinfold.backup.targets.Target;
+import dev.pinfold.feeds.Column;
+import dev.pinfold.feeds.PinRow;
 import dev.pinfold.feeds.Row;
 import dev.pinfold.feeds.RowJson;
 import dev.pinfold.feeds.carrier.Feed;
@@ -21,19 +23,22 @@ public record ParquetFiles(Target target, String folder) {
   /// The columns of the files with their types, for DuckDB. They are a format:
   /// docs/reference/feed-formats.md.
   static String columns(Row.Kind kind) {
-    String row =
-        kind == Row.Kind.DOCUMENTS
-            ? "id: 'VARCHAR', document: 'VARCHAR',"
-            : """
-            cid: 'VARCHAR', status: 'VARCHAR', size: 'BIGINT', replication_min: 'INTEGER', replication_max: 'INTEGER',
-            updated: 'TIMESTAMPTZ',
-            requests: 'STRUCT(id VARCHAR, owner VARCHAR, owner_id INTEGER, name VARCHAR, priority VARCHAR,
-              created TIMESTAMPTZ, expires TIMESTAMPTZ, tags VARCHAR[], metadata STRUCT(key VARCHAR, value VARCHAR)[])[]',
-            placements: 'STRUCT(peer VARCHAR, status VARCHAR, attempts INTEGER, error VARCHAR, since TIMESTAMPTZ)[]',
-            """;
     return "{"
-        + row
-        + " changed: 'TIMESTAMPTZ', removed: 'BOOLEAN', stamp: 'BIGINT', digest: 'BIGINT'}";
+        + (kind == Row.Kind.DOCUMENTS
+            ? "id: 'VARCHAR', document: 'VARCHAR'"
+            : Column.join(PinRow.COLUMNS, each -> each.name() + ": '" + type(each) + "'"))
+        + ", changed: 'TIMESTAMPTZ', removed: 'BOOLEAN', stamp: 'BIGINT', digest: 'BIGINT'}";
+  }
+
+  private static String type(Column<?> column) {
+    return switch (column.type()) {
+      case TEXT, ENUM, UUID -> "VARCHAR";
+      case INT -> "INTEGER";
+      case LONG -> "BIGINT";
+      case TIME, NULLABLE_TIME -> "TIMESTAMPTZ";
+      case TEXT_ARRAY -> "VARCHAR[]";
+      case ROWS -> "STRUCT(" + Column.join(column.fields(), f -> f.name() + " " + type(f)) + ")[]";
+    };
   }
 
   String name(LocalDate day, long stamp) {

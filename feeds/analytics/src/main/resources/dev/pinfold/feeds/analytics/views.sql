@@ -5,7 +5,7 @@ FROM changes SEMI JOIN (SELECT cid, max(stamp) AS stamp FROM changes GROUP BY ci
 WHERE NOT removed;
 
 CREATE VIEW requests AS
-SELECT r.id, r.owner, cid, r.name, status, size, r.priority, r.created, r.expires, r.tags, map_from_entries(r.metadata) AS metadata
+SELECT r.id, r.owner, cid, r.name, status, size, r.* EXCLUDE (id, owner, owner_id, name) REPLACE (map_from_entries(r.metadata) AS metadata)
 FROM (SELECT cid, status, size, unnest(requests) AS r FROM pins);
 
 CREATE VIEW placements AS

@@ -26,9 +26,11 @@ import com.mongodb.client.model.Sorts;
 import com.mongodb.client.model.WriteModel;
 import dev.pinfold.base.tls.PemContext;
 import dev.pinfold.feeds.Batch;
+import dev.pinfold.feeds.Column;
 import dev.pinfold.feeds.Copy;
 import dev.pinfold.feeds.Pace;
 import dev.pinfold.feeds.Page;
+import dev.pinfold.feeds.PinRow;
 import dev.pinfold.feeds.Remote;
 import dev.pinfold.feeds.Row;
 import dev.pinfold.feeds.RowJson;
@@ -47,6 +49,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDateTime;
@@ -70,7 +73,13 @@ public final class MongoSink implements Sink.Rebuildable {
   private static final Pace PACE =
       new Pace(100, 5_000, Duration.ofMillis(200), Duration.ofSeconds(10));
   private static final ReplaceOptions UPSERT = new ReplaceOptions().upsert(true);
-  private static final Set<String> TIMES = Set.of("updated", "created", "expires", "since");
+  static final List<String> TIMES =
+      Stream.of(PinRow.COLUMNS, PinRow.REQUEST_COLUMNS, PinRow.PLACEMENT_COLUMNS)
+          .<Column<?>>flatMap(List::stream)
+          .filter(
+              each -> each.type() == Column.Type.TIME || each.type() == Column.Type.NULLABLE_TIME)
+          .map(Column::name)
+          .toList();
   private static final int DUPLICATE_KEY = 11_000;
 
   /// Codes that blame a document: its values, depth, size, a validator or an index.

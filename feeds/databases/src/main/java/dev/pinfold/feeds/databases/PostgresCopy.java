@@ -3,6 +3,7 @@ package dev.pinfold.feeds.databases;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pinfold.feeds.Batch;
+import dev.pinfold.feeds.Column;
 import dev.pinfold.feeds.Copy;
 import dev.pinfold.feeds.Page;
 import dev.pinfold.feeds.PinRow;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,24 +27,28 @@ record PostgresCopy(PostgresLink link, Row.Kind kind) implements Copy {
   /// A table, and what it gets of the rows `given`.
   private record Part(String table, String columns, String wanted) {}
 
+  private static final List<Column<PinRow>> SCALARS =
+      Column.after("cid", PinRow.COLUMNS).stream()
+          .filter(c -> c.type() != Column.Type.ROWS)
+          .toList();
+  private static final String PIN = "cid, " + Column.join(SCALARS, Column::name);
+  private static final String REQUEST =
+      "cid, id, " + Column.join(Column.after("owner", PinRow.REQUEST_COLUMNS), Column::name);
+  private static final String METADATA_OBJECT =
+      "coalesce((SELECT jsonb_object_agg(m ->> 'key', m -> 'value') FROM jsonb_array_elements(metadata) m), '{}')";
+
   private static final List<Part> PINS =
       List.of(
-          new Part(
-              "pins",
-              "cid, status, size, replication_min, replication_max, updated",
-              "SELECT cid, status, size, replication_min, replication_max, updated FROM given"),
+          new Part("pins", PIN, "SELECT " + PIN + " FROM given"),
           new Part(
               "requests",
-              "cid, id, owner_id, name, priority, created, expires, tags, metadata",
-              """
-              SELECT cid, id, owner_id, name, priority, created, expires, tags,
-                coalesce((SELECT jsonb_object_agg(m ->> 'key', m -> 'value') FROM jsonb_array_elements(metadata) m), '{}')
-              FROM asked
-              """),
+              REQUEST,
+              "SELECT " + REQUEST.replaceFirst("\\bmetadata\\b", METADATA_OBJECT) + " FROM asked "),
           new Part(
               "placements",
-              "cid, peer, status, attempts, error, since",
-              "SELECT cid, p.* FROM given, jsonb_to_recordset(placements) p(peer text, status text, attempts int, error text, since timestamptz)"),
+              "cid, " + Column.join(PinRow.PLACEMENT_COLUMNS, Column::name),
+              "SELECT cid, p.* FROM given, jsonb_to_recordset(placements) p(%s)"
+                  .formatted(typed(PinRow.PLACEMENT_COLUMNS))),
           new Part(
               "events",
               "cid, at, kind, owner_id, peer, details",
@@ -53,14 +59,10 @@ record PostgresCopy(PostgresLink link, Row.Kind kind) implements Copy {
 
   private static final String GIVEN_PINS =
       """
-      WITH given AS (
-        SELECT * FROM jsonb_to_recordset(?::jsonb) g(cid text, status text, size bigint, replication_min int,
-          replication_max int, updated timestamptz, requests jsonb, placements jsonb, events jsonb)
-      ), asked AS (
-        SELECT cid, r.* FROM given, jsonb_to_recordset(requests) r(id uuid, owner text, owner_id int, name text,
-          priority text, created timestamptz, expires timestamptz, tags text[], metadata jsonb)
-      )
-      """;
+      WITH given AS (SELECT * FROM jsonb_to_recordset(?::jsonb) g(%s, events jsonb)),
+      asked AS (SELECT cid, r.* FROM given, jsonb_to_recordset(requests) r(%s))
+      """
+          .formatted(typed(PinRow.COLUMNS), typed(PinRow.REQUEST_COLUMNS));
 
   private static final String OWNERS =
       """
@@ -75,6 +77,34 @@ record PostgresCopy(PostgresLink link, Row.Kind kind) implements Copy {
 
   /// The escape of U+0000 in JSON, which PostgreSQL has no room for.
   private static final Pattern NUL = Pattern.compile("(?<!\\\\)((?:\\\\\\\\)*+)\\\\u0000");
+
+  private static String typed(List<? extends Column<?>> columns) {
+    return Column.join(columns, each -> each.name() + " " + type(each));
+  }
+
+  private static String type(Column<?> column) {
+    return switch (column.type()) {
+      case TEXT, ENUM -> "text";
+      case UUID -> "uuid";
+      case INT -> "integer";
+      case LONG -> "bigint";
+      case TIME, NULLABLE_TIME -> "timestamptz";
+      case TEXT_ARRAY -> "text[]";
+      case ROWS -> "jsonb";
+    };
+  }
+
+  /// Replaces the placeholders in a DDL script with the definitions of the non-key columns.
+  static String withColumns(String script) {
+    Function<Column<?>, String> define =
+        c -> c.name() + " " + type(c) + (c.type() == Column.Type.NULLABLE_TIME ? "" : " NOT NULL");
+    return script
+        .replace("{pins}", Column.join(SCALARS, define))
+        .replace(
+            "{requests}", Column.join(Column.after("owner_id", PinRow.REQUEST_COLUMNS), define))
+        .replace(
+            "{placements}", Column.join(Column.after("peer", PinRow.PLACEMENT_COLUMNS), define));
+  }
 
   private List<Part> parts() {
     return kind == Row.Kind.PINS ? PINS : DOCUMENTS;

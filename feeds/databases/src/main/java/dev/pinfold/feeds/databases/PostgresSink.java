@@ -63,9 +63,10 @@ public record PostgresSink(Remote remote, String schema, Row.Kind kind)
     return !link.run("SELECT 1 WHERE to_regclass('pinfold_feed') IS NOT NULL").isEmpty();
   }
 
-  private static String script(String name) throws IOException {
+  static String script(String name) throws IOException {
     try (InputStream text = PostgresSink.class.getResourceAsStream(name + ".sql")) {
-      return new String(Objects.requireNonNull(text).readAllBytes(), UTF_8);
+      return PostgresCopy.withColumns(
+          new String(Objects.requireNonNull(text).readAllBytes(), UTF_8));
     }
   }
 

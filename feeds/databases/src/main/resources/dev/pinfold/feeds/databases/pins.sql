@@ -2,14 +2,7 @@ CREATE TABLE owners (id integer PRIMARY KEY, name text NOT NULL);
 CREATE INDEX ON owners (name);
 COMMENT ON TABLE owners IS 'The tenants that have requests. Join your customers by name.';
 
-CREATE TABLE pins (
-  cid text COLLATE "C" PRIMARY KEY,
-  status text NOT NULL,
-  size bigint NOT NULL,
-  replication_min integer NOT NULL,
-  replication_max integer NOT NULL,
-  updated timestamptz NOT NULL
-);
+CREATE TABLE pins (cid text COLLATE "C" PRIMARY KEY, {pins});
 COMMENT ON TABLE pins IS 'A CID that somebody wants, or that peers have yet to let go.';
 COMMENT ON COLUMN pins.status IS 'queued, pinning, pinned or failed';
 COMMENT ON COLUMN pins.size IS 'Bytes of the content; 0 while no peer has told.';
@@ -19,12 +12,7 @@ CREATE TABLE requests (
   id uuid PRIMARY KEY,
   cid text COLLATE "C" NOT NULL REFERENCES pins ON DELETE CASCADE,
   owner_id integer NOT NULL REFERENCES owners,
-  name text NOT NULL,
-  priority text NOT NULL,
-  created timestamptz NOT NULL,
-  expires timestamptz,
-  tags text[] NOT NULL,
-  metadata jsonb NOT NULL
+  {requests}
 );
 CREATE INDEX ON requests (cid);
 CREATE INDEX ON requests (owner_id, created);
@@ -34,10 +22,7 @@ COMMENT ON TABLE requests IS 'The wish of an owner that a CID stay available; sh
 CREATE TABLE placements (
   cid text COLLATE "C" REFERENCES pins ON DELETE CASCADE,
   peer text COLLATE "C",
-  status text NOT NULL,
-  attempts integer NOT NULL,
-  error text NOT NULL,
-  since timestamptz NOT NULL,
+  {placements},
   PRIMARY KEY (cid, peer)
 );
 CREATE INDEX ON placements (peer, status);

@@ -5,10 +5,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.feeds.Batch;
+import dev.pinfold.feeds.Column;
 import dev.pinfold.feeds.Copy;
 import dev.pinfold.feeds.HttpLink;
 import dev.pinfold.feeds.Pace;
 import dev.pinfold.feeds.Page;
+import dev.pinfold.feeds.PinRow;
 import dev.pinfold.feeds.Remote;
 import dev.pinfold.feeds.Row;
 import dev.pinfold.feeds.RowJson;
@@ -61,17 +63,41 @@ public final class OpenSearchSink implements Sink.Rebuildable {
 
   private Copy open(String name) throws IOException {
     if (behind(name) == null) {
-      ObjectNode index;
-      try (InputStream template =
-          OpenSearchSink.class.getResourceAsStream(
-              kind == Row.Kind.PINS ? "pins-index.json" : "documents-index.json")) {
-        index = RowJson.read(Objects.requireNonNull(template).readAllBytes(), ObjectNode.class);
-      }
+      ObjectNode index = definition(kind);
       // An alias has one such index, so of two servers that make one, one fails.
       index.putObject("aliases").putObject(name).put("is_write_index", true);
       link.call("PUT", "/" + alias + "-" + System.currentTimeMillis(), index);
     }
     return new Index(name);
+  }
+
+  static ObjectNode definition(Row.Kind kind) throws IOException {
+    String resource = kind == Row.Kind.PINS ? "pins-index.json" : "documents-index.json";
+    try (InputStream json =
+        Objects.requireNonNull(OpenSearchSink.class.getResourceAsStream(resource))) {
+      ObjectNode index = RowJson.read(json.readAllBytes(), ObjectNode.class);
+      if (kind == Row.Kind.PINS) {
+        addMappings(index.withObject("mappings"), PinRow.COLUMNS);
+      }
+      return index;
+    }
+  }
+
+  /// Maps each column by its type, unless the resource file overrides the mapping.
+  private static void addMappings(ObjectNode parent, List<? extends Column<?>> columns) {
+    ObjectNode overrides = parent.withObject("properties");
+    ObjectNode properties = parent.putObject("properties");
+    for (Column<?> column : columns) {
+      ObjectNode field = properties.putObject(column.name());
+      switch (column.type()) {
+        case TEXT, ENUM, UUID, TEXT_ARRAY -> field.put("type", "keyword");
+        case INT -> field.put("type", "integer");
+        case LONG -> field.put("type", "long");
+        case TIME, NULLABLE_TIME -> field.put("type", "date");
+        case ROWS -> addMappings(overrides.withObject(column.name()), column.fields());
+      }
+      field.setAll(overrides.withObject(column.name()));
+    }
   }
 
   @Override
