@@ -12,7 +12,7 @@
 
   <artifactId>pinfold-caches</artifactId>
   <name>Pinfold caches</name>
-  <description>What servers share through Redis, and purges of HTTP caches.</description>
+  <description>A shared cache and rate limits in Redis, and HTTP cache purging.</description>
 
   <dependencies>
     <dependency>

@@ -12,7 +12,7 @@
 
   <artifactId>pinfold-feeds</artifactId>
   <name>Pinfold feeds</name>
-  <description>Carries pins and documents to other systems, and keeps them right there.</description>
+  <description>Change feeds that keep pins and documents in sync with external systems.</description>
 
   <dependencies>
     <dependency>

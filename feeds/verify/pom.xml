@@ -11,8 +11,8 @@
   </parent>
 
   <artifactId>pinfold-feeds-verify</artifactId>
-  <name>Pinfold tests of feeds</name>
-  <description>One suite for all sinks, with the real systems.</description>
+  <name>Pinfold feed tests</name>
+  <description>The contract tests for all sinks, run against the real systems.</description>
 
   <properties>
     <jar.skipIfEmpty>true</jar.skipIfEmpty>

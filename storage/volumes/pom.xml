@@ -12,7 +12,7 @@
 
   <artifactId>pinfold-volumes-core</artifactId>
   <name>Pinfold volumes</name>
-  <description>What databases lie on: ZFS datasets that are planned, checkpointed and replicated.</description>
+  <description>ZFS datasets for databases: provisioning, checkpoints, replication and encryption.</description>
 
   <properties>
     <!-- Deriving keys from passphrases takes ten times as long without the optimizing compiler. -->

@@ -12,7 +12,7 @@
 
   <artifactId>pinfold-volumes</artifactId>
   <name>Pinfold watch</name>
-  <description>Watching volumes: measures, forecasts, cures and tuning. With it come the volumes themselves, pinfold-volumes-core.</description>
+  <description>ZFS monitoring, forecasts, repair and tuning. Depends on pinfold-volumes-core.</description>
 
   <dependencies>
     <dependency>

@@ -12,7 +12,7 @@
 
   <artifactId>pinfold-zfs-bed</artifactId>
   <name>Pinfold zfs-bed</name>
-  <description>Real ZFS for tests: they run in a guest, and make pools there.</description>
+  <description>Runs tests against real ZFS in a guest, with temporary pools.</description>
 
   <dependencies>
     <dependency>

@@ -7,17 +7,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Changes of different keys.
+/// A batch of changes with distinct keys.
 ///
-/// @param removed keys without a row, and since when
-/// @param stamp greater than that of all batches before, also over restarts and restores; a sink
-///     that has versions uses it to pass over a write that arrives late
+/// @param removed the deleted keys, each with its deletion time
+/// @param stamp the fencing token. It exceeds that of every earlier batch, even across restarts and
+///     restores, so a sink with row versions can ignore delayed writes.
 public record Batch(List<Row> rows, Map<String, Instant> removed, long stamp) {
   public int size() {
     return rows.size() + removed.size();
   }
 
-  /// Those of the rows, then the removed ones.
+  /// Returns the keys of the rows, followed by the deleted keys.
   public List<String> keys() {
     return Stream.concat(rows.stream().map(Row::key), removed.keySet().stream()).toList();
   }

@@ -5,34 +5,34 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of a feed in a sink, with the progress beside them. Used by one thread, and closed
-/// after any failure.
+/// A sink writer: reads and writes one copy of a feed's rows, and the progress stored with them. It
+/// is used by one thread and closed after any failure.
 public interface Copy extends AutoCloseable {
-  /// What was last saved; null if nothing was, or the sink has lost it.
+  /// Returns the last saved progress, or null if none was saved or the sink has lost it.
   @Nullable String progress() throws IOException;
 
-  /// Makes all that was written durable, and then the progress.
+  /// Makes all written rows durable, then saves the progress.
   ///
-  /// @param stamp as a [Batch] has one
+  /// @param stamp the fencing token, as in a [Batch]
   void save(String progress, long stamp) throws IOException;
 
-  /// Whether what was written is lost if it is closed before [#save].
+  /// Returns whether writes are lost if the writer is closed before [#save].
   default boolean buffers() {
     return false;
   }
 
   /// Writes a batch.
   ///
-  /// @return the items that were not taken, by key
-  /// @throws RefusedException if some item is to blame, or their size
+  /// @return the rejected items, by key
+  /// @throws RefusedException if the whole batch is rejected because of an item or its size
   Map<String, Refusal> write(Batch batch) throws IOException;
 
-  /// Why an item was not taken.
+  /// The reason why the sink rejected an item.
   ///
-  /// @param forGood false if it may be taken later
+  /// @param forGood true if the rejection is permanent, false if a retry may succeed
   record Refusal(String reason, boolean forGood) {}
 
-  /// A batch that is refused as a whole for what is in it. Its halves are tried.
+  /// The sink rejected a whole batch because of its content. The caller retries each half.
   final class RefusedException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -41,18 +41,18 @@ public interface Copy extends AutoCloseable {
     }
   }
 
-  /// Those of some rows that it lacks, or has with other content.
+  /// Returns the given rows that are missing from the sink or have different content there.
   List<Row> differing(List<Row> rows) throws IOException;
 
-  /// Its keys, in an order of its own.
+  /// Returns a page of keys, in the sink's own order.
   ///
   /// @param after null to begin
   Page<String> keys(@Nullable String after, int max) throws IOException;
 
-  /// Called before a check: verifies files, and forgets what it remembers of them.
+  /// Verifies files and discards cached state. Called before a consistency check.
   default void distrust() throws IOException {}
 
-  /// Called when it has all rows, and all changes up to a position.
+  /// Called when the copy contains all rows and all changes up to a position.
   default void reached(String history, long position) throws IOException {}
 
   @Override

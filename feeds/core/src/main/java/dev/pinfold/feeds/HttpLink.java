@@ -16,8 +16,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// Calls a system over HTTP, within bounds of time and size. Follows no redirect, so credentials go
-/// to one address only.
+/// An HTTP client for a sink, with limits on time and response size. It does not follow redirects,
+/// so credentials are sent to one address only.
 ///
 /// Safe for use by many threads.
 public final class HttpLink implements AutoCloseable {
@@ -40,9 +40,9 @@ public final class HttpLink implements AutoCloseable {
     this.client = builder.build();
   }
 
-  /// Makes a call, whatever its status.
+  /// Sends a request and returns the response, whatever its status.
   ///
-  /// @param path with its query, behind that of the address
+  /// @param path the path and query, appended to the base URL
   public HttpResponse<byte[]> call(String method, String path, String type, byte[] body)
       throws IOException {
     HttpRequest.Builder request =
@@ -66,10 +66,10 @@ public final class HttpLink implements AutoCloseable {
       return answer.get(Remote.CALLING.toSeconds(), TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IOException("a call of " + remote + " was broken off", e);
+      throw new IOException("the request to " + remote + " was interrupted", e);
     } catch (TimeoutException e) {
       throw new IOException(
-          remote + " has not answered within " + Remote.CALLING.toSeconds() + " s", e);
+          remote + " did not respond within " + Remote.CALLING.toSeconds() + " s", e);
     } catch (ExecutionException e) {
       throw new IOException(
           remote
@@ -82,7 +82,7 @@ public final class HttpLink implements AutoCloseable {
     }
   }
 
-  /// The body of an answer of success.
+  /// Returns the body of a successful response.
   ///
   /// @throws Copy.RefusedException if the request was too large
   public byte[] body(HttpResponse<byte[]> answer) throws IOException {
@@ -95,11 +95,11 @@ public final class HttpLink implements AutoCloseable {
     return answer.body();
   }
 
-  /// An answer of failure in words.
+  /// Describes an error response.
   public String reason(HttpResponse<byte[]> answer) {
     byte[] body = answer.body();
     return remote
-        + " answers "
+        + " returned HTTP "
         + answer.statusCode()
         + " "
         + new String(body, 0, Math.min(body.length, REASON_BYTES_MAX), UTF_8).strip();

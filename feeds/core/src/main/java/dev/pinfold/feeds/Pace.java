@@ -3,14 +3,14 @@ package dev.pinfold.feeds;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// How a system likes to be written to.
+/// The batch sizes and write intervals that suit a sink.
 ///
-/// @param least rows of a batch while more are waiting
-/// @param most rows of a batch
-/// @param pause between batches that are not full
-/// @param heartbeat how often progress is saved, and the sink is asked whether it still has it
+/// @param least the minimum rows per batch while more are waiting
+/// @param most the maximum rows per batch
+/// @param pause the delay between batches that are not full
+/// @param heartbeat the interval at which the progress is verified in the sink and saved
 public record Pace(int least, int most, Duration pause, Duration heartbeat) {
-  /// The same with another heartbeat; null for this one.
+  /// Returns this pace with another heartbeat interval, or unchanged if the argument is null.
   public Pace every(@Nullable Duration other) {
     return other == null
         ? this

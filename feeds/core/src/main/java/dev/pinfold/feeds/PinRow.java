@@ -12,13 +12,13 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.IntFunction;
 
-/// A pin with its requests and placements. Its members are a format:
+/// A pin with its requests and placements. Its JSON fields are a public format, documented in
 /// docs/reference/feed-formats.md.
 ///
 /// @param key the CID
-/// @param requests in the order of their ids; their versions mean nothing
-/// @param events for sinks that ask for them; they are not among its members
-/// @param owners names by numbers
+/// @param requests the requests, sorted by id; their versions are not meaningful
+/// @param events the pin's events, for sinks that store them; they are not part of [#members]
+/// @param owners maps owner ids to names
 public record PinRow(
     String key,
     Pin pin,

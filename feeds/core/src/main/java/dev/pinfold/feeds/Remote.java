@@ -5,19 +5,19 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// How a system is reached.
+/// The address and credentials of an external system.
 ///
-/// @param user null if the secret is a token, or there is none
-/// @param authorities a PEM file with those that vouch for it; null for those of Java
+/// @param user the user name, or null if the secret is a token or absent
+/// @param authorities a PEM file of trusted CAs, or null for Java's default trust store
 public record Remote(
     URI url, @Nullable String user, @Nullable String secret, @Nullable Path authorities) {
-  /// How long a connection may take to be made.
+  /// The connection timeout.
   public static final Duration CONNECTING = Duration.ofSeconds(5);
 
-  /// How long a call may take.
+  /// The request timeout.
   public static final Duration CALLING = Duration.ofSeconds(60);
 
-  /// One that asks for nothing.
+  /// Returns a remote without credentials.
   public static Remote open(URI url) {
     return new Remote(url, null, null, null);
   }

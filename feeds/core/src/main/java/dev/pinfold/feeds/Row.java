@@ -3,7 +3,8 @@ package dev.pinfold.feeds;
 import com.fasterxml.jackson.core.JsonGenerator;
 import java.io.IOException;
 
-/// What a sink has under one key: a pin with all that belongs to it, or a document.
+/// The value that a sink stores under one key: a pin with its requests and placements, or a
+/// document.
 public sealed interface Row permits PinRow, DocumentRow {
   /// The kinds of rows.
   enum Kind {
@@ -16,7 +17,7 @@ public sealed interface Row permits PinRow, DocumentRow {
       this.key = key;
     }
 
-    /// The member that holds the key.
+    /// Returns the name of the key field.
     public String key() {
       return key;
     }
@@ -27,15 +28,15 @@ public sealed interface Row permits PinRow, DocumentRow {
   /// An estimate of its size in bytes.
   int weight();
 
-  /// Writes its members, without braces around them.
+  /// Writes the row's JSON fields, without the enclosing braces.
   void members(JsonGenerator json) throws IOException;
 
-  /// An object of its members.
+  /// Returns the row as a JSON object.
   default String json() {
     return RowJson.tree(this::members).toString();
   }
 
-  /// Writes its members for a table with fixed columns.
+  /// Writes the row's JSON fields for a table with fixed columns.
   default void columns(JsonGenerator json) throws IOException {
     members(json);
   }

@@ -12,9 +12,9 @@ import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import org.jspecify.annotations.Nullable;
 
-/// JSON as sinks write and compare it.
+/// Helpers to write and compare the JSON form of rows.
 public final class RowJson {
-  /// Keeps numbers as they are, and passes over members that a later version has written.
+  /// Preserves the precision of numbers, and ignores unknown fields written by later versions.
   public static final JsonMapper MAPPER =
       JsonMapper.builder()
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
@@ -26,7 +26,7 @@ public final class RowJson {
 
   private RowJson() {}
 
-  /// Writes something.
+  /// A callback that writes JSON.
   @FunctionalInterface
   public interface Writing {
     void to(JsonGenerator json) throws IOException;

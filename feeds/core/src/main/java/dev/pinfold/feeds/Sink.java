@@ -2,28 +2,28 @@ package dev.pinfold.feeds;
 
 import java.io.IOException;
 
-/// A system that a feed is carried to. Making one asks the system nothing.
+/// An external system that a feed delivers rows to. Creating a sink does not contact the system.
 ///
-/// Used by one thread. An `IOException` means that a call may have had its effect, and is tried
-/// again.
+/// Used by one thread. After an `IOException` the call may or may not have taken effect, and it is
+/// retried.
 public interface Sink extends AutoCloseable {
   Pace pace();
 
-  /// Opens the copy that people use, and makes it if it is not there.
+  /// Opens the live copy, creating it if necessary.
   Copy open() throws IOException;
 
   @Override
   void close() throws IOException;
 
-  /// A sink in which a second copy can be made beside the first.
+  /// A sink that can build a second copy next to the live one.
   interface Rebuildable extends Sink {
-    /// Opens the second copy, and makes it if it is not there.
+    /// Opens the second copy, creating it if necessary.
     Copy openNext() throws IOException;
 
-    /// Puts the second copy in the place of the first, with its progress. Both are closed.
+    /// Replaces the live copy with the second copy, including its progress. Both must be closed.
     void promote() throws IOException;
 
-    /// Deletes what is in the place of the second copy, if anything is.
+    /// Deletes the second copy, if it exists.
     void dropNext() throws IOException;
   }
 }

@@ -5,24 +5,25 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Rows by key, and which keys have changed. Rows are read as they are now, so carrying a change
-/// twice or late does no harm.
+/// Provides rows by key, and the keys that have changed. Rows are read in their current state, so
+/// delivering a change twice or late is harmless.
 ///
 /// Safe for use by many threads.
 public interface Source {
-  /// The weight of rows behind which a page or a batch ends.
+  /// The total row size at which a page or batch ends.
   int BYTES_MAX = 8 << 20;
 
-  /// Names the store, its branch, and what is taken from it. A position holds under one name only.
+  /// Identifies the store, its timeline and the selected rows. A position is valid within one
+  /// history only.
   String history();
 
   /// The position of the last change in the feed.
   long last();
 
-  /// A position behind all changes that can have been read so far; may wait for other nodes.
+  /// Returns a position that covers every change readable so far. May wait for other nodes.
   long settled();
 
-  /// Keys that have changed behind a position, by whole commits.
+  /// Returns the keys that changed after a position, in whole commits.
   ///
   /// @throws dev.pinfold.base.ProblemException `changes_gone`
   Changes changes(long after, int max);
@@ -30,11 +31,11 @@ public interface Source {
   /// A page of changes.
   ///
   /// @param keys with the time of their last change
-  /// @param last the position to go on behind
+  /// @param last the position to resume after
   record Changes(Map<String, Instant> keys, long last) {}
 
-  /// The rows of the first keys, in their order: of one at least, and no more than fit in memory.
-  /// Null stands for a key without a row, whatever text it is.
+  /// Returns the rows for a prefix of the keys, in order: at least one, and no more than fit in
+  /// memory. The element is null for a key that has no row or is malformed.
   List<@Nullable Row> read(List<String> keys);
 
   /// Rows in the store's order.
@@ -42,6 +43,6 @@ public interface Source {
   /// @param after null to begin
   Page<Row> page(@Nullable String after, int max);
 
-  /// How many rows there are at most.
+  /// Returns an upper bound on the number of rows.
   long count();
 }

@@ -1,5 +1,5 @@
-/// The ports of a feed: a [dev.pinfold.feeds.Source] of rows, and the [dev.pinfold.feeds.Sink]
-/// that gets them.
+/// The interfaces of a change feed: a [dev.pinfold.feeds.Source] of rows, and the
+/// [dev.pinfold.feeds.Sink] that receives them.
 @NullMarked
 package dev.pinfold.feeds;
 

@@ -13,11 +13,11 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Stream;
 
-/// The node that all test JVMs of a build share: the first that asks starts it, and a file tells
-/// the others where it is.
+/// The Cassandra node shared by all test JVMs of a build. The first JVM that needs it starts it,
+/// and writes its address to a file for the others.
 ///
-/// @param build with which the node ends
-/// @param rings the directory that has those of all builds
+/// @param build the build process; the node exits with it
+/// @param rings the directory that contains the rings of all builds
 record BuildNode(ProcessHandle build, Path rings) {
 
   /// Maven's script tells all children of Maven where the build is.

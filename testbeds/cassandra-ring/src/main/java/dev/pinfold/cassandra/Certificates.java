@@ -6,13 +6,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The certificate of a ring, which is good for the addresses of all its nodes, and signs itself.
-/// Where clients have to show one, this is it, too.
+/// A ring's self-signed certificate, valid for the addresses of all its nodes. It also serves as
+/// the client certificate for mutual TLS.
 ///
-/// @param keyStore PKCS12, with the key
-/// @param trustStore PKCS12, with the certificate alone
-/// @param certificate the same as PEM
-/// @param password of both stores
+/// @param keyStore a PKCS12 store with the private key
+/// @param trustStore a PKCS12 store with only the certificate
+/// @param certificate the certificate in PEM format
+/// @param password the password of both stores
 public record Certificates(Path keyStore, Path trustStore, Path certificate, String password) {
 
   private static final String ALIAS = "ring";

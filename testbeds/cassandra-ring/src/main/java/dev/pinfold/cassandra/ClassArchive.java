@@ -15,11 +15,10 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The classes of a node as its JVM has them in memory, in a file: with it a node starts at two
-/// thirds of the cost.
+/// A class data sharing (CDS) archive for Cassandra's JVM, which cuts startup cost by a third.
 ///
-/// It is made once for a Java and a class path, and kept in the cache directory of the user, where
-/// the last few of them stay. A JVM that finds an archive of other jars ignores it.
+/// It is created once per Java installation and class path. The most recent archives are kept in
+/// the user's cache directory. A JVM ignores an archive built from other jars.
 final class ClassArchive {
 
   private static final String PREFIX = "cassandra-";

@@ -1,6 +1,6 @@
 package dev.pinfold.cassandra;
 
-/// How nodes and clients know each other.
+/// The TLS mode between clients and nodes.
 public enum ClientEncryption {
   /// Connections are not encrypted.
   NONE,

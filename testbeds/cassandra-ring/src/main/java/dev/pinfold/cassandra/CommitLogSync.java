@@ -1,6 +1,6 @@
 package dev.pinfold.cassandra;
 
-/// When a node answers a write.
+/// The commit log sync mode, which determines when a node acknowledges a write.
 public enum CommitLogSync {
   /// Once its commit log is on disk: what was answered survives the loss of power.
   BATCH,

@@ -2,7 +2,7 @@ package dev.pinfold.cassandra;
 
 import java.time.Duration;
 
-/// Until when something may take.
+/// A deadline on the monotonic clock.
 record Deadline(long nanoTime) {
 
   static Deadline in(Duration time) {

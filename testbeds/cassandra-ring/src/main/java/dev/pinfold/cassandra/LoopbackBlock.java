@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The addresses 127.0.x.1, 127.0.x.2, … and the ports of one ring.
 ///
-/// A socket on 127.0.x.254 says that the block is taken. The system closes it with the JVM, so that
-/// nothing has to be cleaned up, and no two rings of a machine have the same x. Nodes that outlive
-/// the JVM hold the block by their ports for JMX.
+/// A socket on 127.0.x.254 reserves the block. The operating system closes it when the JVM exits,
+/// so no cleanup is needed and no two rings on a machine share an x. Nodes that outlive the JVM
+/// keep the block reserved through their JMX ports.
 final class LoopbackBlock implements AutoCloseable {
 
   /// Of one ring; more than a machine of developers can run.

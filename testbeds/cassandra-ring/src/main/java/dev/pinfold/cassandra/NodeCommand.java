@@ -4,10 +4,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The command lines of a node and of the programs around it.
+/// Builds the command lines for a node and its tools.
 ///
-/// @param java runs them
-/// @param classPath holds them
+/// @param java the JRE that runs them
+/// @param classPath Cassandra's class path
 record NodeCommand(ServerJava java, ServerClassPath classPath) {
 
   private static final List<String> EXPORTS =

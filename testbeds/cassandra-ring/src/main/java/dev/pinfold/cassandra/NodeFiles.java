@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The directory of a node: what it is configured with, its data, its logs.
+/// A node's directory, with its configuration, data and logs.
 record NodeFiles(Path directory) {
 
   private static final List<String> DATA =

@@ -10,15 +10,13 @@ import javax.management.remote.JMXConnector;
 import javax.management.remote.JMXConnectorFactory;
 import javax.management.remote.JMXServiceURL;
 
-/// What a node says about its ring, over JMX: a JVM for `nodetool` would take two seconds.
+/// A node's view of its ring, read over JMX because starting `nodetool` takes two seconds.
 ///
-/// A generation tells the starts of a node apart. Without it a node that was killed and is back
-/// passes for up with those who never noticed that it was gone, and then for down while they make
-/// its acquaintance again.
+/// The gossip generation distinguishes a node's restarts. Without it, a restarted node would appear
+/// up to peers that never noticed the outage, and then down while they reconnect.
 ///
-/// @param generation its own generation
-/// @param up the nodes to which it would send requests now, itself among them: the generation in
-///     which it knows each, by address
+/// @param generation the node's own generation
+/// @param up the generation of each node that it considers up, including itself, by address
 record NodeStatus(int generation, Map<String, Integer> up) {
 
   /// Asks a node.

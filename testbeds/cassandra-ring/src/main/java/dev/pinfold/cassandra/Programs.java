@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Runs programs to their end.
+/// Runs external programs to completion.
 final class Programs {
 
   private Programs() {}

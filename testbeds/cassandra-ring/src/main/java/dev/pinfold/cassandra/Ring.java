@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// A ring of real Cassandra nodes, each a process, on loopback addresses of its own.
+/// A ring of real Cassandra nodes, each a process with its own loopback address.
 ///
 /// ```java
 /// try (Ring ring = Ring.start(3, directory, RingOptions.defaults());
@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
 /// }
 /// ```
 ///
-/// No node outlives the JVM that started it, or the build if the ring is shared with that, even if
-/// it is killed.
+/// Nodes exit with the JVM that started them, even if it is killed. A node shared by a build exits
+/// with the build.
 public final class Ring implements AutoCloseable {
 
   private static final long PAUSE_MILLIS = 100;

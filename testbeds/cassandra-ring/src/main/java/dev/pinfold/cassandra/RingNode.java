@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A node of a [Ring]: a process that can be killed, paused, and started again on its data.
+/// A node of a [Ring]: a process that can be killed, paused, and restarted with its data.
 ///
-/// Threads may share it: it is killed, paused and started by one at a time.
+/// Safe for use by many threads. Kill, pause and start operations are serialized.
 public final class RingNode {
 
   /// The shell becomes the node. The child that it leaves behind looks every second whether the

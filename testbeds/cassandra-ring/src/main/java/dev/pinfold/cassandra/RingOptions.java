@@ -5,19 +5,19 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 
-/// How the nodes of a ring are configured.
+/// The configuration of a ring's nodes.
 ///
-/// @param heapMegabytes of each node, at most
-/// @param tokens how many ranges each node has in its data centre
-/// @param commitLogSync when a node answers a write
-/// @param places where the nodes are, node by node; a node without an entry is in `dc1`, `rack1`
-/// @param authentication whether clients log in, and are allowed only what they were granted; the
-///     ring comes with the superuser `cassandra`, whose password is `cassandra`
-/// @param clientEncryption whether clients and nodes show certificates
-/// @param optimizingCompiler whether the code of nodes is optimized while they run, for benchmarks;
-///     without it they start in half the time
-/// @param requestTimeout how long a coordinator waits for replicas; conditional writes likewise
-/// @param startTimeout how long a ring may take to start before that counts as a failure
+/// @param heapMegabytes the maximum heap size per node
+/// @param tokens the number of token ranges per node in its data center
+/// @param commitLogSync when a node acknowledges a write
+/// @param places each node's data center and rack; the default is `dc1`, `rack1`
+/// @param authentication whether authentication and authorization are enabled; the superuser is
+///     `cassandra`, with the password `cassandra`
+/// @param clientEncryption the TLS mode for clients
+/// @param optimizingCompiler whether to enable the optimizing JIT compiler, for benchmarks; nodes
+///     start in half the time without it
+/// @param requestTimeout how long a coordinator waits for replicas, also for conditional writes
+/// @param startTimeout the time limit for starting the ring
 public record RingOptions(
     int heapMegabytes,
     int tokens,

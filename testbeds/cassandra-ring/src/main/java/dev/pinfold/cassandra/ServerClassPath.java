@@ -11,8 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The jars of a node. They stay where Maven keeps them; the build of the module `server` writes
-/// down where that is.
+/// Cassandra's jars in the local Maven repository, as recorded by the build of the `server` module.
 record ServerClassPath(List<Path> jars) {
 
   private static final String RESOURCE = "class-path";

@@ -15,10 +15,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The JRE that nodes run on. Cassandra 5 runs on Java 11 to 17, not on the Java of Pinfold.
+/// The JRE for the nodes. Cassandra 5 requires Java 11 to 17, which is older than Pinfold's.
 ///
-/// @param home its directory
-/// @param feature its version
+/// @param home the installation directory
+/// @param feature the major version
 record ServerJava(Path home, int feature) {
 
   private static final String PROPERTY = "pinfold.cassandra.java.home";

@@ -13,11 +13,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The rings that this JVM shares, one of each size: that of one node with its build, others within
-/// itself.
+/// The shared rings of this JVM, one per size. The one-node ring is shared by the whole build, and
+/// larger rings only within the JVM.
 ///
-/// Each has a directory named after the process that it ends with, as builds and JVMs may run side
-/// by side. What those that have ended left there goes when the next one starts.
+/// Each ring's directory is named after its owning process, because builds and JVMs may run
+/// concurrently. Directories of exited processes are deleted when the next ring starts.
 final class SharedRings {
 
   /// For runs of many minutes: the optimizing compiler, and a heap of which tables get a good part.

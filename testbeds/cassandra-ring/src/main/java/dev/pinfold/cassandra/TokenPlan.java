@@ -4,10 +4,9 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Where the ranges of each node end: evenly, and alternating between the nodes of a data centre.
+/// Assigns evenly spaced tokens, alternating between the nodes of a data center.
 ///
-/// Nodes that would draw their tokens have to start one after the other; with tokens given to them
-/// they start at the same time.
+/// Nodes with random tokens must start one after another. With fixed tokens they start in parallel.
 final class TokenPlan {
 
   private static final BigInteger LEAST = BigInteger.valueOf(Long.MIN_VALUE);

@@ -9,7 +9,7 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import org.jspecify.annotations.Nullable;
 
-/// Directories with all that is in them.
+/// Recursive operations on directories.
 final class Trees {
 
   private Trees() {}

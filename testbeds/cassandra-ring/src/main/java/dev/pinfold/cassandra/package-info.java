@@ -1,7 +1,7 @@
 /// Real Cassandra nodes as processes, for tests and benchmarks.
 ///
-/// A ring has addresses and ports of its own, so that several run side by side, and ends with the
-/// JVM that started it, however that ends. This package knows no CQL and no driver.
+/// Each ring has its own addresses and ports, so several can run concurrently. A ring exits with
+/// the JVM that started it, even after a crash. This package does not depend on CQL or a driver.
 @NullMarked
 package dev.pinfold.cassandra;
 

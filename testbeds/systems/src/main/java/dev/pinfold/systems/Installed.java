@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Programs for tests, fetched once into the user's cache.
+/// Installs the programs that tests need into the user's cache, on first use.
 final class Installed {
   static final Path CACHE =
       Path.of(

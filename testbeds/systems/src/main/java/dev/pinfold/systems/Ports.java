@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 
-/// Ports for programs that must be told theirs. They lie below those that the system hands out, so
-/// nobody who asks for any port takes one before the program listens.
+/// Allocates ports for programs that need a fixed one. They are below the ephemeral range, so the
+/// operating system cannot assign one to another socket before the program listens on it.
 public final class Ports {
 
   private static final int FIRST = 10_000;

@@ -13,7 +13,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A system with a port and a directory, which can be killed, stopped, and left without room.
+/// An external system with a port and a data directory. Tests can kill it, freeze it, or fill its
+/// disk.
 public final class SystemProcess implements Closeable {
   private static final Duration STARTING = Duration.ofMinutes(5);
 

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// Starts systems, each with syncs on. The parameter says whether its disk can be filled.
+/// Starts external systems with fsync enabled. The `fillable` parameter gives a system its own file
+/// system, which a test can fill.
 public final class Systems {
   /// Of the user `pinfold` in PostgreSQL, ClickHouse and Algolia, and of Redis.
   public static final String SECRET = "a-secret:of/the@system";

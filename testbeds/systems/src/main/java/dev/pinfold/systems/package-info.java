@@ -1,4 +1,4 @@
-/// Real systems as processes on this machine's own address.
+/// Runs real external systems as local processes on the loopback address.
 @NullMarked
 package dev.pinfold.systems;
 

@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.platform.engine.TestExecutionResult;
 
-/// The tests of one class in a JVM of their own, in a guest of its own.
+/// Runs the tests of one class in a dedicated JVM and guest.
 ///
-/// Their output goes to `target/zfs-tests/CLASS.txt`. If the JVM or the guest ends before its tests
-/// do, those that have not ended fail with the end of that file.
+/// Output goes to `target/zfs-tests/CLASS.txt`. If the JVM or the guest exits early, the unfinished
+/// tests fail with the tail of that file.
 final class ClassRun implements Runnable {
 
   private static final Path FOLDER = Path.of("target", "zfs-tests");

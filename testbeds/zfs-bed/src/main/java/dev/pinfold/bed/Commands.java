@@ -8,8 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Runs programs for tests: each bounded in time, and failed loudly unless the test asks how it
-/// went.
+/// Runs programs for tests with a timeout. A failure throws, unless the test asks for the result.
 public final class Commands {
 
   private static final Duration LIMIT = Duration.ofMinutes(2);

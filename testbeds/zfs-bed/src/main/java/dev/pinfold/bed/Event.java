@@ -8,14 +8,14 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Something that the JVM with the tests tells the JVM that reports them, as one line of JSON.
+/// A test event that the guest JVM sends to the reporting JVM, as one line of JSON.
 ///
-/// @param id the unique id that Jupiter gave the test or container
-/// @param parent that of what holds it, for [Kind#REGISTERED]
-/// @param name its name in reports, for [Kind#REGISTERED]
-/// @param container whether it may hold others, for [Kind#REGISTERED]
-/// @param text why it was skipped
-/// @param failure what ended it, for [Kind#FAILED] and [Kind#ABORTED]
+/// @param id Jupiter's unique id of the test or container
+/// @param parent the id of its container, for [Kind#REGISTERED]
+/// @param name its display name, for [Kind#REGISTERED]
+/// @param container whether it is a container, for [Kind#REGISTERED]
+/// @param text the reason for skipping it
+/// @param failure the exception, for [Kind#FAILED] and [Kind#ABORTED]
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record Event(
     Kind kind,

@@ -5,9 +5,9 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An exception that has left its JVM.
+/// An exception serialized from another JVM.
 ///
-/// @param assertion whether a test found something wrong, rather than broke
+/// @param assertion whether it is an assertion failure rather than an error
 @JsonInclude(JsonInclude.Include.NON_NULL)
 record Failure(
     String type,

@@ -15,8 +15,8 @@ import org.junit.platform.launcher.core.LauncherConfig;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
-/// Runs the tests with the unique ids that are its arguments, and prints an [Event] for all that
-/// happens. It is the program of the JVM in the guest.
+/// The main class of the guest JVM. It runs the tests whose unique ids are its arguments, and
+/// prints each [Event].
 final class GuestMain {
 
   private GuestMain() {}

@@ -22,14 +22,13 @@ import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.TestPlan;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 
-/// Runs the tests of classes tagged `zfs` where ZFS is, which need not be this machine.
+/// A JUnit engine that runs classes tagged `zfs` where ZFS is available, usually in a guest.
 ///
-/// Jupiter finds them here, so that whoever selects tests by name or tag sees them as they are;
-/// then each class runs in a JVM and a guest of its own ([ClassRun]), several at a time. So a pool
-/// that hangs takes no more than its class with it, and the classes share no pools. Where there is
-/// no place with ZFS, the tests are skipped.
+/// Jupiter discovers the tests locally, so selection by name or tag works as usual. Each class then
+/// runs in its own JVM and guest ([ClassRun]), several at a time. Classes share no pools, and a
+/// hung pool affects only its class. If ZFS is unavailable, the tests are skipped.
 ///
-/// The build keeps Jupiter itself from running them by excluding their tag.
+/// The build excludes the tag from Jupiter's own engine.
 public final class GuestTestEngine implements TestEngine {
 
   @Override

@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Where tests that need ZFS can run on this machine.
+/// The environment in which ZFS tests run.
 ///
-/// The variable `PINFOLD_ZFS` chooses: `here` for this machine itself, `off` for nowhere; without
-/// it, a guest that `etc/zfs-guest` has built or is building.
+/// Set `PINFOLD_ZFS` to `here` to use this machine, or to `off` to skip the tests. By default they
+/// use a guest built by `etc/zfs-guest`.
 sealed interface Place {
 
   /// Nowhere.

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// A pool of ZFS on files, which is gone when it is closed.
+/// A file-backed ZFS pool, which is destroyed on close.
 ///
 /// ```java
 /// try (Pool pool = Pool.mirror().size(512 * Pool.MB).property("compression=lz4").create()) {
@@ -24,8 +24,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// }
 /// ```
 ///
-/// Its files lie under `/run/pinfold-pools`, which in a guest is memory, or in the folder that the
-/// variable `PINFOLD_ZFS_SCRATCH` names. It is mounted there as well.
+/// Its files and mountpoint are under `/run/pinfold-pools`, which is in memory in a guest, or under
+/// the directory named by `PINFOLD_ZFS_SCRATCH`.
 public final class Pool implements AutoCloseable {
 
   public static final long MB = 1L << 20;

@@ -6,7 +6,7 @@ import org.junit.platform.engine.EngineExecutionListener;
 import org.junit.platform.engine.TestDescriptor;
 import org.junit.platform.engine.TestExecutionResult;
 
-/// What has been said of the tests, one after the other, so that each begins and ends exactly once.
+/// Forwards test events in order, ensuring that each test starts and finishes exactly once.
 final class Reports {
 
   private enum State {

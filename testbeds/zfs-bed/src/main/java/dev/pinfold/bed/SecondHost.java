@@ -9,11 +9,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
-/// Another machine with ZFS and a pool, reached by ssh.
+/// A second machine with ZFS and a pool, reached over ssh.
 ///
-/// A class that uses it has the tags `zfs` and `two-hosts`. In a guest that is a second guest; on a
-/// machine with ZFS itself it is what the variables `PINFOLD_ZFS_PEER` (as `root@address`) and
-/// `PINFOLD_ZFS_PEER_KEY` (a file) name, and without them the tests are skipped.
+/// A class that uses it has the tags `zfs` and `two-hosts`. In a guest, the second host is another
+/// guest. On a machine with its own ZFS, set `PINFOLD_ZFS_PEER` (`root@address`) and
+/// `PINFOLD_ZFS_PEER_KEY` (a key file); without them the tests are skipped.
 public final class SecondHost implements AutoCloseable {
 
   private static final String FOLDER = "/run/pinfold-second";

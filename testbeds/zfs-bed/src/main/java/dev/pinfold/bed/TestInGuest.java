@@ -10,7 +10,7 @@ import org.junit.platform.engine.support.descriptor.AbstractTestDescriptor;
 import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.TestIdentifier;
 
-/// A test or container of Jupiter as it is reported on this side.
+/// The local descriptor of a Jupiter test or container that runs in a guest.
 final class TestInGuest extends AbstractTestDescriptor {
 
   /// Tests with this tag run where ZFS is.

@@ -1,9 +1,9 @@
-/// Where tests that need ZFS run, and what they use there.
+/// The runner and fixtures for tests that need ZFS.
 ///
-/// A test class tagged `zfs` is an ordinary class of Jupiter. On a machine without ZFS
-/// [dev.pinfold.bed.GuestTestEngine] runs it in a JVM of a guest that has it
-/// (`etc/zfs-guest`), and reports its tests one by one. It knows nothing of Pinfold: what is tested
-/// does not help to test itself.
+/// A test class tagged `zfs` is an ordinary Jupiter class. On a machine without ZFS,
+/// [dev.pinfold.bed.GuestTestEngine] runs it in a guest that has ZFS (`etc/zfs-guest`), and reports
+/// each test. This package does not depend on Pinfold, so the fixtures are independent of the code
+/// under test.
 @NullMarked
 package dev.pinfold.bed;
 

@@ -95,7 +95,7 @@ class FeedsTest {
                     .get("/metrics")
                     .body()
                     .contains("pinfold_feed_alert{alert=\"stalled\",feed=\"lake\"} 1"));
-        assertTrue(server.admin().get("/v1/alerts").body().contains("nothing has moved"));
+        assertTrue(server.admin().get("/v1/alerts").body().contains("no progress for"));
         server.kill();
         server.restart();
         store.start();

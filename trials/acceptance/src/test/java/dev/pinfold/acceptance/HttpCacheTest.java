@@ -102,7 +102,7 @@ class HttpCacheTest {
           alice.delete(hers).expect(202);
           Thread.sleep(2_000);
           alice.get(hers).expect(404);
-          assertTrue(server.log().contains("takes no purge"));
+          assertTrue(server.log().contains("cannot purge the HTTP cache"));
         });
   }
 }

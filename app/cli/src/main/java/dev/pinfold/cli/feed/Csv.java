@@ -5,7 +5,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Lines of CSV (RFC 4180) in which a spreadsheet takes no text for a formula.
+/// Formats CSV lines (RFC 4180), escaping strings that a spreadsheet would treat as formulas.
 final class Csv {
   private static final Pattern FORMULA = Pattern.compile("[\\t\\r\\n]|\\s*[=+@-]");
   private static final Pattern PLAIN = Pattern.compile("[\\w.:-]*");

@@ -15,7 +15,7 @@ public final class FeedCommand {
 
   private FeedCommand() {}
 
-  /// The group, for the arguments behind its name.
+  /// Builds the command group for the arguments that follow its name.
   public static CommandLine commandLine(List<String> arguments) {
     return CommandGroup.commandLine(
         NAME,
@@ -27,7 +27,7 @@ public final class FeedCommand {
             .with("check", OrderCommand.Check::new)
             .with("rebuild", OrderCommand.Rebuild::new),
         arguments,
-        "Tells how pins are carried to other systems, and steers that.",
+        "Shows and manages change feeds to other systems.",
         "",
         "Examples:",
         "  pinfold serve --set feeds.lake.to=parquet --set feeds.lake.url=./lake",

@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
 /// `pinfold feed ls`.
 @Command(
     name = "ls",
-    description = "Lists the feeds, and how far behind they are.",
+    description = "Lists feeds with their state and lag.",
     footer = {"", "Examples:", "  pinfold feed ls --watch"})
 final class ListCommand implements Callable<Integer> {
   @Mixin CommonOptions common = new CommonOptions();
@@ -35,7 +35,7 @@ final class ListCommand implements Callable<Integer> {
   private void print(JsonNode feeds) {
     Output output = common.output();
     if (feeds.isEmpty()) {
-      output.note("the server has no feeds; \"pinfold feed --help\" shows one");
+      output.note("the server has no feeds; see \"pinfold feed --help\" for an example");
       return;
     }
     try (Table table =

@@ -17,18 +17,18 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Gives a feed an order, and waits until it is fulfilled. The order stays with the server if this
-/// command ends before.
+/// Sends a command to a feed and waits for it to complete. The server still executes the command if
+/// this process exits first.
 abstract class OrderCommand implements Callable<Integer> {
   private static final Duration LOOK = Duration.ofMillis(200);
 
   @Mixin CommonOptions common = new CommonOptions();
   @Mixin ServerOptions server = new ServerOptions();
 
-  @Parameters(paramLabel = "FEED", description = "Its name.")
+  @Parameters(paramLabel = "FEED", description = "The feed name.")
   String name = "";
 
-  @Option(names = "--no-wait", description = "Give the order, and end.")
+  @Option(names = "--no-wait", description = "Return without waiting for completion.")
   boolean noWait;
 
   /// Gives it, and waits.
@@ -52,11 +52,11 @@ abstract class OrderCommand implements Callable<Integer> {
                       + feed.path("state").asText()
                       + ": "
                       + feed.at("/alerts/held")
-                          .asText("the order waits for \"pinfold feed resume\"")));
+                          .asText("the command will run after \"pinfold feed resume\"")));
         }
         if (feed.has("failure") && !feed.path("failure").asText().equals(told)) {
           told = feed.path("failure").asText();
-          common.output().note("it fails, and is tried again: " + told);
+          common.output().note("the feed failed and is retrying: " + told);
         }
         progress.at(feed.path("walked").asLong());
         Thread.sleep(LOOK);
@@ -67,13 +67,13 @@ abstract class OrderCommand implements Callable<Integer> {
   }
 
   final int tell(JsonNode feed, String outcome) {
-    common.output().thing(feed, name, name + ": " + (noWait ? "the order is given" : outcome));
+    common.output().thing(feed, name, name + ": " + (noWait ? "command submitted" : outcome));
     return ExitCode.DONE.number();
   }
 
   @Command(
       name = "pause",
-      description = "Leaves a sink alone, also over restarts.",
+      description = "Pauses a feed; it stays paused across restarts.",
       footer = {"", "Examples:", "  pinfold feed pause search"})
   static final class Pause extends OrderCommand {
     @Override
@@ -84,10 +84,10 @@ abstract class OrderCommand implements Callable<Integer> {
 
   @Command(
       name = "resume",
-      description = "Lets a feed go on that is paused or held.",
+      description = "Resumes a paused or held feed.",
       footer = {"", "Examples:", "  pinfold feed resume search"})
   static final class Resume extends OrderCommand {
-    @Option(names = "--yes", description = "Let a feed that is held remove all that its sink has.")
+    @Option(names = "--yes", description = "Allow a held feed to delete all rows in its sink.")
     boolean yes;
 
     @Override
@@ -102,12 +102,12 @@ abstract class OrderCommand implements Callable<Integer> {
 
   @Command(
       name = "check",
-      description = "Compares a sink with the store row by row, and mends it.",
+      description = "Compares a sink with the store and repairs differences.",
       footer = {
         "",
         "Examples:",
         "  pinfold feed check search",
-        "The exit code is 1 if rows differed, or are refused."
+        "Exits with 1 if rows differed or were rejected."
       })
   static final class Check extends OrderCommand {
     @Override
@@ -116,16 +116,16 @@ abstract class OrderCommand implements Callable<Integer> {
       long differences = feed.path("differences").asLong();
       long refused = feed.path("refused").asLong();
       if (noWait || differences + refused == 0) {
-        return tell(feed, "sink and store are equal");
+        return tell(feed, "the sink matches the store");
       }
-      tell(feed, differences + " rows differed and are mended, " + refused + " are refused");
+      tell(feed, differences + " rows differed and were repaired, " + refused + " were rejected");
       return ExitCode.NOT_FOUND.number();
     }
   }
 
   @Command(
       name = "rebuild",
-      description = "Makes a new copy beside the old one, and switches to it.",
+      description = "Builds a new copy in the sink, then switches to it.",
       footer = {"", "Examples:", "  pinfold feed rebuild search"})
   static final class Rebuild extends OrderCommand {
     @Override

@@ -47,22 +47,22 @@ import picocli.CommandLine.Parameters;
 /// `pinfold report`.
 @Command(
     name = "report",
-    description = "Answers questions about pins and their past, from Parquet files.",
+    description = "Runs usage and history reports on a Parquet feed.",
     footer = {
       "",
-      "Questions:",
-      "  usage        pins and bytes of each owner in the month: for bills",
-      "  daily        the same at the end of each day",
-      "  growth       how much each owner has gained",
+      "Reports:",
+      "  usage        pins and bytes per owner for the month, for billing",
+      "  daily        pins and bytes per owner at the end of each day",
+      "  growth       change in pins and bytes per owner",
       "  failures     failed pins by peer",
-      "  shared       content that several owners have now",
-      "  single-copy  pins that one peer alone holds now",
-      "  peer-loss    what would be lost with each peer",
+      "  shared       content currently pinned by several owners",
+      "  single-copy  pins currently stored on only one peer",
+      "  peer-loss    pins and bytes lost if a given peer fails",
       "",
       "Examples:",
       "  pinfold report usage --month 2026-11 --to november.csv",
       "  pinfold report --from ./lake --sql 'SELECT count(*) FROM requests'",
-      "SQL has the views pins, requests, placements, daily, holdings and changes."
+      "SQL views: pins, requests, placements, daily, holdings and changes."
     })
 public final class ReportCommand implements Callable<Integer> {
   private static final int DAYS_MAX = 3_660;
@@ -76,41 +76,37 @@ public final class ReportCommand implements Callable<Integer> {
   @Mixin NodeOptions node = new NodeOptions();
 
   @Parameters(
-      paramLabel = "QUESTION",
+      paramLabel = "REPORT",
       arity = "0..1",
-      description = "One of those below (default: usage).")
+      description = "One of the reports below (default: usage).")
   @Nullable String question;
 
-  @Option(
-      names = "--sql",
-      paramLabel = "SELECT",
-      description = "A question of your own, in DuckDB's SQL.")
+  @Option(names = "--sql", paramLabel = "SELECT", description = "Run a custom query in DuckDB SQL.")
   @Nullable String sql;
 
   @Option(
       names = "--month",
       paramLabel = "YYYY-MM[..YYYY-MM]",
-      description = "The time that is asked about, in UTC (default: this month so far).")
+      description = "The report period, in UTC (default: the current month to date).")
   @Nullable String month;
 
   @Option(
       names = "--from",
       paramLabel = "FEED|URL",
-      description =
-          "A feed of the configuration, or the url of one (default: the feed to parquet).")
+      description = "The name or URL of a Parquet feed (default: the configured one).")
   @Nullable String from;
 
   @Option(
       names = "--to",
       paramLabel = "FILE",
-      description = "Write to FILE.csv or FILE.parquet; with - as CSV to standard output.")
+      description = "Write to FILE.csv or FILE.parquet; - writes CSV to standard output.")
   @Nullable String to;
 
   @Override
   public Integer call() throws IOException {
     String select = select();
     if (to != null && !to.matches("(?i)-|.*\\.(csv|parquet)")) {
-      throw common.usage("--to takes a name that ends in .csv or .parquet");
+      throw common.usage("--to must be - or a file name ending in .csv or .parquet");
     }
     List<LocalDate> days = days();
     ParquetFiles files = Sinks.files(feed());
@@ -121,7 +117,7 @@ public final class ReportCommand implements Callable<Integer> {
             .output()
             .note(
                 Json.object("whole", false),
-                "the answer may lack pins: the feed has not copied all yet, or files are missing");
+                "the report may be incomplete: the feed has not finished its initial copy, or files are missing");
       }
       List<String> columns = report.ask(select);
       if (to == null) {
@@ -136,7 +132,7 @@ public final class ReportCommand implements Callable<Integer> {
           Problem.of(
               Problem.Kind.UNAVAILABLE,
               "report_failed",
-              "the files cannot be read: " + e.getMessage()),
+              "cannot read the Parquet files: " + e.getMessage()),
           e);
     }
     return ExitCode.DONE.number();
@@ -144,7 +140,8 @@ public final class ReportCommand implements Callable<Integer> {
 
   private String select() throws IOException {
     if (question != null && (sql != null || !Report.QUESTIONS.contains(question))) {
-      throw common.usage("ask with --sql, or one of " + String.join(", ", Report.QUESTIONS));
+      throw common.usage(
+          "specify either --sql or one of these reports: " + String.join(", ", Report.QUESTIONS));
     }
     return sql == null ? Report.sql(question == null ? "usage" : question) : sql;
   }
@@ -159,12 +156,14 @@ public final class ReportCommand implements Callable<Integer> {
               ? List.of(YearMonth.from(today))
               : Stream.of(month.split("\\.\\.", 2)).map(YearMonth::parse).toList();
     } catch (DateTimeParseException _) {
-      throw common.usage("--month takes a month such as 2026-11, or two: 2026-01..2026-06");
+      throw common.usage(
+          "--month must be a month such as 2026-11, or a range such as 2026-01..2026-06");
     }
     LocalDate first = months.getFirst().atDay(1);
     LocalDate last = Collections.min(List.of(today, months.getLast().atEndOfMonth()));
     if (last.isBefore(first) || first.plusDays(DAYS_MAX).isBefore(last)) {
-      throw common.usage("--month takes up to ten years that have begun, the earlier month first");
+      throw common.usage(
+          "--month must not start in the future or span more than ten years, and the earlier month comes first");
     }
     return List.of(first, last);
   }
@@ -184,7 +183,7 @@ public final class ReportCommand implements Callable<Integer> {
     }
     if (feeds.size() != 1) {
       throw common.usage(
-          "name the files with --from, or with --config a configuration that has one feed such as feeds: {lake: {to: parquet, url: ./lake}}");
+          "cannot determine which Parquet feed to read; use --from, or --config with exactly one such feed, for example feeds: {lake: {to: parquet, url: ./lake}}");
     }
     return feeds.getFirst();
   }

@@ -15,25 +15,25 @@ import picocli.CommandLine.Parameters;
 /// `pinfold feed status`.
 @Command(
     name = "status",
-    description = "Tells how a feed is, and which rows its sink refuses.",
+    description = "Shows a feed's status and the rows that its sink rejected.",
     footer = {
       "",
       "Examples:",
       "  pinfold feed status search",
-      "The exit code is 1 while it fails or has an alert."
+      "Exits with 1 if the feed is failing or an alert is firing."
     })
 final class StatusCommand implements Callable<Integer> {
   @Mixin CommonOptions common = new CommonOptions();
   @Mixin ServerOptions server = new ServerOptions();
 
-  @Parameters(paramLabel = "FEED", description = "Its name.")
+  @Parameters(paramLabel = "FEED", description = "The feed name.")
   String name = "";
 
   @Option(
       names = "--limit",
       paramLabel = "N",
       defaultValue = "10",
-      description = "How many refused rows to show (default 10).")
+      description = "Maximum number of rejected rows to show (default 10).")
   int limit;
 
   @Override

@@ -1,4 +1,4 @@
-/// `pinfold feed`, and `pinfold report` over the files of one.
+/// The `pinfold feed` commands, and `pinfold report`, which queries a Parquet feed.
 @NullMarked
 package dev.pinfold.cli.feed;
 

@@ -12,14 +12,14 @@ import java.math.MathContext;
 import java.util.List;
 import java.util.Locale;
 
-/// Alerts for people and for programs.
+/// Formats alerts as text and as JSON.
 final class AlertText {
 
   private static final MathContext DIGITS = new MathContext(4);
 
   private AlertText() {}
 
-  /// An alert that is going on, with its rule.
+  /// An active alert with its rule.
   record Ruled(Alert alert, AlertRule rule) {
 
     boolean isCritical() {
@@ -67,7 +67,7 @@ final class AlertText {
     output.line(
         String.format(
             Locale.ROOT,
-            "%s: %s of %s: %s is %s, the bound is %s; since %s%s%s",
+            "%s: %s on %s: %s is %s, the threshold is %s; since %s%s%s",
             severity,
             rule.name(),
             alert.subject(),
@@ -76,7 +76,7 @@ final class AlertText {
             figure(rule.threshold()),
             alert.since(),
             alert.phase() == Alert.Phase.PENDING
-                ? "; nobody is told before it has lasted for " + rule.lasting().toSeconds() + " s"
+                ? "; pending, fires after " + rule.lasting().toSeconds() + " s"
                 : "",
             alert.acknowledged() ? "; acknowledged" : ""));
   }

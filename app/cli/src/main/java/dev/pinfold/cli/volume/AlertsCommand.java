@@ -28,9 +28,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "alerts",
     description = {
-      "Lists the alerts that are going on. With --silence, the server's notices of a rule are held",
-      "back for a while; with --acknowledge, nobody else is told that what is going on goes on. The",
-      "server hears of it in its next round."
+      "Lists, silences or acknowledges active alerts.",
+      "A silence suppresses a rule's notifications for a time. An acknowledgement stops the",
+      "escalation of firing alerts. The server applies both in its next monitoring round."
     },
     footer = {
       "",
@@ -47,26 +47,26 @@ final class AlertsCommand implements Callable<Integer> {
   @Option(
       names = "--silence",
       paramLabel = "RULE",
-      description = "Hold back the notices of this rule; * stands for any characters.")
+      description = "Silence this rule's notifications; * matches any characters.")
   @Nullable String silence;
 
   @Option(
       names = "--for",
       paramLabel = "TIME",
-      description = "For how long, such as 30m, 2h or 1d. A silence always ends.")
+      description = "Duration of the silence, such as 30m, 2h or 1d; required with --silence.")
   @Nullable String time;
 
   @Option(
       names = "--acknowledge",
       paramLabel = "RULE",
-      description = "Say that somebody is at the alerts of this rule that go on now.")
+      description = "Acknowledge this rule's firing alerts.")
   @Nullable String acknowledge;
 
   @Option(
       names = "--subject",
       paramLabel = "NAME",
       defaultValue = "*",
-      description = "Only of this pool, dataset or replica (default: any).")
+      description = "Apply only to this pool, dataset or replica (default: all).")
   String subject = "*";
 
   @Override
@@ -74,7 +74,7 @@ final class AlertsCommand implements Callable<Integer> {
     Output output = common.output();
     VolumesSpec spec = options.read();
     if ((silence == null) != (time == null)) {
-      throw common.usage("--silence and --for go together");
+      throw common.usage("--silence and --for must be used together");
     }
     Instant now = Instant.now();
     if (silence == null && acknowledge == null) {
@@ -87,7 +87,7 @@ final class AlertsCommand implements Callable<Integer> {
     if (silence != null && time != null) {
       Silence added = new Silence(rules(spec, silence), pattern(subject), now.plus(span(time)));
       silences.add(added);
-      output.note("silent until " + added.until());
+      output.note("silenced until " + added.until());
     }
     if (acknowledge != null) {
       acknowledged.add(
@@ -117,9 +117,9 @@ final class AlertsCommand implements Callable<Integer> {
                 one.until().toString()));
       } else {
         output.line(
-            "silent: "
+            "silenced: "
                 + one.rules().text()
-                + " of "
+                + " on "
                 + one.subjects().text()
                 + " until "
                 + one.until());
@@ -135,9 +135,9 @@ final class AlertsCommand implements Callable<Integer> {
           Problem.of(
                   Problem.Kind.NOT_FOUND,
                   "nobody_watches",
-                  "no server has watched these volumes yet, so there is nobody to tell that")
+                  "cannot silence or acknowledge alerts: no server has monitored these volumes yet")
               .with("directory", spec.watch().state().toString())
-              .with(NextStep.DETAIL, "start the server with volumes.file, or mend watch.state"));
+              .with(NextStep.DETAIL, "start the server with volumes.file, or correct watch.state"));
     }
     return new AlertFile(spec.watch().state());
   }
@@ -147,7 +147,7 @@ final class AlertsCommand implements Callable<Integer> {
     Pattern pattern = pattern(text);
     List<String> names = spec.watch().rules().stream().map(AlertRule::name).toList();
     if (names.stream().noneMatch(pattern::matches)) {
-      throw common.usage("there is no such rule; there are " + String.join(", ", names));
+      throw common.usage("unknown rule; the rules are: " + String.join(", ", names));
     }
     return pattern;
   }
@@ -156,7 +156,7 @@ final class AlertsCommand implements Callable<Integer> {
     try {
       return new Pattern(text);
     } catch (IllegalArgumentException _) {
-      throw common.usage("a name has 1 to 256 characters: " + text);
+      throw common.usage("a name must have 1 to 256 characters: " + text);
     }
   }
 
@@ -164,7 +164,7 @@ final class AlertsCommand implements Callable<Integer> {
     try {
       return SpecFile.span(text);
     } catch (IllegalArgumentException _) {
-      throw common.usage("--for is a time such as 30m, 2h or 1d: " + text);
+      throw common.usage("--for must be a duration such as 30m, 2h or 1d: " + text);
     }
   }
 }

@@ -22,8 +22,8 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "checkpoint",
     description = {
-      "Makes a checkpoint of the database, now.",
-      "The running server makes it; where none has the database open, this command does."
+      "Creates a checkpoint of the database.",
+      "If a server has the database open, the server creates it; otherwise this command does."
     },
     footer = {
       "",
@@ -74,13 +74,13 @@ final class CheckpointCommand implements Callable<Integer> {
     if (made == null) {
       throw new ProblemException(
           Problem.of(
-              Problem.Kind.UNAVAILABLE, "empty_answer", "the server's answer has no content"));
+              Problem.Kind.UNAVAILABLE, "empty_answer", "the server returned an empty response"));
     }
     if (output.isJson()) {
       output.json(made);
     } else {
       output.line(made.path("name").asText());
-      output.note("commit " + made.path("sequence").asLong() + ", made by the running server");
+      output.note("commit " + made.path("sequence").asLong() + ", created by the running server");
     }
   }
 

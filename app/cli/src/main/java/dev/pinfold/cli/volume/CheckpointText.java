@@ -6,7 +6,7 @@ import dev.pinfold.volumes.checkpoint.Checkpoint;
 import java.util.Locale;
 import java.util.Map;
 
-/// Checkpoints for people and for programs.
+/// Formats checkpoints as text and as JSON.
 final class CheckpointText {
 
   private CheckpointText() {}

@@ -15,8 +15,9 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "checkpoints",
     description = {
-      "Lists the checkpoints of a shard: name, time, last commit, bytes that only it holds.",
-      "One that is \"unfinished\" was begun by a process that was killed, and is pruned."
+      "Lists a shard's checkpoints.",
+      "Shows each one's name, time, last commit and exclusively used bytes.",
+      "An \"unfinished\" checkpoint was left by a killed process and will be pruned."
     },
     footer = {
       "",
@@ -42,9 +43,9 @@ final class CheckpointsCommand implements Callable<Integer> {
       }
     }
     if (all.isEmpty()) {
-      output.note("there is none yet: pinfold zfs checkpoint");
+      output.note("no checkpoints yet; create one with: pinfold zfs checkpoint");
     } else {
-      output.note("what they hold, and since when: pinfold zfs space");
+      output.note("to see their disk usage and age, run: pinfold zfs space");
     }
     return ExitCode.DONE.number();
   }

@@ -29,9 +29,10 @@ import picocli.CommandLine.Option;
 @Command(
     name = "escrow",
     description = {
-      "Writes the key of a shard to a file, encrypted under a passphrase, to be kept elsewhere; tests",
-      "with --test that such a file opens the dataset, without loading or changing anything; gets the",
-      "key back with --restore."
+      "Backs up, tests or restores a shard's key.",
+      "--out writes the key to a passphrase-encrypted escrow file, to be stored elsewhere.",
+      "--test checks that an escrow file unlocks the dataset, without loading or changing anything.",
+      "--restore then writes the recovered key to a file."
     },
     footer = {
       "",
@@ -48,29 +49,29 @@ final class EscrowCommand implements Callable<Integer> {
   @Mixin CommonOptions common = new CommonOptions();
   @Mixin KeyCommands.Shard shard = new KeyCommands.Shard();
 
-  @Option(names = "--out", paramLabel = "FILE", description = "Writes a new escrow.")
+  @Option(names = "--out", paramLabel = "FILE", description = "Write a new escrow file.")
   @Nullable Path out;
 
-  @Option(names = "--test", paramLabel = "FILE", description = "Tests an escrow.")
+  @Option(names = "--test", paramLabel = "FILE", description = "Test an escrow file.")
   @Nullable String test;
 
   @Option(
       names = "--restore",
       paramLabel = "FILE",
-      description = "Writes the key to a new file when the test has succeeded.")
+      description = "Write the key to a new file if the test succeeds.")
   @Nullable Path restore;
 
   @Option(
       names = "--passphrase-file",
       required = true,
       paramLabel = "FILE",
-      description = "Whose first line is the passphrase; - for standard input.")
+      description = "Read the passphrase from the first line of FILE; - for standard input.")
   String passphraseFile = "";
 
   @Override
   public Integer call() {
     if ((out == null) == (test == null) || (restore != null && test == null)) {
-      throw common.usage("either --out, or --test with or without --restore");
+      throw common.usage("specify either --out, or --test with an optional --restore");
     }
     DatasetName dataset = shard.dataset();
     char[] passphrase = passphrase();
@@ -95,7 +96,7 @@ final class EscrowCommand implements Callable<Integer> {
           Escrow.wrap(dataset, key, passphrase, new SecureRandom())
               .getBytes(StandardCharsets.UTF_8));
     }
-    common.output().note("written; test it where it will be kept, with --test");
+    common.output().note("escrow file written; verify it at its storage location with --test");
   }
 
   private void test(DatasetName dataset, char[] passphrase, String file) {
@@ -111,7 +112,7 @@ final class EscrowCommand implements Callable<Integer> {
         }
       }
     }
-    common.output().note("the escrow opens " + dataset);
+    common.output().note("the escrow file unlocks " + dataset);
   }
 
   private char[] passphrase() {
@@ -146,7 +147,7 @@ final class EscrowCommand implements Callable<Integer> {
           Problem.of(
                   Problem.Kind.CONFLICT,
                   "file_not_written",
-                  "the file cannot be made; is it there?")
+                  "cannot create the file; check that it does not already exist")
               .with("file", file.toString())
               .with("why", String.valueOf(e.getMessage())),
           e);

@@ -10,11 +10,11 @@ import dev.pinfold.volumes.spec.VolumesSpec;
 import dev.pinfold.volumes.tool.FailureType;
 import dev.pinfold.volumes.tool.Zfs;
 import dev.pinfold.volumes.watch.Watcher;
-import dev.pinfold.volumes.watch.heal.Cure;
-import dev.pinfold.volumes.watch.heal.Deed;
 import dev.pinfold.volumes.watch.heal.Healer;
 import dev.pinfold.volumes.watch.heal.Journal;
 import dev.pinfold.volumes.watch.heal.Recovery;
+import dev.pinfold.volumes.watch.heal.RepairAction;
+import dev.pinfold.volumes.watch.heal.RepairRecord;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -30,9 +30,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "heal",
     description = {
-      "Prints what the cures for the alerts that go on now would do. With --yes it does those that a",
-      "server would do by itself, and those of rules that are named. It never rolls back, and never",
-      "changes a vdev. Ends with 1 if a cure failed or something was not measured."
+      "Shows or runs the repairs for active alerts.",
+      "With --yes, runs the repairs that a server would run automatically, and those for the named",
+      "rules. It never rolls back or changes a vdev. Exits with 1 if a repair or measurement failed."
     },
     footer = {
       "",
@@ -49,16 +49,16 @@ final class HealCommand implements Callable<Integer> {
   @Parameters(
       arity = "0..*",
       paramLabel = "RULE",
-      description = "Only what these rules found, as \"pinfold zfs alerts\" names them.")
+      description = "Repair only the alerts of these rules, as listed by \"pinfold zfs alerts\".")
   List<String> rules = new ArrayList<>();
 
   @Option(
       names = "--copy",
       paramLabel = "DIR",
-      description = "A database that damaged tables can be taken from: of a replica, mounted.")
+      description = "A database, such as a mounted replica, from which to replace damaged tables.")
   List<Path> copies = new ArrayList<>();
 
-  @Option(names = "--yes", description = "Do it.")
+  @Option(names = "--yes", description = "Run the repairs.")
   boolean yes;
 
   @Override
@@ -67,7 +67,7 @@ final class HealCommand implements Callable<Integer> {
     VolumesSpec spec = options.read();
     rules.forEach(rule -> verifyKnown(spec, rule));
     Zfs zfs = LayoutCommands.zfs();
-    Cures cures = new Cures(spec, zfs, copies);
+    ShardRepairs cures = new ShardRepairs(spec, zfs, copies);
     Healer healer =
         new Healer(
             zfs.tool(),
@@ -89,22 +89,24 @@ final class HealCommand implements Callable<Integer> {
       Recovery recovery = Recovery.of(failure);
       boolean does = yes && (named || recovery.automatic());
       AlertText.print(one, output);
-      if (!does && recovery.cure() instanceof Cure.Prune) {
+      if (!does && recovery.cure() instanceof RepairAction.Prune) {
         cures.pruning().forEach(plan -> PlanText.print(plan, output));
       }
-      for (Deed deed : healer.byHand(failure, one.alert().subject(), !does)) {
+      for (RepairRecord deed : healer.byHand(failure, one.alert().subject(), !does)) {
         print(one.rule().name(), deed, output);
-        well &= deed.outcome() != Deed.Outcome.FAILED && deed.outcome() != Deed.Outcome.REFUSED;
-        waits |= deed.outcome() == Deed.Outcome.PLANNED;
+        well &=
+            deed.outcome() != RepairRecord.Outcome.FAILED
+                && deed.outcome() != RepairRecord.Outcome.REFUSED;
+        waits |= deed.outcome() == RepairRecord.Outcome.PLANNED;
       }
     }
     if (!found) {
-      output.note("nothing is found that has a cure");
+      output.note("nothing to repair");
     } else if (waits) {
       output.note(
           yes
-              ? "what is only planned has to be named: pinfold zfs heal RULE --yes"
-              : "nothing was done; --yes does it");
+              ? "to run a planned repair, name its rule: pinfold zfs heal RULE --yes"
+              : "nothing was changed; add --yes to proceed");
     }
     return (well ? ExitCode.DONE : ExitCode.NOT_FOUND).number();
   }
@@ -115,14 +117,14 @@ final class HealCommand implements Callable<Integer> {
           Problem.of(
                   Problem.Kind.NOT_FOUND,
                   "no_such_rule",
-                  "there is no rule of that name; there are "
+                  "unknown rule; the rules are: "
                       + String.join(
                           ", ", spec.watch().rules().stream().map(rule -> rule.name()).toList()))
               .with("rule", name));
     }
   }
 
-  private static void print(String rule, Deed deed, Output output) {
+  private static void print(String rule, RepairRecord deed, Output output) {
     String outcome = deed.outcome().name().toLowerCase(Locale.ROOT);
     if (output.isJson()) {
       output.json(

@@ -22,18 +22,19 @@ final class HoldCommands {
   @Command(
       name = "hold",
       description = {
-        "Holds a checkpoint: neither retention nor anybody else can destroy it until it is released.",
-        "The tag of the hold is pinfold:NAME. Holding twice by a name is holding once."
+        "Protects a checkpoint with a hold.",
+        "It cannot be pruned or destroyed until the hold is released. The ZFS tag is pinfold:NAME.",
+        "Repeating a hold with the same name has no effect."
       },
       footer = {"", "Example:", "  pinfold zfs hold latest audit-2026"})
   static final class Hold implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
     @Mixin VolumeOptions options = new VolumeOptions();
 
-    @Parameters(index = "0", paramLabel = "CHECKPOINT", description = "Its name, or latest.")
+    @Parameters(index = "0", paramLabel = "CHECKPOINT", description = "Checkpoint name, or latest.")
     String checkpoint = "";
 
-    @Parameters(index = "1", paramLabel = "NAME", description = "For what or whom.")
+    @Parameters(index = "1", paramLabel = "NAME", description = "A name for the hold.")
     String name = "";
 
     @Override
@@ -49,7 +50,7 @@ final class HoldCommands {
   /// `pinfold zfs release`.
   @Command(
       name = "release",
-      description = "Ends a hold. Ends with 1 if there is none of that name.",
+      description = "Releases a hold. Exits with 1 if the hold does not exist.",
       footer = {
         "",
         "Example:",
@@ -59,10 +60,10 @@ final class HoldCommands {
     @Mixin CommonOptions common = new CommonOptions();
     @Mixin VolumeOptions options = new VolumeOptions();
 
-    @Parameters(index = "0", paramLabel = "CHECKPOINT", description = "Its name, or latest.")
+    @Parameters(index = "0", paramLabel = "CHECKPOINT", description = "Checkpoint name, or latest.")
     String checkpoint = "";
 
-    @Parameters(index = "1", paramLabel = "NAME", description = "For what or whom it was held.")
+    @Parameters(index = "1", paramLabel = "NAME", description = "The name of the hold.")
     String name = "";
 
     @Override
@@ -71,7 +72,7 @@ final class HoldCommands {
       Volume volume = options.volume();
       Checkpoint one = find(volume, checkpoint);
       if (!checkpoints(volume).release(one, name)) {
-        output.note("it is not held by " + name);
+        output.note("the checkpoint has no hold named " + name);
         return ExitCode.NOT_FOUND.number();
       }
       output.line(one.name());

@@ -21,9 +21,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "inspect",
     description = {
-      "Opens a checkpoint as a clone that is destroyed at the end.",
-      "With a command of \"pinfold db\", runs that on it; without, waits until it is interrupted, so",
-      "that other programs can look. The checkpoint itself cannot change."
+      "Opens a checkpoint as a temporary clone.",
+      "Runs the given \"pinfold db\" command on the clone. Without a command, keeps the clone mounted",
+      "for other programs until interrupted. The checkpoint itself is never modified."
     },
     footer = {
       "",
@@ -39,13 +39,13 @@ final class InspectCommand implements Callable<Integer> {
   @Mixin CommonOptions common = new CommonOptions();
   @Mixin VolumeOptions options = new VolumeOptions();
 
-  @Parameters(index = "0", paramLabel = "CHECKPOINT", description = "Its name, or latest.")
+  @Parameters(index = "0", paramLabel = "CHECKPOINT", description = "Checkpoint name, or latest.")
   String checkpoint = "";
 
   @Parameters(
       index = "1..*",
       paramLabel = "COMMAND",
-      description = "A command of \"pinfold db\" and its arguments; behind -- if it has options.")
+      description = "A \"pinfold db\" command and its arguments; put -- first if it has options.")
   List<String> command = new ArrayList<>();
 
   @Override
@@ -70,7 +70,8 @@ final class InspectCommand implements Callable<Integer> {
                 open.directory().toString()));
       } else {
         output.line(open.directory().toString());
-        output.note("it is there until this command is interrupted; in another terminal:");
+        output.note(
+            "the clone stays mounted until you interrupt this command; in another terminal, run:");
         output.note("  pinfold db collections --db " + open.directory());
       }
       while (!common.interruption().await(LOOK_EVERY)) {

@@ -34,7 +34,7 @@ final class KeyCommands {
 
   private KeyCommands() {}
 
-  /// The group, for the arguments behind its name.
+  /// Builds the command group for the arguments that follow its name.
   static CommandLine commandLine(List<String> arguments) {
     return CommandGroup.commandLine(
         NAME,
@@ -45,7 +45,7 @@ final class KeyCommands {
             .with("rotate", Rotate::new)
             .with("escrow", EscrowCommand::new),
         arguments,
-        "Loads, changes and keeps the keys of encrypted datasets.",
+        "Manages the keys of encrypted datasets.",
         "",
         "Examples:",
         "  pinfold zfs key status",
@@ -57,7 +57,7 @@ final class KeyCommands {
   static final class Shard {
     @Mixin SpecOptions options = new SpecOptions();
 
-    @Parameters(paramLabel = "SHARD", description = "Its name in the file of volumes.")
+    @Parameters(paramLabel = "SHARD", description = "The shard's name in the volumes file.")
     String name = "";
 
     DatasetName dataset() {
@@ -73,7 +73,7 @@ final class KeyCommands {
             Problem.of(
                     Problem.Kind.CONFLICT,
                     "no_key",
-                    "the file of volumes names no key for this shard")
+                    "the volumes file defines no key for this shard")
                 .with("shard", name));
       }
       return key;
@@ -86,7 +86,7 @@ final class KeyCommands {
 
   @Command(
       name = "status",
-      description = "Prints which datasets are encrypted, and whether their keys are loaded.",
+      description = "Shows which datasets are encrypted and whether their keys are loaded.",
       footer = {"", "Example:", "  pinfold zfs key status --json | jq 'select(.loaded | not)'"})
   static final class Status implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
@@ -128,7 +128,7 @@ final class KeyCommands {
 
   @Command(
       name = "load",
-      description = "Loads the key of a shard, so that it can be mounted.",
+      description = "Loads a shard's key so that its dataset can be mounted.",
       footer = {"", "Example:", "  pinfold zfs key load main && zfs mount tank/pinfold/main"})
   static final class Load implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
@@ -144,7 +144,7 @@ final class KeyCommands {
 
   @Command(
       name = "unload",
-      description = "Unloads the key of a shard that is not mounted.",
+      description = "Unloads the key of an unmounted shard.",
       footer = {"", "Example:", "  zfs unmount tank/pinfold/main", "  pinfold zfs key unload main"})
   static final class Unload implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
@@ -161,18 +161,19 @@ final class KeyCommands {
   @Command(
       name = "rotate",
       description = {
-        "Wraps the master key of a shard with the key that the file of volumes names now. The key that",
-        "it had is loaded, or named with --old. The data is NOT encrypted anew: who has the old key and",
-        "an old copy of the disk can read that copy, and with the master key from it what was written",
-        "since. To encrypt the data anew, copy it: pinfold zfs move. Replicas get the new wrapping with",
-        "the next stream; an escrow of the old key is of no use then: make a new one."
+        "Rotates a shard's wrapping key.",
+        "Rewraps the master key with the key now named in the volumes file. The old key must be loaded",
+        "or given with --old. The data is NOT re-encrypted: anyone with the old key and an old copy of",
+        "the disk can recover the master key, and read both that copy and data written later. To",
+        "re-encrypt, use pinfold zfs move. Replicas receive the new wrapping with the next stream.",
+        "The old escrow file is then useless, so create a new one."
       },
       footer = {"", "Example:", "  pinfold zfs key rotate main --old /etc/pinfold/main.key.old"})
   static final class Rotate implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
     @Mixin Shard shard = new Shard();
 
-    @Option(names = "--old", paramLabel = "FILE", description = "The key until now, if not loaded.")
+    @Option(names = "--old", paramLabel = "FILE", description = "The old key, if it is not loaded.")
     @Nullable Path old;
 
     @Override
@@ -182,8 +183,8 @@ final class KeyCommands {
       }
       keys().change(shard.dataset(), shard.key());
       Output output = common.output();
-      output.note("the key is changed; keep the old one until the replicas have the new one, too");
-      output.note("now make a new escrow: pinfold zfs key escrow " + shard.name);
+      output.note("the key was rotated; keep the old key until all replicas have the new one");
+      output.note("now create a new escrow file: pinfold zfs key escrow " + shard.name);
       return ExitCode.DONE.number();
     }
   }

@@ -25,7 +25,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// The commands that make datasets as the file of volumes wants them.
+/// The commands that make the datasets match the volumes file.
 final class LayoutCommands {
 
   private LayoutCommands() {}
@@ -50,9 +50,9 @@ final class LayoutCommands {
   @Command(
       name = "plan",
       description = {
-        "Prints the commands that make datasets as the file of volumes wants them: those that are",
-        "missing, properties that differ, what the server's user is allowed. Changes nothing, and",
-        "what it plans destroys nothing."
+        "Shows the commands needed to match the volumes file.",
+        "The plan creates missing datasets, updates properties and delegates permissions to the",
+        "server's user. It never destroys data, and this command changes nothing."
       },
       footer = {
         "",
@@ -67,7 +67,7 @@ final class LayoutCommands {
     @Option(
         names = "--out",
         paramLabel = "FILE",
-        description = "Keep the plan, to be applied when somebody has looked at it.")
+        description = "Save the plan to a file, for review and a later \"apply\".")
     @Nullable Path out;
 
     @Override
@@ -84,15 +84,20 @@ final class LayoutCommands {
   @Command(
       name = "apply",
       description = {
-        "Executes what \"plan\" prints, or a plan that was kept: if the pool has changed since,",
-        "nothing is done. One that was ended half-way goes on when it is run again."
+        "Applies the current plan, or a saved one.",
+        "A saved plan is rejected if the pool has changed since. Run the command again to resume an",
+        "interrupted plan."
       },
       footer = {"", "Examples:", "  pinfold zfs apply", "  pinfold zfs apply monday.plan"})
   static final class Apply implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
     @Mixin SpecOptions options = new SpecOptions();
 
-    @Parameters(index = "0", arity = "0..1", paramLabel = "PLAN", description = "A plan's file.")
+    @Parameters(
+        index = "0",
+        arity = "0..1",
+        paramLabel = "PLAN",
+        description = "A saved plan file.")
     @Nullable Path file;
 
     @Override
@@ -109,7 +114,7 @@ final class LayoutCommands {
       } else {
         approved.notes().forEach(note -> output.line("note: " + note));
       }
-      output.note(steps == 0 ? "there was nothing to do" : "done");
+      output.note(steps == 0 ? "nothing to do" : "done");
       return ExitCode.DONE.number();
     }
   }
@@ -117,23 +122,26 @@ final class LayoutCommands {
   @Command(
       name = "destroy",
       description = {
-        "Destroys the dataset of a shard that is no longer in the file of volumes, with all its",
-        "checkpoints. Its replicas stay."
+        "Destroys a shard's dataset and checkpoints.",
+        "The shard must first be removed from the volumes file. Its replicas are kept."
       },
       footer = {
         "",
         "Examples:",
-        "  pinfold zfs destroy old          shows what that would destroy",
+        "  pinfold zfs destroy old          shows what would be destroyed",
         "  pinfold zfs destroy old --yes"
       })
   static final class Destroy implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
     @Mixin SpecOptions options = new SpecOptions();
 
-    @Parameters(index = "0", paramLabel = "SHARD", description = "As the file of volumes had it.")
+    @Parameters(
+        index = "0",
+        paramLabel = "SHARD",
+        description = "The shard's former name in the volumes file.")
     String shard = "";
 
-    @Option(names = "--yes", description = "Really destroy it.")
+    @Option(names = "--yes", description = "Confirm the destruction.")
     boolean yes;
 
     @Override
@@ -153,36 +161,39 @@ final class LayoutCommands {
     if (yes) {
       new Execution(zfs.tool(), Keys::input, _ -> {}).run(plan, again, true);
     } else if (!plan.isEmpty()) {
-      output.note("nothing was done; --yes does it");
+      output.note("nothing was changed; add --yes to proceed");
     }
   }
 
   @Command(
       name = "move",
       description = {
-        "Writes the data of a shard again, to a dataset as the file of volumes wants it now: of",
-        "another tier, or under a new key. The server must be stopped. The copy is checked before it",
-        "takes the shard's place; what was there stays as SHARD.previous. One that was ended goes on",
-        "when it is run again."
+        "Rewrites a shard into a new dataset, to change its tier or key.",
+        "The new dataset follows the volumes file. The server must be stopped. The copy is verified",
+        "before it replaces the shard's dataset, which is kept as SHARD.previous. Run the command again",
+        "to resume an interrupted move."
       },
       footer = {
         "",
         "Examples:",
         "  pinfold zfs move main",
-        "  pinfold zfs move main --discard          shows what that would destroy",
+        "  pinfold zfs move main --discard          shows what would be destroyed",
         "  pinfold zfs move main --discard --yes"
       })
   static final class Move implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
     @Mixin SpecOptions options = new SpecOptions();
 
-    @Parameters(index = "0", paramLabel = "SHARD", description = "As the file of volumes has it.")
+    @Parameters(
+        index = "0",
+        paramLabel = "SHARD",
+        description = "The shard's name in the volumes file.")
     String shard = "";
 
-    @Option(names = "--discard", description = "Destroy what an earlier move left.")
+    @Option(names = "--discard", description = "Destroy the dataset left by an earlier move.")
     boolean discard;
 
-    @Option(names = "--yes", description = "Really destroy it.")
+    @Option(names = "--yes", description = "Confirm the destruction.")
     boolean yes;
 
     @Override
@@ -199,7 +210,7 @@ final class LayoutCommands {
       if (output.isJson()) {
         output.json(Json.object("shard", shard, "previous", previous.text()));
       }
-      output.note("the shard has moved; what it was is in " + previous);
+      output.note("the shard was moved; its old data is in " + previous);
       return ExitCode.DONE.number();
     }
   }

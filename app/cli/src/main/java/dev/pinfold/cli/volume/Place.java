@@ -7,8 +7,8 @@ import dev.pinfold.volumes.tool.Tool;
 import dev.pinfold.volumes.tool.Zfs;
 import java.util.List;
 
-/// A dataset as it is named on the command line: `tank/pinfold/main`, or on another host
-/// `pinfold@cellar.example.org:backup/pinfold/main`.
+/// Parses a dataset argument: `tank/pinfold/main`, or
+/// `pinfold@cellar.example.org:backup/pinfold/main` for a remote host.
 final class Place {
 
   private Place() {}

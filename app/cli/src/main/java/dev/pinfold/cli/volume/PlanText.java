@@ -5,7 +5,7 @@ import dev.pinfold.volumes.plan.Plan;
 import dev.pinfold.volumes.plan.PlanFile;
 import dev.pinfold.volumes.plan.Step;
 
-/// Prints plans as the commands that they are.
+/// Prints a plan as a list of ZFS commands.
 final class PlanText {
 
   private PlanText() {}
@@ -17,13 +17,14 @@ final class PlanText {
     }
     for (Step step : plan.steps()) {
       output.line("# " + step.what() + (step.destroys() ? " (destroys)" : ""));
-      output.line(step.command() + (step.key() == null ? "" : "  # reads the key from its input"));
+      output.line(
+          step.command() + (step.key() == null ? "" : "  # reads the key from standard input"));
     }
     for (String note : plan.notes()) {
       output.note("note: " + note);
     }
     if (plan.isEmpty()) {
-      output.note("there is nothing to do");
+      output.note("nothing to do");
     }
   }
 }

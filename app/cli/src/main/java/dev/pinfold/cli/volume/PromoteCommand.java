@@ -26,10 +26,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "promote",
     description = {
-      "Makes a replica the dataset that is written to. Prints the commands; does them with --yes.",
-      "The source is made read-only and fenced first, and sends what the replica lacks; so stop its",
-      "server before. A source that cannot be reached is passed over with --force and the name of the",
-      "replica, typed again: what it has written since the last replication is lost to the new one."
+      "Promotes a replica to be the writable primary.",
+      "Prints the commands, and runs them with --yes. Stop the source's server first: the source is",
+      "made read-only and fenced, then sends its remaining changes. If the source is unreachable, use",
+      "--force with the replica's dataset name. Writes since the last replication are then lost."
     },
     footer = {
       "",
@@ -48,26 +48,30 @@ final class PromoteCommand implements Callable<Integer> {
   @Option(
       names = "--source",
       paramLabel = "[HOST:]DATASET",
-      description = "What is written to until now.")
+      description = "The current primary dataset.")
   @Nullable String source;
 
   @Option(
       names = "--replica",
       paramLabel = "NAME",
       defaultValue = "promotion",
-      description = "Its name in the file of volumes of the source, for what it notes there.")
+      description =
+          "The replica's name in the source's volumes file, used for holds and bookmarks.")
   String name = "";
 
-  @Option(names = "--mountpoint", paramLabel = "DIR", description = "Where it is to be mounted.")
+  @Option(
+      names = "--mountpoint",
+      paramLabel = "DIR",
+      description = "Mountpoint of the promoted dataset.")
   @Nullable Path mountpoint;
 
   @Option(
       names = "--force",
       paramLabel = "DATASET",
-      description = "The name of the replica again: the source cannot be reached.")
+      description = "Promote without the source; repeat the replica's dataset name to confirm.")
   @Nullable String force;
 
-  @Option(names = "--yes", description = "Does it.")
+  @Option(names = "--yes", description = "Run the commands.")
   boolean yes;
 
   @Override
@@ -75,22 +79,22 @@ final class PromoteCommand implements Callable<Integer> {
     Output output = common.output();
     Side to = Place.side(target);
     if ((source == null) == (force == null)) {
-      throw common.usage("either --source, or --force with the name of the replica");
+      throw common.usage("specify either --source, or --force with the replica's dataset name");
     }
     if (force != null && !force.equals(to.dataset().text())) {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
                   "not_confirmed",
-                  "what stands behind --force is not the name of the replica's dataset")
+                  "the value of --force must be the replica's dataset name")
               .with("dataset", to.dataset().text()));
     }
     if (source != null) {
       Side from = Place.side(source);
       run(from, () -> Promotion.fence(from, from.dataset()), output);
       if (!yes) {
-        output.line("# then, what the replica lacks is sent, and on " + to.label());
-        output.line("# it becomes writable, of the next generation");
+        output.line("# then the remaining changes are sent, and " + to.label());
+        output.line("# becomes writable, with the next generation");
         return ExitCode.DONE.number();
       }
       new Replication(name, from, to, 0, Progress.NONE).run();
@@ -101,7 +105,7 @@ final class PromoteCommand implements Callable<Integer> {
     if (yes) {
       output.note(
           to.label()
-              + " is the one that is written to: mount it with \"zfs mount\", and start a server on"
+              + " is now the primary: mount it with \"zfs mount\", and start a server on"
               + " it");
     }
     return ExitCode.DONE.number();

@@ -18,16 +18,16 @@ import picocli.CommandLine.Option;
 @Command(
     name = "prune",
     description = {
-      "Destroys the checkpoints that the grid does not keep. Does nothing without --yes.",
-      "The newest, and what is held or has clones, is kept whatever the grid says. Snapshots that",
-      "Pinfold did not make are left alone."
+      "Destroys checkpoints that the retention policy does not keep.",
+      "Changes nothing without --yes. The newest checkpoint and those with holds or clones are always",
+      "kept. Snapshots that Pinfold did not create are ignored."
     },
     footer = {
       "",
       "Examples:",
-      "  pinfold zfs prune                        what would go, and why others stay",
+      "  pinfold zfs prune                        dry run, with reasons",
       "  pinfold zfs prune --yes",
-      "  pinfold zfs prune --keep '24x1h | 7x1d'  what another grid would do"
+      "  pinfold zfs prune --keep '24x1h | 7x1d'  dry run of another policy"
     })
 final class PruneCommand implements Callable<Integer> {
 
@@ -37,19 +37,19 @@ final class PruneCommand implements Callable<Integer> {
   @Option(
       names = "--keep",
       paramLabel = "GRID",
-      description = "What is kept (default: checkpoints.keep of the file of volumes).")
+      description = "The retention policy (default: checkpoints.keep in the volumes file).")
   @Nullable String keep;
 
-  @Option(names = "--dry-run", description = "Prints what would be destroyed (the default).")
+  @Option(names = "--dry-run", description = "Show what would be destroyed (the default).")
   boolean dryRun;
 
-  @Option(names = "--yes", description = "Destroys it.")
+  @Option(names = "--yes", description = "Destroy the checkpoints.")
   boolean yes;
 
   @Override
   public Integer call() {
     if (dryRun && yes) {
-      throw common.usage("--dry-run and --yes are opposites");
+      throw common.usage("--dry-run and --yes cannot be used together");
     }
     Output output = common.output();
     Volume volume = options.volume();
@@ -69,7 +69,7 @@ final class PruneCommand implements Callable<Integer> {
     if (yes) {
       pruning.run(decision, grid, step -> output.note(step.command().toString()));
     } else if (!decision.plan().isEmpty()) {
-      output.note("nothing was done; --yes does it");
+      output.note("nothing was changed; add --yes to proceed");
     }
     return ExitCode.DONE.number();
   }

@@ -2,7 +2,7 @@ package dev.pinfold.cli.volume;
 
 import dev.pinfold.cli.command.Subcommands;
 
-/// The commands of `pinfold zfs` about replicas and keys.
+/// The `pinfold zfs` commands for replicas and keys.
 final class ReplicaCommands {
 
   private ReplicaCommands() {}

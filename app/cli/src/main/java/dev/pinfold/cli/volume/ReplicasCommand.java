@@ -29,8 +29,9 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "replicas",
     description = {
-      "Prints what each replica of each shard has: its newest checkpoint, how old that is, how many",
-      "bytes it lacks, and why nothing can be sent, if so. Ends with 1 if one cannot be sent to."
+      "Shows the replication status of each shard.",
+      "For each replica, shows its newest checkpoint, that checkpoint's age, the bytes left to send,",
+      "and any reason that replication is blocked. Exits with 1 if a replica cannot receive."
     },
     footer = {"", "Example:", "  pinfold zfs replicas --json | jq 'select(.age_seconds > 300)'"})
 final class ReplicasCommand implements Callable<Integer> {

@@ -31,9 +31,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "replicate",
     description = {
-      "Sends the newest checkpoint of each shard to its replicas, once. What was interrupted goes on.",
-      "A running server does this by itself. A replica that fails does not stop the others; then",
-      "it ends with the code of the first that failed."
+      "Sends each shard's newest checkpoint to its replicas once.",
+      "Interrupted streams are resumed. A running server replicates automatically. If a replica",
+      "fails, the others continue, and the exit code is that of the first failure."
     },
     footer = {
       "",
@@ -47,13 +47,13 @@ final class ReplicateCommand implements Callable<Integer> {
   @Mixin CommonOptions common = new CommonOptions();
   @Mixin SpecOptions options = new SpecOptions();
 
-  @Option(names = "--to", paramLabel = "NAME", description = "Only to this replica.")
+  @Option(names = "--to", paramLabel = "NAME", description = "Send only to this replica.")
   @Nullable String to;
 
-  @Option(names = "--shard", paramLabel = "NAME", description = "Only this shard.")
+  @Option(names = "--shard", paramLabel = "NAME", description = "Send only this shard.")
   @Nullable String shard;
 
-  @Option(names = "--dry-run", description = "Says what would be sent. Changes nothing.")
+  @Option(names = "--dry-run", description = "Show what would be sent, without sending it.")
   boolean dryRun;
 
   @Override
@@ -85,7 +85,7 @@ final class ReplicateCommand implements Callable<Integer> {
           Problem.of(
                   Problem.Kind.NOT_FOUND,
                   "no_such_replica",
-                  "the file of volumes has no replica of that name; it has "
+                  "the volumes file has no replica with this name; its replicas are: "
                       + String.join(", ", spec.replicas().stream().map(ReplicaSpec::name).toList()))
               .with("replica", name == null ? "(any)" : name));
     }

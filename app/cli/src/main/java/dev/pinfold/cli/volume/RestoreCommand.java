@@ -23,8 +23,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "restore",
     description = {
-      "Makes a new dataset of a checkpoint: a full copy, which is checked. Nothing that is there",
-      "changes, and nothing is ever restored over something."
+      "Restores a checkpoint to a new dataset.",
+      "The result is a verified full copy. Existing datasets are never modified or overwritten."
     },
     footer = {
       "",
@@ -32,27 +32,27 @@ import picocli.CommandLine.Parameters;
       "  pinfold zfs restore latest main-restored",
       "  pinfold zfs restore pinfold_20261121T203105Z_s123456 old --mountpoint /srv/old",
       "",
-      "The copy is a shard as others are: name it in the file of volumes, and let the server's data",
-      "be its mountpoint."
+      "To use the copy, add it to the volumes file as a shard, and set the server's data directory",
+      "to its mountpoint."
     })
 final class RestoreCommand implements Callable<Integer> {
 
   @Mixin CommonOptions common = new CommonOptions();
   @Mixin VolumeOptions options = new VolumeOptions();
 
-  @Parameters(index = "0", paramLabel = "CHECKPOINT", description = "Its name, or latest.")
+  @Parameters(index = "0", paramLabel = "CHECKPOINT", description = "Checkpoint name, or latest.")
   String checkpoint = "";
 
   @Parameters(
       index = "1",
       paramLabel = "NAME",
-      description = "Of the new dataset below the root of the file of volumes.")
+      description = "Name of the new dataset, below the root dataset.")
   String name = "";
 
   @Option(
       names = "--mountpoint",
       paramLabel = "DIR",
-      description = "Where it is mounted (default: below the mountpoint of the root).")
+      description = "Its mountpoint (default: below the root dataset's mountpoint).")
   @Nullable Path mountpoint;
 
   @Override
@@ -84,7 +84,7 @@ final class RestoreCommand implements Callable<Integer> {
       output.line(target + (mounted == null ? "" : " at " + mounted));
     }
     if (found == null) {
-      output.note("it is encrypted, and not verified: load its key, then mount it:");
+      output.note("the dataset is encrypted and was not verified; load its key, then mount it:");
       output.note("  zfs load-key " + target + " && zfs mount " + target);
       return ExitCode.DONE.number();
     }

@@ -23,34 +23,34 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "rollback",
     description = {
-      "Takes a stopped database back to a checkpoint, in place. All that came later is LOST: commits,",
-      "later snapshots and bookmarks, each of which is printed. Does nothing without --yes.",
-      "\"pinfold zfs restore\" loses nothing."
+      "Rolls a stopped database back to a checkpoint, in place.",
+      "All later commits, snapshots and bookmarks are LOST; the command lists them, and changes",
+      "nothing without --yes. \"pinfold zfs restore\" is the non-destructive alternative."
     },
     footer = {
       "",
       "Examples:",
-      "  pinfold zfs rollback pinfold_20261121T203105Z_s123456        what it loses",
-      "  pinfold zfs rollback pinfold_20261121T203105Z_s123456 --yes  loses it"
+      "  pinfold zfs rollback pinfold_20261121T203105Z_s123456        dry run",
+      "  pinfold zfs rollback pinfold_20261121T203105Z_s123456 --yes  roll back"
     })
 final class RollbackCommand implements Callable<Integer> {
 
   @Mixin CommonOptions common = new CommonOptions();
   @Mixin VolumeOptions options = new VolumeOptions();
 
-  @Parameters(paramLabel = "CHECKPOINT", description = "Its name, or latest.")
+  @Parameters(paramLabel = "CHECKPOINT", description = "Checkpoint name, or latest.")
   String checkpoint = "";
 
-  @Option(names = "--dry-run", description = "Prints what would be lost (the default).")
+  @Option(names = "--dry-run", description = "Show what would be lost (the default).")
   boolean dryRun;
 
-  @Option(names = "--yes", description = "Does it.")
+  @Option(names = "--yes", description = "Perform the rollback.")
   boolean yes;
 
   @Override
   public Integer call() {
     if (dryRun && yes) {
-      throw common.usage("--dry-run and --yes are opposites");
+      throw common.usage("--dry-run and --yes cannot be used together");
     }
     Output output = common.output();
     Volume volume = options.volume();
@@ -62,9 +62,9 @@ final class RollbackCommand implements Callable<Integer> {
       rollback.run(loss, step -> output.note(step.command().toString()));
       output.note("done: the database is at commit " + one.sequence());
     } else if (loss.isBlocked()) {
-      output.note("it cannot be done as long as later snapshots are held or have clones");
+      output.note("cannot roll back while later snapshots have holds or clones");
     } else {
-      output.note("nothing was done; --yes does it");
+      output.note("nothing was changed; add --yes to proceed");
     }
     return ExitCode.DONE.number();
   }
@@ -77,17 +77,17 @@ final class RollbackCommand implements Callable<Integer> {
     Long commits = loss.commits();
     output.line(
         commits == null
-            ? "the database does not open, so how many commits would be lost cannot be told"
+            ? "the number of commits that would be lost is unknown because the database cannot be opened"
             : commits
-                + " commits would be lost: it is at "
+                + " commits would be lost: the database is at "
                 + loss.sequence()
                 + ", the checkpoint at "
                 + loss.to().sequence());
     for (Snapshot snapshot : loss.snapshots()) {
-      output.line("later snapshot " + snapshot.name() + " of " + snapshot.creation());
+      output.line("later snapshot " + snapshot.name() + ", created " + snapshot.creation());
     }
     for (Snapshot bookmark : loss.bookmarks()) {
-      output.line("later bookmark " + bookmark.name() + " of " + bookmark.creation());
+      output.line("later bookmark " + bookmark.name() + ", created " + bookmark.creation());
     }
     loss.holds().forEach((name, tags) -> output.line("hold on " + name + ": " + tags));
     loss.clones().forEach((name, clones) -> output.line("clone of " + name + ": " + clones));

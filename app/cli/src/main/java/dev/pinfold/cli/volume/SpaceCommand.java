@@ -23,9 +23,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "space",
     description = {
-      "Tells what snapshots hold, of each shard and in all, and since when: what was removed from the",
-      "database after the oldest was made is still in a snapshot, until retention destroys it.",
-      "With two checkpoints, it tells what would be free if they and all between them were gone."
+      "Shows the disk space used by snapshots.",
+      "Reports each shard and the total. Data deleted after the oldest snapshot stays on disk until",
+      "retention destroys the snapshots that contain it. Given two checkpoints, shows the space that",
+      "destroying them and all between them would free."
     },
     footer = {
       "",
@@ -38,10 +39,18 @@ final class SpaceCommand implements Callable<Integer> {
   @Mixin CommonOptions common = new CommonOptions();
   @Mixin VolumeOptions options = new VolumeOptions();
 
-  @Parameters(index = "0", arity = "0..1", paramLabel = "FROM", description = "The first.")
+  @Parameters(
+      index = "0",
+      arity = "0..1",
+      paramLabel = "FROM",
+      description = "The first checkpoint of the range.")
   @Nullable String from;
 
-  @Parameters(index = "1", arity = "0..1", paramLabel = "TO", description = "The last.")
+  @Parameters(
+      index = "1",
+      arity = "0..1",
+      paramLabel = "TO",
+      description = "The last checkpoint of the range.")
   @Nullable String to;
 
   @Override
@@ -64,7 +73,7 @@ final class SpaceCommand implements Callable<Integer> {
     for (DatasetName dataset : datasets) {
       SnapshotSpace.OfShard one = space.shards().get(dataset);
       if (one == null) {
-        output.note(dataset + " is not there");
+        output.note(dataset + " does not exist");
         continue;
       }
       Instant oldest = one.oldest();
@@ -86,13 +95,13 @@ final class SpaceCommand implements Callable<Integer> {
                 dataset,
                 SizeText.of(one.bytes()),
                 one.snapshots(),
-                oldest == null ? "" : "; what was removed since " + oldest + " is still in them"));
+                oldest == null ? "" : "; they still contain data deleted since " + oldest));
       }
     }
     if (output.isJson()) {
       output.json(Json.object("total_bytes", space.bytes()));
     } else {
-      output.line(String.format("%-40s %10s", "in all", SizeText.of(space.bytes())));
+      output.line(String.format("%-40s %10s", "total", SizeText.of(space.bytes())));
     }
   }
 
@@ -110,7 +119,7 @@ final class SpaceCommand implements Callable<Integer> {
     if (output.isJson()) {
       output.json(Json.object("checkpoints", names.size(), "reclaimed_bytes", bytes));
     } else {
-      output.line(names.size() + " checkpoints; " + SizeText.of(bytes) + " would be free");
+      output.line(names.size() + " would be freed" + SizeText.of(bytes) + " would be free");
     }
   }
 }

@@ -12,8 +12,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// Where it says what the operator wants of volumes: a mixin. The command line counts most, then
-/// the environment, then the configuration file.
+/// A mixin that locates the volumes file. Options take precedence over the environment, which takes
+/// precedence over the configuration file.
 final class SpecOptions {
 
   @Option(
@@ -26,7 +26,7 @@ final class SpecOptions {
   @Option(
       names = "--volumes",
       paramLabel = "FILE",
-      description = "The file of volumes (default: volumes.file of the configuration).")
+      description = "The volumes file (default: volumes.file in the configuration).")
   @Nullable Path volumes;
 
   /// The server's configuration.
@@ -46,7 +46,7 @@ final class SpecOptions {
     }
   }
 
-  /// What the file of volumes says.
+  /// Reads the volumes file.
   ///
   /// @throws ProblemException `no_volumes`, `invalid_volumes`
   VolumesSpec read() {
@@ -59,8 +59,7 @@ final class SpecOptions {
 
   static ProblemException missing() {
     return new ProblemException(
-        Problem.of(
-                Problem.Kind.INVALID, "no_volumes", "it is not said which file of volumes is meant")
-            .with(NextStep.DETAIL, "name it with --volumes FILE, or set volumes.file"));
+        Problem.of(Problem.Kind.INVALID, "no_volumes", "no volumes file is specified")
+            .with(NextStep.DETAIL, "pass --volumes FILE, or set volumes.file"));
   }
 }

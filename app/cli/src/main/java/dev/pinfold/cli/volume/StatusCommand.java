@@ -16,10 +16,10 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "status",
     description = {
-      "Prints how pools, shards and replicas do: health, space, the last scrub, errors, when they are",
-      "full as they grow, and the alerts of the file of volumes and of the default rules. Changes",
-      "nothing. Ends with 1 if an alert is critical, something was not measured, or a replica cannot",
-      "be sent to. Growth is known where a server has watched for a day."
+      "Shows the status of pools, shards and replicas.",
+      "Reports health, disk space, the last scrub, errors, alerts, and a forecast of when each pool",
+      "fills up. The forecast needs a day of monitoring by a server. Changes nothing. Exits with 1",
+      "if an alert is critical, a measurement failed, or a replica cannot receive."
     },
     footer = {
       "",
@@ -47,7 +47,7 @@ final class StatusCommand implements Callable<Integer> {
     boolean suspended =
         found.measurement().pools().values().stream().anyMatch(one -> one.status().isSuspended());
     if (suspended) {
-      output.note("replicas are not asked about: a pool waits for its devices");
+      output.note("replicas were not queried because a pool is suspended");
     } else {
       for (ReplicaSpec replica : spec.replicas()) {
         for (ShardSpec shard : spec.shards().values()) {

@@ -35,11 +35,11 @@ import picocli.CommandLine.Option;
 @Command(
     name = "tune",
     description = {
-      "Measures for a while, and prints which properties would fit better: the figures that say so,",
-      "and the commands. Let it measure while the server has its usual load. Changes nothing without",
-      "--apply; then, what acts at once is measured again, and taken back if it did not help. What",
-      "acts on new writes only shows later: run it again when data was written. Ends with 1 if",
-      "something was not measured."
+      "Measures the workload and proposes better ZFS properties.",
+      "Run it under the server's usual load. It prints the measurements and commands, and changes",
+      "nothing without --apply. A change with immediate effect is measured again, and reverted if it",
+      "did not help. For a change that affects only new writes, run the command again after data has",
+      "been written. Exits with 1 if a measurement failed."
     },
     footer = {
       "",
@@ -62,19 +62,19 @@ final class TuneCommand implements Callable<Integer> {
       description = "How long to measure, at most 3600 (default: ${DEFAULT-VALUE}).")
   int seconds = 10;
 
-  @Option(names = "--apply", paramLabel = "RULE", description = "Do what this rule proposes.")
+  @Option(names = "--apply", paramLabel = "RULE", description = "Apply this rule's proposal.")
   @Nullable String rule;
 
   @Option(
       names = "--dataset",
       paramLabel = "NAME",
-      description = "Only what is proposed for this dataset.")
+      description = "Limit the proposals to this dataset.")
   @Nullable String dataset;
 
   @Override
   public Integer call() {
     if (seconds < 1 || seconds > SECONDS_MAX) {
-      throw common.usage("--seconds is from 1 to " + SECONDS_MAX);
+      throw common.usage("--seconds must be from 1 to " + SECONDS_MAX);
     }
     Output output = common.output();
     VolumesSpec spec = options.read();
@@ -93,7 +93,7 @@ final class TuneCommand implements Callable<Integer> {
           Problem.of(
                   Problem.Kind.NOT_FOUND,
                   "nothing_proposed",
-                  "the rule proposes nothing now; \"pinfold zfs tune\" prints what is proposed")
+                  "this rule currently proposes no change; run \"pinfold zfs tune\" to list the proposals")
               .with("rule", rule));
     }
     for (Proposal one : proposals) {
@@ -113,8 +113,8 @@ final class TuneCommand implements Callable<Integer> {
       tuning.tiers(window, spec).forEach(one -> print(one, output));
       output.note(
           proposals.isEmpty()
-              ? "nothing is proposed"
-              : "nothing was done; --apply RULE does what a rule proposes");
+              ? "no changes are proposed"
+              : "nothing was changed; use --apply RULE to apply a proposal");
     }
     return (measured ? ExitCode.DONE : ExitCode.NOT_FOUND).number();
   }
@@ -123,7 +123,7 @@ final class TuneCommand implements Callable<Integer> {
   private void judge(
       Proposal one, Trial trial, Tuning tuning, Measuring measuring, Zfs zfs, Output output) {
     if (one.rule().effect() == TuningRule.Effect.NEW_WRITES) {
-      output.note("it acts on what is written from now on; measure again when that was written");
+      output.note("the change affects only new writes; measure again after data has been written");
       return;
     }
     Trial.Verdict verdict = tuning.judge(trial, Window.measure(measuring, seconds));
@@ -138,10 +138,10 @@ final class TuneCommand implements Callable<Integer> {
               verdict.name().toLowerCase(Locale.ROOT)));
     }
     switch (verdict) {
-      case HELPED -> output.note("it helped");
-      case NOT_KNOWN -> output.note("whether it helped is not known: there was too little load");
+      case HELPED -> output.note("the change helped");
+      case NOT_KNOWN -> output.note("the effect of the change is unknown: the load was too low");
       case NOT_HELPED -> {
-        output.note("it did not help, and is taken back");
+        output.note("the change did not help and is being reverted");
         new Execution(zfs.tool(), step -> output.note("+ " + step.command()))
             .run(tuning.undo(trial, zfs), () -> tuning.undo(trial, zfs), false);
       }

@@ -5,8 +5,7 @@ import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.volumes.watch.measure.Measurement;
 
-/// What could not be measured, for people and for programs. Of that, "nothing was found" would be a
-/// lie.
+/// Reports failed measurements as text and as JSON, so they are not mistaken for a healthy result.
 final class Unmeasured {
 
   private Unmeasured() {}

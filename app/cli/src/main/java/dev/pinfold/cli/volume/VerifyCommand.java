@@ -20,8 +20,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "verify",
     description = {
-      "Opens a checkpoint as a clone and runs the check of the engine over it: it must find nothing,",
-      "and the last commit must be the one that the catalogue says. Ends with 1 if not."
+      "Verifies a checkpoint.",
+      "Opens a clone and runs the engine's consistency check. Exits with 1 if the check finds a",
+      "problem or the last commit differs from the catalogue."
     },
     footer = {
       "",
@@ -34,10 +35,10 @@ final class VerifyCommand implements Callable<Integer> {
   @Mixin CommonOptions common = new CommonOptions();
   @Mixin VolumeOptions options = new VolumeOptions();
 
-  @Parameters(paramLabel = "CHECKPOINT", description = "Its name, or latest.")
+  @Parameters(paramLabel = "CHECKPOINT", description = "Checkpoint name, or latest.")
   String checkpoint = "";
 
-  @Option(names = "--checksums", description = "Reads every block of the database, too.")
+  @Option(names = "--checksums", description = "Also verify the checksum of every block.")
   boolean checksums;
 
   @Override

@@ -21,10 +21,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "verify-replica",
     description = {
-      "Looks whether a replica is what it should be: its newest snapshot is the source's, by guid, and",
-      "a database opened from a clone of it is sound, with the commits that the name says.",
-      "A clone is mounted, so this needs root, and only on the host of the replica. Elsewhere only the",
-      "guid is looked at. Ends with 1 if something is wrong."
+      "Verifies a replica.",
+      "Its newest snapshot must match the source's by GUID, and the database in it must be consistent",
+      "and end at the commit in the snapshot's name. The database check mounts a clone, so it requires",
+      "root on the replica's host; elsewhere only the GUID is compared. Exits with 1 on any problem."
     },
     footer = {
       "",
@@ -45,7 +45,7 @@ final class VerifyReplicaCommand implements Callable<Integer> {
   @Option(
       names = "--source",
       paramLabel = "[HOST:]DATASET",
-      description = "What it is a replica of, to compare guids.")
+      description = "The source dataset, for comparing GUIDs.")
   @Nullable String source;
 
   @Override
@@ -72,7 +72,7 @@ final class VerifyReplicaCommand implements Callable<Integer> {
               + (report.isOpened()
                   ? ", commit " + report.sequence() + ", " + report.documents() + " documents"
                   : ""));
-      report.findings().forEach(finding -> output.line("wrong: " + finding));
+      report.findings().forEach(finding -> output.line("problem: " + finding));
       report.notes().forEach(note -> output.note("note: " + note));
     }
     return (report.isClean() ? ExitCode.DONE : ExitCode.NOT_FOUND).number();

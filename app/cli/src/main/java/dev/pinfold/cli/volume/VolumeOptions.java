@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Which dataset a command is about: a mixin. The command line counts most, then the environment,
-/// then the configuration file.
+/// A mixin that selects a shard's dataset. Options take precedence over the environment, which
+/// takes precedence over the configuration file.
 final class VolumeOptions {
 
   @Mixin SpecOptions spec = new SpecOptions();
@@ -18,7 +18,7 @@ final class VolumeOptions {
   @Option(
       names = "--shard",
       paramLabel = "NAME",
-      description = "Which shard (default: volumes.shard of the configuration, or the only one).")
+      description = "The shard (default: volumes.shard in the configuration, or the only shard).")
   @Nullable String shard;
 
   /// The server's configuration.

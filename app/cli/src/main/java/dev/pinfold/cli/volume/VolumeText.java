@@ -17,7 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Pools and shards for people and for programs.
+/// Formats the status of pools and shards as text and as JSON.
 final class VolumeText {
 
   private static final double PERCENT = 100;
@@ -61,7 +61,7 @@ final class VolumeText {
             + scan(status.scan())
             + "; "
             + status.errors()
-            + " errors of devices, "
+            + " device errors, "
             + status.dataErrors()
             + " damaged files"
             + full(name));
@@ -104,7 +104,7 @@ final class VolumeText {
       if (output.isJson()) {
         output.json(Json.object("dataset", dataset.text(), "shard", shard, "measured", false));
       } else {
-        output.line("shard " + shard + " (" + dataset + "): it was not found, or not measured");
+        output.line("shard " + shard + " (" + dataset + "): not found, or the measurement failed");
       }
       return;
     }
@@ -170,7 +170,7 @@ final class VolumeText {
             + (latest == null ? "never" : days(latest))
             + ")";
       }
-      case Forecast.NotFilling not -> "; not full for " + days(not.until()) + " days";
+      case Forecast.NotFilling not -> "; will not fill up within " + days(not.until()) + " days";
       case null, default -> "";
     };
   }

@@ -2,14 +2,14 @@ package dev.pinfold.cli.volume;
 
 import dev.pinfold.cli.command.Subcommands;
 import dev.pinfold.volumes.spec.VolumesSpec;
-import dev.pinfold.volumes.watch.Look;
+import dev.pinfold.volumes.watch.AlertPreview;
 import dev.pinfold.volumes.watch.Watcher;
 import dev.pinfold.volumes.watch.measure.Kstat;
 import dev.pinfold.volumes.watch.measure.Measuring;
 import java.time.InstantSource;
 import java.util.List;
 
-/// The commands of `pinfold zfs` that look at how volumes do, and mend them.
+/// The `pinfold zfs` commands that monitor, tune and repair volumes.
 final class WatchCommands {
 
   private WatchCommands() {}
@@ -31,6 +31,6 @@ final class WatchCommands {
   /// @throws dev.pinfold.base.ProblemException `zfs_tool_missing`, `invalid_alerts`
   static Watcher.Found look(VolumesSpec spec) {
     LayoutCommands.zfs();
-    return Look.at(spec.watch(), measuring(spec).measure(0));
+    return AlertPreview.at(spec.watch(), measuring(spec).measure(0));
   }
 }

@@ -12,7 +12,7 @@ public final class ZfsGroup {
 
   private ZfsGroup() {}
 
-  /// The group, for the arguments behind its name.
+  /// Builds the command group for the arguments that follow its name.
   public static CommandLine commandLine(List<String> arguments) {
     Subcommands commands = new Subcommands();
     // One line for each subject, so that what is added to one is not in the way of others.
@@ -24,10 +24,10 @@ public final class ZfsGroup {
         NAME,
         commands,
         arguments,
-        "Works on the datasets of ZFS that databases lie on.",
+        "Manages the ZFS datasets that store databases.",
         "",
-        "What destroys prints what it would do, and does it with --yes only.",
-        "The configuration names the file of volumes (volumes.file) and the shard (volumes.shard).",
+        "Destructive commands perform a dry run unless you pass --yes.",
+        "The configuration selects the volumes file (volumes.file) and the shard (volumes.shard).",
         "",
         "Examples:",
         "  pinfold zfs plan --volumes /etc/pinfold/volumes.yaml",

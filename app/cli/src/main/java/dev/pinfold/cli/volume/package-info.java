@@ -1,5 +1,4 @@
-/// `pinfold zfs`: the datasets that databases lie on, their checkpoints and replicas, and how they
-/// do.
+/// The `pinfold zfs` commands: datasets, checkpoints, replicas, keys and monitoring.
 @NullMarked
 package dev.pinfold.cli.volume;
 

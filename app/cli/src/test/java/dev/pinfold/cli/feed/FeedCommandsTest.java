@@ -29,16 +29,16 @@ class FeedCommandsTest {
     String lake = directory.resolve("lake").toString();
     Map<String, String> keys =
         Map.of("feeds.lake.to", "parquet", "feeds.lake.url", lake, "search.index", "always");
-    assertSays(1, "no files yet", CommandRun.of("report", "--from", lake));
+    assertSays(1, "not written any Parquet files yet", CommandRun.of("report", "--from", lake));
     try (RunningServer server = RunningServer.start(directory.resolve("data"), keys, 1)) {
       assertSays(
           0, CID, server.run("pin", "add", "--no-status", "--name", "=Holiday, \"2024\"", CID));
       assertSays(0, CID, server.run("search", "024", "holi"));
       assertSays(0, "Holiday", server.run("search", CID));
       assertSays(1, "no pin matches", server.run("search", "holi", "--tag", "red"));
-      assertSays(0, "are equal", server.run("feed", "check", "lake"));
+      assertSays(0, "the sink matches the store", server.run("feed", "check", "lake"));
       assertSays(0, "the new copy is in use", server.run("feed", "rebuild", "index"));
-      assertSays(4, "no second copy", server.run("feed", "rebuild", "lake"));
+      assertSays(4, "cannot be rebuilt", server.run("feed", "rebuild", "lake"));
       assertSays(1, "lake", server.run("feed", "status", "pond"));
       assertSays(0, "paused", server.run("feed", "pause", "lake"));
       assertSays(0, "paused", server.run("feed", "ls"));
@@ -63,7 +63,7 @@ class FeedCommandsTest {
       assertSays(4, "resume lake --yes", empty.run("feed", "check", "lake"));
       assertSays(1, "held", empty.run("feed", "status", "lake"));
       assertSays(0, "lake", empty.run("feed", "resume", "lake", "--yes"));
-      assertSays(0, "are equal", empty.run("feed", "check", "lake"));
+      assertSays(0, "the sink matches the store", empty.run("feed", "check", "lake"));
     }
     assertSays(
         0,

@@ -97,12 +97,12 @@ class VolumeTextTest {
         """
         pool tank: ONLINE, 1.0 GiB of 4.0 GiB allocated, 3.0 GiB (75 %) available, \
         10 % of free space fragmented
-          last scrub 2026-11-21T11:59:00Z, 0 errors left; 0 errors of devices, \
+          last scrub 2026-11-21T11:59:00Z, 0 errors left; 0 device errors, \
         1 damaged files; full in 40 days (30 to 60)
           damaged: /tank/main/file
         shard main (tank/main): 1.0 GiB used of a quota of 2.0 GiB, compressed 2.00 times by lz4, \
         1.0 MiB of it in snapshots
-        shard other (tank/other): it was not found, or not measured
+        shard other (tank/other): not found, or the measurement failed
         """,
         out.toString());
   }
@@ -133,8 +133,8 @@ class VolumeTextTest {
         new Alert(low.name(), "tank", Alert.Phase.PENDING, NOW, 0.08, NOW, Instant.MAX, 0, false);
     AlertText.print(new AlertText.Ruled(alert, low), output(false));
     assertEquals(
-        "warning: pool_low of tank: pool_available is 0.08, the bound is 0.1; since"
-            + " 2026-11-21T12:00:00Z; nobody is told before it has lasted for 300 s\n",
+        "warning: pool_low on tank: pool_available is 0.08, the threshold is 0.1; since"
+            + " 2026-11-21T12:00:00Z; pending, fires after 300 s\n",
         out.toString());
   }
 }

@@ -27,9 +27,9 @@ import java.util.Set;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
-/// A table of ClickHouse, over HTTP: `NAME_rows` keeps the version of each row with the greatest
-/// stamp, and views show the present. The progress is the row with the empty key, so it goes with
-/// a `TRUNCATE`.
+/// Stores rows in ClickHouse over HTTP. The table `NAME_rows` keeps the version of each row with
+/// the highest fencing token, and views expose the current state. The progress is stored in the row
+/// with the empty key, so `TRUNCATE` also resets it.
 public final class ClickHouseSink implements Sink.Rebuildable {
   /// Each insert makes a part, and too many parts end all inserts.
   private static final Pace PACE =

@@ -14,7 +14,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.duckdb.DuckDBDriver;
 
-/// DuckDB in this process: it fetches nothing, has a bound of memory, and spills to a directory.
+/// An in-process DuckDB connection. It downloads no extensions, has a memory limit, and spills to a
+/// directory.
 ///
 /// Used by one thread.
 final class Duck implements Closeable {
@@ -31,7 +32,7 @@ final class Duck implements Closeable {
     try {
       this.connection = new DuckDBDriver().connect("jdbc:duckdb:", options);
     } catch (SQLException | LinkageError e) {
-      throw new IOException("DuckDB does not start: " + e, e);
+      throw new IOException("cannot start DuckDB: " + e, e);
     }
     run("SET TimeZone = 'UTC'");
   }

@@ -25,8 +25,8 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Gathers rows as lines of JSON, of which DuckDB makes a file with each save, at midnight, and
-/// when they are many. For a walk it reads keys and digests of all files once.
+/// Buffers rows as JSON lines, which DuckDB converts to a Parquet file on each save, at midnight,
+/// and when the buffer is full. For a full scan, it loads the keys and digests of all files once.
 final class ParquetCopy implements Copy {
   private static final long LINES_BYTES_MAX = 256 << 20;
 

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The files of a feed: `FOLDER/DAY-STAMP.parquet`, never changed once they are there.
+/// The immutable files of a Parquet feed, named `FOLDER/DAY-STAMP.parquet`.
 public record ParquetFiles(Target target, String folder) {
   private static final Pattern NAME = Pattern.compile("[^/]+/\\d{4}-\\d\\d-\\d\\d-\\d+\\.parquet");
 

@@ -9,11 +9,11 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 
-/// Parquet files that keep each state of each row, and its removal: the row with the greatest
-/// stamp is the present, the others are the history that bills are made of. So nothing is ever
-/// deleted, and there is no rebuild.
+/// A sink that appends every version and every deletion of a row to Parquet files. The version with
+/// the highest fencing token is current; the others form the history that usage reports need.
+/// Nothing is ever deleted, so the sink cannot be rebuilt.
 ///
-/// @param scratch a directory of its own on this machine, which it empties
+/// @param scratch a local working directory, which this sink empties
 public record ParquetSink(ParquetFiles files, Row.Kind kind, Path scratch, Clock clock)
     implements Sink {
   private static final Pace PACE =

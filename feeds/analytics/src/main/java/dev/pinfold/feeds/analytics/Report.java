@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 
-/// The answer to a question about the Parquet files of pins. A question is one `SELECT` over the
-/// views of `views.sql`; it reaches no other file and no network.
+/// Runs a report query over the Parquet files of a pin feed. A query is one `SELECT` over the views
+/// in `views.sql`. It cannot access other files or the network.
 ///
 /// Used by one thread.
 public final class Report implements Closeable {
@@ -40,7 +40,7 @@ public final class Report implements Closeable {
           Problem.of(
                   Problem.Kind.NOT_FOUND,
                   "no_parquet_files",
-                  "the feed has written no files yet; a running server writes one every ten minutes, and at once with: pinfold feed check NAME")
+                  "the feed has not written any Parquet files yet; a running server writes one every ten minutes, or immediately with: pinfold feed check NAME")
               .with("place", files.target().location())
               .with("folder", files.folder()));
     }
@@ -101,8 +101,7 @@ public final class Report implements Closeable {
           Problem.of(
               Problem.Kind.INVALID,
               "invalid_sql",
-              "the question has no answer: "
-                  + String.valueOf(e.getMessage()).split("\n\nLINE", 2)[0]),
+              "the SQL query failed: " + String.valueOf(e.getMessage()).split("\n\nLINE", 2)[0]),
           e);
     }
     List<String> columns = new ArrayList<>();
@@ -110,7 +109,7 @@ public final class Report implements Closeable {
     return columns;
   }
 
-  /// Hands over each row of the answer as an object of JSON.
+  /// Passes each result row to the consumer as a JSON object.
   public void rows(Consumer<String> each) throws IOException {
     duck.each(each, "SELECT to_json(pinfold_row)::VARCHAR FROM answer AS pinfold_row");
   }

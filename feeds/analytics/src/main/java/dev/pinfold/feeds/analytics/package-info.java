@@ -1,4 +1,4 @@
-/// Column stores as sinks, and reports over the Parquet files.
+/// Sinks for column stores (Parquet and ClickHouse), and reports over the Parquet files.
 @NullMarked
 package dev.pinfold.feeds.analytics;
 

@@ -1,4 +1,4 @@
--- The present.
+-- The current state of each pin.
 CREATE VIEW pins AS
 SELECT * EXCLUDE (changed, removed, stamp, digest)
 FROM changes SEMI JOIN (SELECT cid, max(stamp) AS stamp FROM changes GROUP BY cid) USING (cid, stamp)
@@ -11,8 +11,8 @@ FROM (SELECT cid, status, size, unnest(requests) AS r FROM pins);
 CREATE VIEW placements AS
 SELECT cid, size, p.* FROM (SELECT cid, size, unnest(placements) AS p FROM pins);
 
--- An owner had a CID from `since` to `until`, which is null while she has it. Before the first row of a CID, the times of its
--- requests tell. A row of a restored store is older than the one before it, and replaces that one from its beginning.
+-- An owner had a CID from `since` to `until`, which is null while it still does. Before the first row of a CID, the creation times
+-- of its requests apply. A row from a restored store is older than its predecessor, and replaces it from the predecessor's start.
 CREATE VIEW holdings AS
 WITH timed AS (
   SELECT cid, size, stamp, list_transform(requests, lambda r: {owner: r.owner, created: r.created}) AS owners,
@@ -25,7 +25,7 @@ SELECT r.owner, cid, size, min(CASE WHEN is_first THEN least(r.created, since) E
 FROM (SELECT * EXCLUDE (owners), unnest(owners) AS r FROM spans)
 GROUP BY r.owner, cid, size, stamp, until;
 
--- What each owner had at the end of each day that is asked about, and how that differs from the day before.
+-- Each owner's usage at the end of each day of the report period, and the change from the previous day.
 CREATE VIEW daily AS
 WITH steps AS (
   SELECT owner, greatest(moment::DATE, (SELECT min(day) - 1 FROM days)) AS day, sum(sign) AS pins, sum(sign * size) AS bytes
@@ -39,7 +39,7 @@ WITH steps AS (
 )
 FROM sums SEMI JOIN days USING (day) WHERE pins > 0 OR pins_change <> 0;
 
--- Wanted pins that exactly one peer holds.
+-- Requested pins that are stored on exactly one peer.
 CREATE VIEW single_copies AS
 SELECT cid, size, held[1].peer AS peer, list_sort(list_distinct(list_transform(requests, lambda r: r.owner))) AS owners
 FROM (SELECT *, list_filter(placements, lambda p: p.status = 'pinned') AS held FROM pins)

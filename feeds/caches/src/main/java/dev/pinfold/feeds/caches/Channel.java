@@ -21,8 +21,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Tells the other servers of a store what this one changes, and gathers their [News]. A message is
-/// `TIME SERVER NUMBER SUBJECT…`.
+/// Publishes this server's cache invalidations through Redis, and records those of all servers in a
+/// [InvalidationLog]. A message has the form `TIME SERVER NUMBER SUBJECT…`.
 ///
 /// Safe for use by many threads.
 public final class Channel implements AutoCloseable {
@@ -45,7 +45,7 @@ public final class Channel implements AutoCloseable {
       """;
 
   final RedisLink link;
-  final News news = new News(System::nanoTime);
+  final InvalidationLog news = new InvalidationLog(System::nanoTime);
   final String prefix;
   final String secret;
 
@@ -85,7 +85,7 @@ public final class Channel implements AutoCloseable {
             seldom.say(
                 "",
                 more ->
-                    LOG.log(System.Logger.Level.WARNING, "the shared cache fails: " + e + more));
+                    LOG.log(System.Logger.Level.WARNING, "the shared cache failed: " + e + more));
           }
         };
     Future<?> _ =
@@ -123,7 +123,7 @@ public final class Channel implements AutoCloseable {
     }
   }
 
-  /// Tells of changes. This server knows of them when it returns.
+  /// Publishes invalidations. They are in effect on this server when the method returns.
   void tell(Collection<String> subjects) {
     String named = String.join(" ", subjects);
     long number;

@@ -20,8 +20,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
-/// Tells an HTTP cache which answers have changed, by `POST` with their tags in `Surrogate-Key`.
-/// Nobody waits for it: a purge that is lost leaves an answer to the end of its time.
+/// Purges changed responses from an HTTP cache, by a `POST` with their tags in `Surrogate-Key`.
+/// Purging is asynchronous. If a purge is lost, the response stays cached until its TTL expires.
 ///
 /// Safe for use by many threads.
 public final class Purger implements AutoCloseable {
@@ -116,7 +116,7 @@ public final class Purger implements AutoCloseable {
         int status =
             client.send(request.build(), HttpResponse.BodyHandlers.discarding()).statusCode();
         if (status / 100 != 2) {
-          throw new IOException("it answers " + status);
+          throw new IOException("HTTP status " + status);
         }
       }
     } catch (IOException e) {
@@ -124,7 +124,10 @@ public final class Purger implements AutoCloseable {
       add(List.of(ALL));
       seldom.say(
           "",
-          more -> LOG.log(System.Logger.Level.WARNING, remote + " takes no purge: " + e + more));
+          more ->
+              LOG.log(
+                  System.Logger.Level.WARNING,
+                  "cannot purge the HTTP cache at " + remote + ": " + e + more));
       Thread.sleep(PAUSE.multipliedBy(10));
     }
   }

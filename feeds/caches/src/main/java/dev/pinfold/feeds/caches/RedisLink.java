@@ -27,8 +27,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Two connections to Redis, for calls and for a channel. A call that fails or is slow ends both,
-/// and until [#connect] succeeds calls return at once.
+/// Two Redis connections, one for commands and one for a subscription. A failed or slow command
+/// closes both. Commands then return immediately until [#connect] succeeds.
 ///
 /// Safe for use by many threads.
 final class RedisLink implements AutoCloseable {
@@ -87,9 +87,9 @@ final class RedisLink implements AutoCloseable {
     }
   }
 
-  /// Sends a command behind those that were sent before.
+  /// Sends a command, in order after those already sent.
   ///
-  /// @return what waits for its answer: null if there is none
+  /// @return a supplier that waits for the response, and returns null on failure
   <T> Supplier<@Nullable T> send(
       Function<RedisAsyncCommands<String, String>, RedisFuture<T>> command) {
     Open used = open.get();
@@ -128,7 +128,7 @@ final class RedisLink implements AutoCloseable {
         more ->
             LOG.log(
                 System.Logger.Level.WARNING,
-                "Redis fails, so the store answers: "
+                "Redis failed, falling back to the store: "
                     + Objects.requireNonNullElse(failure.getCause(), failure)
                     + more));
   }

@@ -10,11 +10,11 @@ import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// The servers that share a store and a Redis. It is a record of the store, so it is known while
-/// Redis is away.
+/// The servers that share a store and a Redis instance. The roster is kept in the store, so it
+/// remains available when Redis is not.
 ///
-/// @param secret with which values in Redis are signed
-/// @param servers until when each counts, in milliseconds since 1970
+/// @param secret the key that signs values in Redis
+/// @param servers the expiry time of each server's entry, in Unix milliseconds
 record Roster(String secret, Map<String, Long> servers) {
   static final Duration RENEW = Duration.ofSeconds(5);
 

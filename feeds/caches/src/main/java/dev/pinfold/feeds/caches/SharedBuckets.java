@@ -5,9 +5,9 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.lettuce.core.ScriptOutputType;
 import java.util.stream.Stream;
 
-/// Token buckets that all servers of a store draw from. A server that cannot reach Redis has an
-/// equal share of each rate, which the others leave to it. Each remembers the level that it last
-/// saw, so a bucket is not filled anew when Redis goes, comes back, or is emptied.
+/// Rate-limit token buckets shared by all servers of a store. A server that cannot reach Redis uses
+/// an equal share of each rate, which the others leave unused. Each server remembers the last level
+/// it saw, so a bucket does not refill when Redis fails, recovers or is flushed.
 ///
 /// Safe for use by many threads.
 public final class SharedBuckets {

@@ -20,9 +20,10 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/// Two levels in front of a store that servers share: this process, then Redis. [News] says whether
-/// a value holds, in both. Values in Redis are signed with their key and time, so whatever else is
-/// found there is a miss.
+/// A two-level cache in front of a shared store: in-process first, then Redis. [InvalidationLog]
+/// decides
+/// whether a value is valid at both levels. Values in Redis are signed together with their key and
+/// timestamp, and anything with an invalid signature counts as a miss.
 public final class SharedCache implements ReadCache {
   /// Bounds what a write without a message can do: that of a server without Redis.
   private static final Duration KEPT = Duration.ofSeconds(10);
@@ -122,7 +123,7 @@ public final class SharedCache implements ReadCache {
       return Base64.getEncoder().encodeToString(mac.doFinal((key + " " + text).getBytes(UTF_8)))
           + text;
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java has " + SIGNING, e);
+      throw new IllegalStateException("this Java runtime does not provide " + SIGNING, e);
     }
   }
 

@@ -1,4 +1,4 @@
-/// Caches that servers share or stand behind, and how they learn of changes:
+/// Shared Redis caches and rate limits, HTTP cache purging, and invalidation. See
 /// docs/operations/caching.md.
 @NullMarked
 package dev.pinfold.feeds.caches;

@@ -18,11 +18,12 @@ import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 
-/// Brings rows into a copy: sizes and stamps batches, and judges each item of an answer.
+/// Writes rows to a copy. It sizes batches, assigns fencing tokens, and retries or dead-letters
+/// rejected items.
 ///
 /// Used by one thread.
 final class Delivery {
-  /// More batches than a carrier writes between two saves.
+  /// Exceeds the number of batches written between two saves.
   private static final long STAMPS_UNSAVED = 1_000_000;
 
   private static final Duration QUICK = Duration.ofSeconds(1);
@@ -32,12 +33,12 @@ final class Delivery {
 
   private final Source source;
   private final Pace pace;
-  private final SetAside aside;
+  private final DeadLetters aside;
   private final LongAdder carried;
   private int size;
   private long stamp;
 
-  Delivery(Source source, Pace pace, SetAside aside, LongAdder carried) {
+  Delivery(Source source, Pace pace, DeadLetters aside, LongAdder carried) {
     this.source = source;
     this.pace = pace;
     this.aside = aside;
@@ -54,7 +55,7 @@ final class Delivery {
     size = Math.max(pace.least(), size / 2);
   }
 
-  /// Goes on above all stamps that an earlier carrier can have used.
+  /// Raises the fencing token above any that an earlier synchronizer can have used.
   void stampAbove(long saved, long nowMillis) {
     stamp = Math.max(Math.max(stamp, saved + STAMPS_UNSAVED), nowMillis * 1_000);
   }
@@ -63,7 +64,7 @@ final class Delivery {
     return ++stamp;
   }
 
-  /// Carries what the source has under some keys now.
+  /// Delivers the current rows for the given keys.
   ///
   /// @param changed keys with the time of their change
   void carry(Copy copy, Map<String, Instant> changed) throws IOException {
@@ -88,9 +89,9 @@ final class Delivery {
     }
   }
 
-  /// Writes until each item is taken or set aside.
+  /// Writes until every item is accepted or dead-lettered.
   ///
-  /// @return the keys that were set aside
+  /// @return the dead-lettered keys
   Set<String> write(Copy copy, List<Row> rows, Map<String, Instant> removed) throws IOException {
     Batch batch = new Batch(rows, removed, nextStamp());
     long start = System.nanoTime();
@@ -102,7 +103,7 @@ final class Delivery {
     } else if (took < QUICK.toNanos()) {
       size = Math.min(pace.most(), 2 * size);
     }
-    // No row is better than an old one that passes for the present.
+    // Delete rejected rows: a missing row is better than a stale one that looks current.
     Map<String, Instant> outdated = new LinkedHashMap<>();
     refused.keySet().forEach(key -> outdated.put(key, Instant.now()));
     insist(copy, new Batch(List.of(), outdated, nextStamp()), refused);

@@ -7,11 +7,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Tells real differences between a source and its copy from changes that are on their way.
+/// Distinguishes real differences between a source and its copy from changes that are in flight.
 record Differences(Source source) {
   private static final int CHANGES_MAX = 10_000;
 
-  /// Those of some keys that the source has no row for.
+  /// Returns the given keys that have no row in the source.
   List<String> absent(List<String> keys) {
     List<String> absent = new ArrayList<>();
     for (int at = 0; at < keys.size(); ) {
@@ -25,7 +25,7 @@ record Differences(Source source) {
     return absent;
   }
 
-  /// Those of some keys that have not changed behind a position.
+  /// Returns the given keys that have not changed after a position.
   Set<String> unexplained(List<String> keys, long position) {
     Set<String> left = new HashSet<>(keys);
     long end = left.isEmpty() ? position : source.settled();

@@ -19,14 +19,14 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A source that is carried to a sink, by a thread of its own or by who calls [#catchUp]. Writers
-/// of the source never wait for it, and keep nothing for it.
+/// A change feed: delivers a source to a sink, on its own thread or on the thread that calls
+/// [#catchUp]. Writers to the source never wait for the feed and retain nothing for it.
 ///
 /// Safe for use by many threads.
 public final class Feed implements AutoCloseable {
   private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
 
-  /// How long a sink has for what is under way when the feed ends.
+  /// The time that in-flight writes get to finish when the feed closes.
   private static final Duration GRACE = Duration.ofSeconds(5);
 
   private final FeedPlan plan;
@@ -34,11 +34,11 @@ public final class Feed implements AutoCloseable {
   private final Sink sink;
   private final Notes notes;
   private final Clock clock;
-  private final Copies copies;
+  private final FeedCopies copies;
   private final Lease lease;
   private final Semaphore news = new Semaphore(0);
   private volatile FeedStatus status;
-  private volatile Orders orders = Orders.NONE;
+  private volatile FeedCommands orders = FeedCommands.NONE;
   private volatile boolean closed;
   private volatile @Nullable Thread thread;
   private long ordersNanos = System.nanoTime();
@@ -50,7 +50,7 @@ public final class Feed implements AutoCloseable {
     this.sink = sink;
     this.notes = notes;
     this.clock = clock;
-    this.copies = new Copies(plan, source, sink, notes, clock);
+    this.copies = new FeedCopies(plan, source, sink, notes, clock);
     this.lease = new Lease(notes);
     this.status = FeedStatus.starting(clock.millis());
   }
@@ -70,7 +70,7 @@ public final class Feed implements AutoCloseable {
           lease.keep(status);
         }
       } catch (ProblemException e) {
-        status = status.with(status.state(), Copies.reason(e));
+        status = status.with(status.state(), FeedCopies.reason(e));
       }
       LockSupport.parkNanos(LOOK_AGAIN.toNanos());
     }
@@ -110,25 +110,26 @@ public final class Feed implements AutoCloseable {
       }
     } catch (IOException | RuntimeException e) {
       copies.failed(e);
-      status = status.with(status.state(), Copies.reason(e));
+      status = status.with(status.state(), FeedCopies.reason(e));
     }
     return LOOK_AGAIN.toNanos();
   }
 
   private synchronized void readOrders() {
     if (System.nanoTime() - ordersNanos >= 0) {
-      orders = Orders.in(notes);
+      orders = FeedCommands.in(notes);
       ordersNanos = System.nanoTime() + LOOK_AGAIN.toNanos();
     }
   }
 
-  private synchronized void order(UnaryOperator<Orders> change) {
-    orders = Orders.change(notes, change);
+  private synchronized void order(UnaryOperator<FeedCommands> change) {
+    orders = FeedCommands.change(notes, change);
     news.release();
   }
 
-  /// Carries in this thread until the sink durably has all changes, and all orders are fulfilled;
-  /// or until a step fails, or the feed is held or paused. For a feed that is not started.
+  /// Delivers on the calling thread until the sink durably has all changes and all commands are
+  /// complete. Returns early if a step fails or the feed is held or paused. Use it only on a feed
+  /// that was not started.
   public FeedStatus catchUp() {
     while (true) {
       long wait = step(false);
@@ -140,7 +141,7 @@ public final class Feed implements AutoCloseable {
         try {
           copies.leave();
         } catch (IOException e) {
-          status = status.with(status.state(), Copies.reason(e));
+          status = status.with(status.state(), FeedCopies.reason(e));
         }
         return status();
       }
@@ -162,9 +163,9 @@ public final class Feed implements AutoCloseable {
     return source.count();
   }
 
-  /// How it is, with orders that were just given. Asks neither store nor sink.
+  /// Returns the status, including commands just issued. Contacts neither the store nor the sink.
   public FeedStatus status() {
-    Orders given = orders;
+    FeedCommands given = orders;
     FeedStatus now = status;
     if (now.state() != State.FOLLOWING && now.state() != State.CHECKING) {
       return now;
@@ -175,25 +176,25 @@ public final class Feed implements AutoCloseable {
     return given.check() > now.answered() ? now.with(State.CHECKING, now.failure()) : now;
   }
 
-  /// Leaves the sink alone behind the step that is under way, also after a restart.
+  /// Pauses the feed after the current step. The pause persists across restarts.
   public void pause() {
     order(given -> given.withPaused(true));
   }
 
-  /// Goes on.
+  /// Resumes a paused or held feed.
   ///
-  /// @param yes whether a feed that is held may remove all that its sink has
+  /// @param yes whether a held feed may delete all rows in its sink
   public void resume(boolean yes) {
     boolean mayEmpty = yes && status.state() == State.HELD;
     order(given -> given.withPaused(false).withMayEmpty(mayEmpty));
   }
 
-  /// Has all rows compared, and those mended that differ.
+  /// Requests a comparison of all rows, which repairs those that differ.
   public void check() {
     order(given -> given.withCheck(clock.millis()));
   }
 
-  /// Has a new copy made beside the old one, which it then replaces.
+  /// Requests a new copy, which is built next to the live one and then replaces it.
   ///
   /// @throws ProblemException `feed_not_rebuildable`
   public void rebuild() {
@@ -202,20 +203,20 @@ public final class Feed implements AutoCloseable {
           Problem.of(
                   Problem.Kind.CONFLICT,
                   "feed_not_rebuildable",
-                  "this sink has no second copy to switch to; a check mends it in place")
+                  "this sink cannot be rebuilt; repair it in place with: pinfold feed check NAME")
               .with("feed", plan.name()));
     }
     order(given -> given.rebuild() == 0 ? given.withRebuild(clock.millis()) : given);
   }
 
-  /// A row that is set aside.
+  /// A dead-lettered row.
   ///
-  /// @param row as it is now; null if it is its removal that was refused
+  /// @param row the current row, or null if its deletion was rejected
   public record Refused(String key, String reason, @Nullable Row row) {}
 
-  /// The rows that are set aside, up to 1,000; each is read when it is its turn.
+  /// Returns up to 1,000 dead-lettered rows, which are read lazily.
   public Stream<Refused> refused() {
-    return SetAside.stored(notes).entries().stream()
+    return DeadLetters.stored(notes).entries().stream()
         .map(
             entry ->
                 new Refused(

@@ -3,12 +3,12 @@ package dev.pinfold.feeds.carrier;
 import dev.pinfold.feeds.Pace;
 import java.time.Duration;
 
-/// What a feed is to do.
+/// The settings of a feed.
 ///
-/// @param to the sink, for people
-/// @param checkEvery zero for never
-/// @param stalledAfter how long nothing may move, or changes may wait, before an alert
-/// @param disposable whether the sink may be emptied without a yes
+/// @param to a description of the sink, for display
+/// @param checkEvery the interval between consistency checks; zero disables them
+/// @param stalledAfter how long the feed may stall or lag before an alert fires
+/// @param disposable whether the sink may be emptied without confirmation
 public record FeedPlan(
     String name,
     String to,

@@ -7,19 +7,19 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// How a feed is. Times are milliseconds since 1970.
+/// The status of a feed. Times are Unix milliseconds.
 ///
-/// @param position of the last change that was carried
-/// @param walked rows of the source that the copy, check or rebuild under way has passed
-/// @param carried rows that were written or removed since the start
-/// @param failures of calls since the start
-/// @param refused rows that are set aside
-/// @param moved when something last went well
-/// @param current when the sink last had all changes; the start if it has not since
+/// @param position the position of the last delivered change
+/// @param walked the source rows scanned by the running copy, check or rebuild
+/// @param carried the rows written or deleted since startup
+/// @param failures the failed calls since startup
+/// @param refused the number of dead-lettered rows
+/// @param moved the time of the last successful step
+/// @param current when the sink was last up to date; initially the startup time
 /// @param checked when all rows were last compared or copied; 0 if never
-/// @param answered the last order to check that is fulfilled
-/// @param differences that were found and mended then
-/// @param failure why the last step failed; null if it did not
+/// @param answered the id of the last completed check command
+/// @param differences the rows that the last check repaired
+/// @param failure why the last step failed; null if it succeeded
 public record FeedStatus(
     State state,
     long position,
@@ -45,7 +45,7 @@ public record FeedStatus(
     CHECKING,
     REBUILDING,
     PAUSED,
-    /// It would remove all that the sink has, and waits for a yes.
+    /// The feed would delete nearly all rows in the sink, and waits for confirmation.
     HELD;
 
     public String word() {
@@ -78,36 +78,41 @@ public record FeedStatus(
     return Duration.ofMillis(Math.max(0, now - current));
   }
 
-  /// What needs somebody, by its name. It goes by the clock, so a call that hangs is noticed too.
+  /// Returns the firing alerts by name. They depend on the clock, so a hanging call is detected
+  /// too.
   public Map<String, String> alerts(FeedPlan plan, long now) {
     Map<String, String> alerts = new LinkedHashMap<>();
     long limit = plan.stalledAfter().toMillis();
     if (state == State.HELD) {
       alerts.put(
           "held",
-          "the store has hardly any of the rows in the sink; if they are to go: pinfold feed resume "
+          "almost none of the sink's rows exist in the store; to delete them, run: pinfold feed resume "
               + plan.name()
               + " --yes");
     } else if (state != State.PAUSED && now - moved > limit) {
       alerts.put(
           "stalled",
-          "nothing has moved for "
+          "no progress for "
               + (now - moved) / 1_000
               + " s"
               + (failure == null ? "" : ": " + failure));
     } else if (state != State.PAUSED && state != State.COPYING && now - current > limit) {
-      alerts.put("lagging", "changes come faster than the sink takes them");
+      alerts.put("lagging", "changes arrive faster than the sink accepts them");
     }
     if (refused > 0) {
       alerts.put(
-          "refused", "the sink refuses " + refused + " rows: pinfold feed status " + plan.name());
+          "refused",
+          "the sink rejected "
+              + refused
+              + " rows; list them with: pinfold feed status "
+              + plan.name());
     }
     if (differences > 0) {
       alerts.put(
           "differed",
-          "the last check mended "
+          "the last check repaired "
               + differences
-              + " rows: the sink has lost them, or others write to it");
+              + " rows: the sink lost them, or another client writes to it");
     }
     return alerts;
   }

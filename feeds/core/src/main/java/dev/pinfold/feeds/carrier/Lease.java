@@ -6,8 +6,9 @@ import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Says which of the servers of a store carries a feed, and tells the others how it is. It is taken
-/// over when it has not changed for a while, so clocks need not agree.
+/// Elects the server that runs a feed, and publishes the feed's status to the other servers.
+/// Another server takes over when the lease record has not changed for 30 seconds, so clocks need
+/// not be synchronized.
 ///
 /// Safe for use by many threads.
 final class Lease {
@@ -29,9 +30,9 @@ final class Lease {
     this.notes = notes;
   }
 
-  /// Takes or renews it.
+  /// Acquires or renews the lease.
   ///
-  /// @return null if it is this server's; else the status that its holder tells
+  /// @return null if this server holds it, otherwise the status published by the holder
   synchronized @Nullable FeedStatus claim(FeedStatus status) {
     long now = System.nanoTime();
     Stored last = seen;

@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Small records of one feed that do not depend on its sink: orders, refusals, the lease.
+/// Stores a feed's small state records outside its sink: commands, dead letters and the lease.
 ///
 /// Safe for use by many threads.
 public interface Notes {

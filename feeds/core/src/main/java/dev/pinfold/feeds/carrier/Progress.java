@@ -7,16 +7,16 @@ import dev.pinfold.feeds.RowJson;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// How far a copy is; kept beside its rows, as JSON. Times are milliseconds since 1970.
+/// The progress of a copy, stored as JSON next to its rows. Times are Unix milliseconds.
 ///
-/// @param history of the source
-/// @param position all changes up to this one are in the copy, or before the walk
-/// @param stamp with which it was saved
-/// @param build the order to rebuild that made this copy; 0 if none did
-/// @param walk null if none is under way
-/// @param checked when the last walk ended
-/// @param answered the last order to check that a walk has fulfilled
-/// @param differences that the last check found and mended
+/// @param history the source's history
+/// @param position all changes up to this one are in the copy, or will be covered by the scan
+/// @param stamp the fencing token with which the progress was saved
+/// @param build the id of the rebuild that created this copy, or 0
+/// @param walk the running full scan, or null
+/// @param checked when the last full scan finished
+/// @param answered the id of the last completed check command
+/// @param differences the rows that the last check repaired
 record Progress(
     String history,
     long position,
@@ -26,21 +26,21 @@ record Progress(
     long checked,
     long answered,
     long differences) {
-  /// Why all rows are walked.
+  /// The reason for a full scan.
   enum Purpose {
     /// The copy is empty.
     FILL,
-    /// It has rows of another time.
+    /// The copy has rows from another history or an expired position.
     COPY,
-    /// It should be right.
+    /// The copy is expected to match the source.
     CHECK
   }
 
-  /// A walk over the rows of the source, and then over the keys of the copy.
+  /// A full scan of the source's rows, followed by a scan of the copy's keys.
   ///
-  /// @param order the last one to check, when it began
-  /// @param sweeps whether it is at the keys of the copy
-  /// @param rows of the source that were walked
+  /// @param order the id of the last check command when the scan began
+  /// @param sweeps whether the scan has reached the copy's keys
+  /// @param rows the number of source rows scanned
   record Walk(
       Purpose purpose,
       long order,
@@ -78,7 +78,7 @@ record Progress(
     return new Progress(history, position, stamp, build, next, checked, answered, differences);
   }
 
-  /// Behind a page of the walk.
+  /// Returns the progress after one page of the scan.
   Progress behind(Page<?> page, int found, long now) {
     Walk was = Objects.requireNonNull(walk);
     long rows = was.rows() + (was.sweeps() ? 0 : page.items().size());

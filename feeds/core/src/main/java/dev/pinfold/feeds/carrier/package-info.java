@@ -1,4 +1,4 @@
-/// The mechanism of all feeds; begin with [dev.pinfold.feeds.carrier.Feed].
+/// The synchronization logic shared by all feeds. Start with [dev.pinfold.feeds.carrier.Feed].
 @NullMarked
 package dev.pinfold.feeds.carrier;
 

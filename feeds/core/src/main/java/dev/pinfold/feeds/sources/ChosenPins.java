@@ -15,8 +15,8 @@ import java.util.UUID;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// The pins of some owners, without the requests and events of others. Another choice is another
-/// history, so the sink gets a copy that adds and removes the difference.
+/// The pins of selected owners, without other owners' requests and events. Changing the selection
+/// changes the history, which triggers a resync that adds and deletes the difference.
 public record ChosenPins(PinSource all, OwnerChoice choice) implements Source {
   @Override
   public String history() {

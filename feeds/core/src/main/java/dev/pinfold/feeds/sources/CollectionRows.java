@@ -18,7 +18,8 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The documents of a collection. One that is dropped or renamed has another history.
+/// The documents of a collection as a source. Dropping or renaming the collection changes its
+/// history.
 public record CollectionRows(Database database, String collection) implements Source {
   private static final int COMMITS = 64;
 

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Chooses owners: those whom some term names, or all if none does, but those whom a term with `!`
-/// names.
+/// Selects owners. An owner is selected if it matches a positive term, or if there are no positive
+/// terms, unless it matches a term prefixed with `!`.
 ///
-/// @param terms a name; the beginning of names and `*`; or `K/N`, the Kth of N equal shares
+/// @param terms each a name, a name prefix followed by `*`, or `K/N` for the Kth of N partitions
 public record OwnerChoice(List<String> terms) {
   private static final Pattern TERM =
       Pattern.compile("!?(?:[\\w.@-]{1,64}\\*?|([1-9]\\d{0,3})/([1-9]\\d{0,3}))");

@@ -23,8 +23,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The pins of the store that serves, a row for each CID. A pin that changes while its requests are
-/// read may come with some that are newer; the feed has that change, and brings the pin again.
+/// The pins of the active store, one row per CID. If a pin changes while its requests are read, the
+/// row may include newer requests. That change is in the feed, so the pin is delivered again.
 public final class PinSource implements Source {
   private static final int READ_MAX = 256;
 

@@ -1,4 +1,4 @@
-/// Pins and documents as sources of rows.
+/// Sources that provide pins and documents as rows.
 @NullMarked
 package dev.pinfold.feeds.sources;
 

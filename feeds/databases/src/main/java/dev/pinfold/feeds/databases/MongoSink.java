@@ -66,9 +66,9 @@ import org.bson.BsonValue;
 import org.bson.conversions.Bson;
 import org.jspecify.annotations.Nullable;
 
-/// A collection of MongoDB. The progress is in `pinfold_feeds` under the UUID of the collection,
-/// which a rename keeps and a drop ends. A late write loses against a later stamp; one behind a
-/// removal is mended by the next check.
+/// Stores rows in a MongoDB collection. The progress is stored in `pinfold_feeds` under the
+/// collection's UUID, which survives a rename but not a drop. A delayed write loses against a
+/// higher fencing token. If it arrives after a deletion, the next check repairs the row.
 public final class MongoSink implements Sink.Rebuildable {
   private static final Pace PACE =
       new Pace(100, 5_000, Duration.ofMillis(200), Duration.ofSeconds(10));
@@ -258,7 +258,7 @@ public final class MongoSink implements Sink.Rebuildable {
       if (call(() -> collection(called).countDocuments(foreign, new CountOptions().limit(1))) > 0) {
         throw new IOException(
             called
-                + " has documents that no feed has written: remove them, or give the feed another name");
+                + " contains documents that no feed wrote: delete them, or give the feed another name");
       }
     }
 

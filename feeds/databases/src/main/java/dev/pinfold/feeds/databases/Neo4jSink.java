@@ -30,15 +30,16 @@ import org.neo4j.driver.Transaction;
 import org.neo4j.driver.TransactionConfig;
 import org.neo4j.driver.exceptions.Neo4jException;
 
-/// Pins as a graph in a database of Neo4j:
+/// Stores pins as a graph in a Neo4j database:
 ///
 /// ```
 /// (:Owner {name})-[:WANTS {id, name}]->(:Pin {cid, status, size})-[:ON {status}]->(:Peer {id})
 ///                                      (:Pin)-[:TAGGED]->(:Tag {name})
 /// ```
 ///
-/// A batch is a transaction that first raises the stamp of `(:PinfoldFeed)`, which fences out an
-/// older writer. Relationships and properties that others add stay as long as their nodes.
+/// Each batch is a transaction that first raises the fencing token on `(:PinfoldFeed)`, which locks
+/// out older writers. Relationships and properties added by others remain as long as their nodes
+/// do.
 public record Neo4jSink(Remote remote, String database) implements Sink {
   private static final Pace PACE =
       new Pace(100, 2_000, Duration.ofMillis(500), Duration.ofSeconds(10));
@@ -88,7 +89,7 @@ public record Neo4jSink(Remote remote, String database) implements Sink {
             .withTelemetryDisabled(true);
     URI url = remote.url();
     if (remote.authorities() != null) {
-      // The driver takes authorities only with a scheme that says nothing of TLS.
+      // The driver accepts custom CAs only with a URL scheme that does not specify TLS.
       url = URI.create(url.toString().replaceFirst("\\+s:", ":"));
       config
           .withEncryption()
@@ -187,7 +188,8 @@ public record Neo4jSink(Remote remote, String database) implements Sink {
                 return leads;
               });
       if (!done) {
-        throw new IOException("another server has written to the sink since");
+        throw new IOException(
+            "write rejected: another server has written to the sink with a newer fencing token");
       }
     }
 

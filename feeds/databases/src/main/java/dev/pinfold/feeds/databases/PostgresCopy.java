@@ -20,9 +20,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The tables of a schema. A batch is a transaction that first raises the stamp in `pinfold_feed`,
-/// which fences out an older writer. Rows travel as one array of JSON, and the server takes them
-/// apart: the same expressions write and compare.
+/// Writes the tables of one schema. Each batch is a transaction that first raises the fencing token
+/// in `pinfold_feed`, which locks out older writers. Rows are sent as one JSON array and unpacked
+/// by the server, so writes and comparisons use the same SQL expressions.
 record PostgresCopy(PostgresLink link, Row.Kind kind) implements Copy {
   /// A table, and what it gets of the rows `given`.
   private record Part(String table, String columns, String wanted) {}
@@ -75,7 +75,7 @@ record PostgresCopy(PostgresLink link, Row.Kind kind) implements Copy {
   private static final String GIVEN_DOCUMENTS =
       "WITH given AS (SELECT g ->> 'id' AS id, g -> 'document' AS document FROM jsonb_array_elements(?::jsonb) g) ";
 
-  /// The escape of U+0000 in JSON, which PostgreSQL has no room for.
+  /// Matches the JSON escape for U+0000, which PostgreSQL cannot store.
   private static final Pattern NUL = Pattern.compile("(?<!\\\\)((?:\\\\\\\\)*+)\\\\u0000");
 
   private static String typed(List<? extends Column<?>> columns) {
@@ -144,7 +144,8 @@ record PostgresCopy(PostgresLink link, Row.Kind kind) implements Copy {
     String raise =
         "INSERT INTO pinfold_feed AS f (stamp) VALUES (?) ON CONFLICT (single) DO UPDATE SET stamp = excluded.stamp WHERE f.stamp <= excluded.stamp RETURNING 1";
     if (link.run(raise, stamp).isEmpty()) {
-      throw new IOException("another server has written to the sink since");
+      throw new IOException(
+          "write rejected: another server has written to the sink with a newer fencing token");
     }
   }
 

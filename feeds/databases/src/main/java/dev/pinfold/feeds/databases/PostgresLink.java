@@ -16,8 +16,8 @@ import java.util.Properties;
 import java.util.regex.Pattern;
 import org.postgresql.Driver;
 
-/// A connection whose names are those of one schema. A statement
-/// that fails takes its transaction back.
+/// A PostgreSQL connection whose search path is one schema. A failed statement rolls back its
+/// transaction.
 final class PostgresLink implements Closeable {
   /// Classes of errors that blame a value: it is invalid, breaks a constraint, or is too large.
   private static final Pattern OF_DATA = Pattern.compile("(22|23|54).*");

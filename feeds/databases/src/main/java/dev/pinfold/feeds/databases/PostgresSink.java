@@ -14,10 +14,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 
-/// Tables in a schema of PostgreSQL. A rebuild fills a second schema and then replaces the rows of
-/// the first in one transaction, so the grants, indexes and views that people have added stay.
+/// Stores rows in the tables of a PostgreSQL schema. A rebuild fills a second schema and then
+/// replaces the rows of the first in one transaction, which preserves user-added grants, indexes
+/// and views.
 ///
-/// @param schema of lower-case letters, digits and `_`
+/// @param schema a name consisting of lower-case letters, digits and `_`
 public record PostgresSink(Remote remote, String schema, Row.Kind kind)
     implements Sink.Rebuildable {
   private static final Pace PACE =
@@ -44,7 +45,7 @@ public record PostgresSink(Remote remote, String schema, Row.Kind kind)
   private Copy open(String name) throws IOException {
     PostgresLink link = connect(name, Remote.CALLING);
     try {
-      // Asked first: a user who was given a schema may have no right to make one.
+      // Check first: the user may own the schema but lack the permission to create one.
       if (link.run("SELECT 1 FROM pg_namespace WHERE nspname = ?", name).isEmpty()) {
         link.run("CREATE SCHEMA \"" + name + "\"");
       }

@@ -1,4 +1,4 @@
-/// Databases as sinks, each by its own driver.
+/// Sinks for PostgreSQL, MongoDB and Neo4j, each using the database's own driver.
 @NullMarked
 package dev.pinfold.feeds.databases;
 

@@ -27,9 +27,9 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// An index of Algolia, by its own client. Algolia applies the tasks of an index in their order, so
-/// the progress, which is in the `userData` of the settings, comes after the rows. It has no
-/// versions: a write that arrives late is mended by the next check.
+/// Stores rows in an Algolia index, using the official client. Algolia applies an index's tasks in
+/// order, so the progress, stored in the `userData` setting, is applied after the rows. Algolia has
+/// no row versions, so the next check repairs the effect of a delayed write.
 public final class AlgoliaSink implements Sink.Rebuildable {
   /// Each call is paid for.
   private static final Pace PACE =

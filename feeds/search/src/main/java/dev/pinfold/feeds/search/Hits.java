@@ -11,9 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Ids that an index has found, the newest first.
+/// The request ids that an index found, newest first.
 ///
-/// @param next the id to go on behind; null if there are no more
+/// @param next the id to resume after, or null if there are no more
 public record Hits(List<RequestId> ids, @Nullable RequestId next) {
   private static final int READ_MAX = 64;
 

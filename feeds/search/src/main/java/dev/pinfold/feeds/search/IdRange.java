@@ -5,10 +5,10 @@ import dev.pinfold.pins.RequestQuery;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// The ids that the times of a query and a cursor leave.
+/// The range of request ids allowed by a query's time limits and a cursor.
 ///
-/// @param from the least
-/// @param to the one above the greatest
+/// @param from the inclusive lower bound
+/// @param to the exclusive upper bound
 public record IdRange(RequestId from, RequestId to) {
   private static final Instant END = Instant.ofEpochMilli((1L << 48) - 2);
 

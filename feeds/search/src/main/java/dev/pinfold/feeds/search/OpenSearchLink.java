@@ -7,7 +7,7 @@ import dev.pinfold.feeds.RowJson;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/// Calls of OpenSearch that take and give JSON.
+/// A JSON client for OpenSearch.
 record OpenSearchLink(HttpLink http) {
   JsonNode call(String method, String path, @Nullable Object body) throws IOException {
     return RowJson.MAPPER.readTree(

@@ -19,10 +19,10 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Searches the index of a feed, which lacks the changes of the last seconds.
+/// Searches a feed's OpenSearch index, which may lag the store by a few seconds.
 ///
-/// A document is a pin. Pins are sorted by their newest request that matches, so a page of pins has
-/// all requests down to that of its last pin.
+/// Each document is a pin. Pins are sorted by their newest matching request, so a page of pins
+/// contains every request down to that of its last pin.
 record OpenSearchQuery(OpenSearchLink link, String alias, PinSource pins) implements RequestIndex {
   private static final int GRAM = 3;
 
@@ -39,7 +39,7 @@ record OpenSearchQuery(OpenSearchLink link, String alias, PinSource pins) implem
           Problem.of(
               Problem.Kind.UNAVAILABLE,
               "search_unavailable",
-              "the search engine does not answer; try again"),
+              "the search engine is unavailable; retry later"),
           e);
     }
     RequestId floor =

@@ -28,8 +28,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// An index of OpenSearch or Elasticsearch behind an alias, by the calls that both have. Stamps are
-/// external versions, and the progress is in the `_meta` of the mapping.
+/// Stores rows in an aliased OpenSearch or Elasticsearch index, using only APIs that both support.
+/// Fencing tokens are external versions, and the progress is stored in the mapping's `_meta`.
 public final class OpenSearchSink implements Sink.Rebuildable {
   private static final Pace PACE =
       new Pace(100, 5_000, Duration.ofMillis(500), Duration.ofSeconds(10));
@@ -105,7 +105,7 @@ public final class OpenSearchSink implements Sink.Rebuildable {
     return open(nextAlias);
   }
 
-  /// The index behind an alias; null if there is none.
+  /// Returns the index that an alias points to, or null if the alias does not exist.
   private @Nullable String behind(String name) throws IOException {
     JsonNode found = link.call("GET", "/" + name + "/_mapping?ignore_unavailable=true", null);
     if (found.isEmpty()) {
@@ -114,7 +114,7 @@ public final class OpenSearchSink implements Sink.Rebuildable {
     String index = found.fieldNames().next();
     if (found.size() > 1 || !found.path(index).at("/mappings/_meta").has("pinfold")) {
       throw new IOException(
-          name + " is there, and no feed has made it: give the feed another name");
+          name + " already exists and was not created by a feed: give the feed another name");
     }
     return index;
   }
@@ -253,7 +253,8 @@ public final class OpenSearchSink implements Sink.Rebuildable {
   private static Map<String, Copy.Refusal> judge(List<String> keys, JsonNode items)
       throws IOException {
     if (items.size() != keys.size()) {
-      throw new IOException("the answer to " + keys.size() + " items has " + items.size());
+      throw new IOException(
+          "the bulk response has " + items.size() + " items, expected " + keys.size());
     }
     Map<String, Copy.Refusal> refusals = new HashMap<>();
     for (int i = 0; i < keys.size(); i++) {

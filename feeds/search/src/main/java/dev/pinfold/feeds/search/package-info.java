@@ -1,4 +1,4 @@
-/// Search engines as sinks, and what their hits become.
+/// Sinks for search engines, and the verification of their hits against the store.
 @NullMarked
 package dev.pinfold.feeds.search;
 

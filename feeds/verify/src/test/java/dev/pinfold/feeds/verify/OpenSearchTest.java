@@ -94,6 +94,6 @@ final class OpenSearchTest extends SinkContract {
   @Test
   void leavesTheIndexOfAnotherAlone() throws Exception {
     call(remote(), "PUT", "/" + name + "/_doc/1", "{}");
-    assertTrue(String.valueOf(feed().catchUp().failure()).contains("no feed has made it"));
+    assertTrue(String.valueOf(feed().catchUp().failure()).contains("was not created by a feed"));
   }
 }

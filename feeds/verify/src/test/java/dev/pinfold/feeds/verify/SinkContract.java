@@ -160,7 +160,9 @@ abstract class SinkContract extends WithPins {
     try {
       write(old, Map.of(), -1_000);
     } catch (IOException e) {
-      assertEquals("another server has written to the sink since", e.getMessage());
+      assertEquals(
+          "write rejected: another server has written to the sink with a newer fencing token",
+          e.getMessage());
     }
     assertEqual();
   }

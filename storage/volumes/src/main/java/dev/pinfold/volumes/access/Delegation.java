@@ -12,11 +12,11 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What `zfs allow` lets a user do, and what the server needs.
+/// Compares a user's `zfs allow` permissions with those that the server needs.
 ///
-/// Linux lets nobody but root mount, so making and renaming datasets, clones to look at, and moving
-/// stay root's: those are commands of a person. Delegation says who of this machine may run `zfs`;
-/// it has nothing to do with who may pin.
+/// On Linux only root can mount, so creating, renaming, cloning and moving datasets remain operator
+/// commands that run as root. Delegation controls which local user may run `zfs`. It is unrelated
+/// to API authorization.
 public final class Delegation {
 
   /// What each operation of a server, or of those who send to it, needs.
@@ -60,7 +60,7 @@ public final class Delegation {
     if (!missing.isEmpty()) {
       steps.add(
           Step.of(
-              "allow " + user + " what the server needs, and no more",
+              "grant " + user + " only the permissions that the server needs",
               ZfsCommand.zfs(root, "allow", "-u", user, String.join(",", missing), root)));
     }
   }

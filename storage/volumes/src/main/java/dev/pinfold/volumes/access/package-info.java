@@ -1,4 +1,4 @@
-/// What a user who is not root is allowed to do with datasets.
+/// ZFS permission delegation for a server that does not run as root.
 @NullMarked
 package dev.pinfold.volumes.access;
 

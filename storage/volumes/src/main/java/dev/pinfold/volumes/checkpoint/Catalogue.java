@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The checkpoints that there are, read from ZFS.
+/// Lists the existing checkpoints, as recorded in ZFS.
 ///
 /// Safe for use by many threads.
 public final class Catalogue {
@@ -92,8 +92,7 @@ public final class Catalogue {
         Problem.of(
                 Problem.Kind.NOT_FOUND,
                 "no_such_checkpoint",
-                "there is no such checkpoint"
-                    + (closest == null ? "" : "; did you mean " + closest + "?"))
+                "checkpoint not found" + (closest == null ? "" : "; did you mean " + closest + "?"))
             .with("checkpoint", name));
   }
 

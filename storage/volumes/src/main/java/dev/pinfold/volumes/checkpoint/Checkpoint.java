@@ -5,18 +5,18 @@ import dev.pinfold.volumes.tool.SnapshotName;
 import java.time.Instant;
 import java.util.List;
 
-/// A checkpoint, as ZFS knows it.
+/// A checkpoint, as recorded in ZFS.
 ///
-/// @param time when it was made, to the second
-/// @param sequence the number of the last commit in it
-/// @param guid the same on all copies of it
-/// @param createTxg in what order snapshots were made, within one pool
-/// @param database of which database; empty if that is not known
-/// @param madeBy the host, the process and its start; empty if that is not known
-/// @param used bytes that only it holds
-/// @param referenced bytes that it shows, shared with others or not
-/// @param holds how many hold it
-/// @param clones made of it
+/// @param time the creation time, in whole seconds
+/// @param sequence the number of its last commit
+/// @param guid the snapshot GUID, which is the same on all replicas
+/// @param createTxg the transaction group, which orders snapshots within one pool
+/// @param database the database id, or empty if unknown
+/// @param madeBy the host, process id and start time of the creator, or empty if unknown
+/// @param used the bytes used only by this checkpoint
+/// @param referenced the bytes it references, including shared ones
+/// @param holds the number of ZFS holds on it
+/// @param clones its clones
 public record Checkpoint(
     SnapshotName snapshot,
     State state,

@@ -9,11 +9,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// What the snapshot of a checkpoint is called: `pinfold_20261121T203105Z_s123456`, by time and
-/// sequence. So people and copies without properties know what it is, and names sort by time.
+/// The snapshot name of a checkpoint, such as `pinfold_20261121T203105Z_s123456`. It encodes the
+/// time and commit number, so it is meaningful even on copies without properties, and sorts by
+/// time.
 ///
-/// @param time to the second
-/// @param sequence the number of the last commit in it
+/// @param time the creation time, in whole seconds
+/// @param sequence the number of the last commit
 public record CheckpointName(Instant time, long sequence) {
 
   /// What the names of checkpoints begin with.

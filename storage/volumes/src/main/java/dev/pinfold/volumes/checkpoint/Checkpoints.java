@@ -12,23 +12,22 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.regex.Pattern;
 
-/// Makes checkpoints of a running database, and holds them.
+/// Creates checkpoints of a running database, and places and releases holds on them.
 ///
-/// A checkpoint is a snapshot of the dataset while no commit is being written, so it holds exactly
-/// the commits up to its sequence:
+/// A checkpoint is a snapshot of the dataset taken while no commit is being written, so it contains
+/// exactly the commits up to its sequence number:
 ///
 /// ```text
-/// flush memory tables                    others commit
-/// pause, sync                            commits wait from here on
-/// zfs snapshot -o state=making …         one process, some ten milliseconds
-/// go on                                  to here
-/// zfs set state=made                     others commit
+/// flush memtables                        commits continue
+/// pause, sync                            commits are blocked from here
+/// zfs snapshot -o state=making …         one process, tens of milliseconds
+/// resume                                 to here
+/// zfs set state=made                     commits continue
 /// ```
 ///
-/// Two steps, because of what may happen between them: who is killed, or waits in vain for a pool
-/// that does not answer, does not know when his snapshot will be made, and others may have
-/// committed until then. One that still says `making` when its process is gone is never taken for a
-/// checkpoint, and is pruned.
+/// The state is set in two steps because the process may be killed, or time out on an unresponsive
+/// pool. The snapshot could then be taken later, after more commits. A snapshot that is still
+/// marked `making` after its process has exited is never used as a checkpoint, and is pruned.
 ///
 /// Safe for use by many threads.
 public final class Checkpoints {
@@ -53,11 +52,12 @@ public final class Checkpoints {
     this.clock = clock;
   }
 
-  /// Makes one. Two within a second of a database that did not change are one.
+  /// Creates a checkpoint. Two calls in the same second on an unchanged database return the same
+  /// one.
   ///
-  /// @param database that lies on the dataset
-  /// @throws ProblemException of a [FailureType], such as `zfs_pool_full`: then the database goes
-  ///     on, and there is none; what [Database#pause] throws
+  /// @param database the database stored on the dataset
+  /// @throws ProblemException of a [FailureType], such as `zfs_pool_full`, in which case the
+  ///     database resumes without a checkpoint; or as [Database#pause] does
   public Checkpoint make(Database database) {
     SnapshotName snapshot =
         database.pause(
@@ -87,7 +87,7 @@ public final class Checkpoints {
                   "-o",
                   Catalogue.DATABASE + "=" + identity,
                   "-o",
-                  Catalogue.BY + "=" + Maker.here(),
+                  Catalogue.BY + "=" + CreatorProcess.here(),
                   name),
               PAUSE_MAX);
     } catch (ProblemException e) {
@@ -103,7 +103,8 @@ public final class Checkpoints {
   private void verifySame(SnapshotName name, String identity) {
     Checkpoint there = catalogue.read(name);
     if (there.state() != Checkpoint.State.MADE || !there.database().equals(identity)) {
-      throw FailureType.EXISTS.failure("snapshot", name.toString(), "it is not of this database");
+      throw FailureType.EXISTS.failure(
+          "snapshot", name.toString(), "a snapshot with this name belongs to another database");
     }
   }
 
@@ -138,7 +139,7 @@ public final class Checkpoints {
           Problem.of(
                   Problem.Kind.INVALID,
                   "invalid_hold",
-                  "a hold has a name of up to 63 letters, digits, '_', '-' and '.', such as audit")
+                  "invalid hold name: use up to 63 letters, digits, '_', '-' and '.', such as audit")
               .with("name", by));
     }
     return TAG + by;

@@ -17,15 +17,14 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 
-/// Opens checkpoints to be looked at, each as a clone that is destroyed again.
+/// Opens checkpoints for inspection as temporary clones.
 ///
-/// A clone shares all blocks with its snapshot and takes a moment, whatever the size. It can be
-/// written to, as RocksDB takes a lock file and replays its log when it opens; what is written is
-/// the clone's own, and the checkpoint stays as it is. It is mounted nowhere by itself, and runs
-/// nothing.
+/// A clone shares all blocks with its snapshot, so creating one is fast at any size. It is
+/// writable, because RocksDB takes a lock file and replays its log on open; those writes do not
+/// affect the checkpoint. It is not mounted automatically, and programs on it cannot be executed.
 ///
-/// What a process that was killed left behind is recognised by a property with its number and
-/// start, and destroyed by the next one that opens a checkpoint.
+/// Each clone records its creator's process id and start time in a property. Clones left by a
+/// killed process are destroyed the next time a checkpoint is opened.
 ///
 /// Safe for use by many threads.
 public final class Clones {
@@ -82,7 +81,7 @@ public final class Clones {
   ///     for who may not mount, which on Linux is everybody but root
   public Open open(Checkpoint checkpoint) {
     sweep();
-    Maker here = Maker.here();
+    CreatorProcess here = CreatorProcess.here();
     DatasetName clone =
         volume
             .root()
@@ -177,7 +176,7 @@ public final class Clones {
     Map<DatasetName, Dataset> all = zfs.tree(volume.root(), List.of(MADE_BY, "origin"));
     int gone = 0;
     for (Dataset dataset : all.values()) {
-      Maker maker = Maker.parse(dataset.property(MADE_BY).value());
+      CreatorProcess maker = CreatorProcess.parse(dataset.property(MADE_BY).value());
       if (isClone(dataset) && maker != null && maker.isGone()) {
         zfs.tool().run(ZfsCommand.zfs(dataset.name(), "destroy", dataset.name()));
         gone++;
@@ -198,8 +197,8 @@ public final class Clones {
         Problem.of(
                 Problem.Kind.CONFLICT,
                 "checkpoint_unfinished",
-                "the process that made the checkpoint did not come to its end, so its sequence is not"
-                    + " known; take another one")
+                "the checkpoint is incomplete because its process was interrupted, so its last commit is"
+                    + " unknown; use another checkpoint")
             .with("checkpoint", checkpoint.name()));
   }
 }

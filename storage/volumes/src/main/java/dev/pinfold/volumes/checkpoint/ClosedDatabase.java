@@ -14,10 +14,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
-/// A database that nobody has open, and nobody can open while this is: its lock file is held as an
-/// open database would hold it, and nothing of it is read or written.
+/// Keeps a database closed by holding its lock file, without reading or writing its data.
 ///
-/// For one thread, and not for a process that has the database open itself.
+/// Used by one thread. It must not be used in a process that has the database open.
 final class ClosedDatabase implements AutoCloseable {
 
   private static final String LOCK = "LOCK";
@@ -50,7 +49,9 @@ final class ClosedDatabase implements AutoCloseable {
             Problem.of(
                 Problem.Kind.BUSY,
                 "directory_in_use",
-                "a process has the database in " + directory + " open: stop it first"));
+                "the database in "
+                    + directory
+                    + " is open in another process: stop that process first"));
       }
       return new ClosedDatabase(channel);
     } catch (IOException e) {

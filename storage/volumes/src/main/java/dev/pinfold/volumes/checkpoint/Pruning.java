@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// Destroys the checkpoints that a grid does not keep. Only those that Pinfold made and marked, and
-/// what its ended processes began: snapshots of others are not looked at.
+/// Destroys the checkpoints that the retention policy does not keep, and unfinished checkpoints of
+/// exited processes. Snapshots that Pinfold did not create are ignored.
 ///
-/// Replicas keep what they need by holds, and remember what they have by bookmarks, so what is
-/// neither held nor the newest may go.
+/// Replication protects the snapshots it needs with holds and tracks its position with bookmarks.
+/// Any checkpoint that is neither held nor the newest can therefore be destroyed.
 ///
 /// Safe for use by many threads.
 public final class Pruning {
@@ -58,13 +58,19 @@ public final class Pruning {
     }
     for (Checkpoint one : all) {
       if (isAbandoned(one)) {
-        steps.add(destroy("destroy what was begun and not finished", one.snapshot().toString()));
+        steps.add(destroy("destroy an unfinished checkpoint", one.snapshot().toString()));
       }
     }
     List<String> notes = new ArrayList<>();
     long reclaimed = reclaimed(steps.stream().map(step -> step.command().subject()).toList());
     if (!steps.isEmpty()) {
-      notes.add(steps.size() + " of " + all.size() + " go, " + reclaimed + " bytes are free then");
+      notes.add(
+          steps.size()
+              + " of "
+              + all.size()
+              + " checkpoints will be destroyed, freeing "
+              + reclaimed
+              + " bytes");
     }
     String guid = zfs.poolGuid(volume.root().pool());
     return new Decision(new Plan(volume.root(), guid, steps, notes), fates, reclaimed);
@@ -85,7 +91,7 @@ public final class Pruning {
   }
 
   private static boolean isAbandoned(Checkpoint one) {
-    Maker maker = Maker.parse(one.madeBy());
+    CreatorProcess maker = CreatorProcess.parse(one.madeBy());
     return one.state() == Checkpoint.State.UNFINISHED
         && one.holds() == 0
         && one.clones().isEmpty()
@@ -99,7 +105,7 @@ public final class Pruning {
             ? "held by " + one.holds()
             : one.clones().isEmpty()
                 ? ""
-                : "a clone is made of it: "
+                : "has clones: "
                     + one.clones().stream().map(Object::toString).collect(Collectors.joining(", "));
     return new Retention.Candidate(one.snapshot().toString(), one.time(), one.createTxg(), needed);
   }

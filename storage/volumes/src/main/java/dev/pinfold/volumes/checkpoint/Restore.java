@@ -15,15 +15,15 @@ import java.util.List;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Makes a new dataset of a checkpoint, and looks whether it is what the catalogue says. Nothing
-/// that is there changes.
+/// Restores a checkpoint to a new dataset and verifies it against the catalogue. Existing data is
+/// not modified.
 ///
-/// It is a full copy, by send and receive. A clone would take no room and no time, but it keeps its
-/// checkpoint, and all blocks of it, from ever being destroyed; and promoting the clone would take
-/// the checkpoints of the shard away from it and hang the shard itself on the copy. A copy depends
-/// on nothing, and every block of it was compared with its checksum on the way.
+/// The restore is a full copy by send and receive. A clone would be faster and smaller, but would
+/// prevent its checkpoint from ever being destroyed. Promoting the clone would move the shard's
+/// checkpoints to it and make the shard depend on it. A copy is independent, and the checksum of
+/// every block is verified during the transfer.
 ///
-/// For one thread.
+/// Used by one thread.
 public final class Restore {
 
   private final Zfs zfs;
@@ -74,13 +74,13 @@ public final class Restore {
           Problem.of(
                   Problem.Kind.INVALID,
                   "outside_root",
-                  "a checkpoint is restored to a dataset below the root")
+                  "the restore target must be a dataset below the root dataset")
               .with("dataset", target.text())
               .with("root", volume.root().text()));
     }
     if (zfs.dataset(target, List.of("type")) != null) {
       throw FailureType.EXISTS.failure(
-          "restore", target.text(), "a checkpoint is never restored over something");
+          "restore", target.text(), "a restore never overwrites an existing dataset");
     }
   }
 
@@ -96,7 +96,7 @@ public final class Restore {
           Problem.of(
                   Problem.Kind.INVALID,
                   "mountpoint_needed",
-                  "the dataset would inherit no mountpoint: name one for it")
+                  "the dataset would not inherit a mountpoint: specify one")
               .with("dataset", target.text()));
     }
   }

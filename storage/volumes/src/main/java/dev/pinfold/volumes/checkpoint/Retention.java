@@ -14,21 +14,21 @@ import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Which checkpoints a grid keeps. Pure.
+/// Computes which checkpoints a retention policy (a grid) keeps. It has no side effects.
 ///
-/// Time is divided into spans that begin at fixed moments (multiples of their length since 1970, in
-/// UTC), not at the newest checkpoint: so a checkpoint stays in its span. A part of the grid keeps
-/// the oldest of each span, in the latest spans that hold a checkpoint, in as many as reach back
-/// over its own time and that of the finer parts before it. Hence:
+/// Time is divided into intervals with fixed boundaries (multiples of their length since the Unix
+/// epoch), so a checkpoint always stays in the same interval. Each rule keeps the oldest checkpoint
+/// in each of the latest non-empty intervals. It covers as many intervals as its own period and
+/// those of the finer rules require. It follows that:
 ///
-/// 1. What is to be destroyed now is so later, too, however many newer ones come: neither does an
-///    older one appear in its span, nor does the span come closer.
-/// 2. What is kept stays kept when the others are gone. So it does not matter how often one prunes.
-/// 3. Spans without a checkpoint do not count: who was switched off for a year keeps what there
-///    was, and a clock that was wrong once costs one span of each part.
+/// 1. An expired checkpoint stays expired, however many newer ones are created.
+/// 2. Destroying expired checkpoints does not change which others are kept, so the pruning
+///    frequency does not matter.
+/// 3. Empty intervals do not count. A server that was off for a year keeps its checkpoints, and one
+///    wrong clock reading costs one interval per rule.
 ///
-/// The newest, what somebody holds, what a replica needs, and what a clone is made of are kept
-/// whatever the grid says.
+/// The newest checkpoint is always kept, as are those that are held, needed by a replica, or
+/// cloned.
 public final class Retention {
 
   private Retention() {}
@@ -68,7 +68,7 @@ public final class Retention {
       } else if (one.equals(all.getLast())) {
         fates.add(new Fate(one, true, "the newest"));
       } else {
-        fates.add(new Fate(one, why != null, why == null ? "no part of the grid keeps it" : why));
+        fates.add(new Fate(one, why != null, why == null ? "no retention rule keeps it" : why));
       }
     }
     return fates;

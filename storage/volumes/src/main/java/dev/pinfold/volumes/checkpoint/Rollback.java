@@ -23,13 +23,13 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Takes a shard back to a checkpoint, in place: all that came later is gone, later snapshots and
-/// bookmarks, too. Only by hand, never by itself, and never by `zfs rollback -r`, which destroys
-/// without saying what: each of them is a step of its own, and one that is held or has clones stops
-/// all of it. Restoring to a new dataset loses nothing; this is for where there is no room for
-/// that.
+/// Rolls a shard back to a checkpoint in place, discarding all later commits, snapshots and
+/// bookmarks. Only an operator can start it. It avoids `zfs rollback -r`, which destroys without
+/// listing what: each later snapshot is a separate step, and one with holds or clones blocks the
+/// whole plan. Restoring to a new dataset loses nothing, so use a rollback only when space is
+/// short.
 ///
-/// For one thread.
+/// Used by one thread.
 public final class Rollback {
 
   private static final Duration PATIENCE = Duration.ofMinutes(10);
@@ -65,7 +65,7 @@ public final class Rollback {
       Map<SnapshotName, Set<String>> holds,
       Map<SnapshotName, List<DatasetName>> clones) {
 
-    /// Commits that would be lost; null if that cannot be told.
+    /// Returns the number of commits that would be lost, or null if it is unknown.
     public @Nullable Long commits() {
       return sequence == null ? null : Database.commitsBetween(to.sequence(), sequence);
     }
@@ -101,7 +101,7 @@ public final class Rollback {
           Problem.of(
                   Problem.Kind.CONFLICT,
                   "dataset_not_mounted",
-                  "the dataset is not mounted at its mountpoint: zfs mount " + name)
+                  "the dataset is not mounted at its mountpoint; run: zfs mount " + name)
               .with("dataset", name.text()));
     }
     return Path.of(dataset.property("mountpoint").value());
@@ -151,13 +151,13 @@ public final class Rollback {
     // Also where nothing seems to have been written since: doing it again does nothing.
     steps.add(
         Step.destroying(
-            "go back to commit " + to.sequence(),
+            "roll back to commit " + to.sequence(),
             ZfsCommand.zfs(volume.dataset(), "rollback", to.snapshot())));
     List<String> notes = new ArrayList<>();
     if (sequence != null) {
-      notes.add(Database.commitsBetween(to.sequence(), sequence) + " commits are lost");
+      notes.add(Database.commitsBetween(to.sequence(), sequence) + " commits will be lost");
     } else {
-      notes.add("how many commits are lost cannot be told: the database does not open");
+      notes.add("the number of lost commits is unknown because the database cannot be opened");
     }
     String guid = zfs.poolGuid(volume.root().pool());
     return new Plan(volume.root(), guid, steps, notes);
@@ -183,7 +183,7 @@ public final class Rollback {
             Problem.of(
                     Problem.Kind.CONFLICT,
                     "rollback_blocked",
-                    "later snapshots are held or have clones; nothing was done: release the holds,"
+                    "cannot roll back because later snapshots have holds or clones; nothing was changed: release the holds,"
                         + " destroy the clones, or restore to a new dataset instead")
                 .with("holds", now.holds().toString())
                 .with("clones", now.clones().toString()));
@@ -203,7 +203,7 @@ public final class Rollback {
     }
   }
 
-  /// All but the going back itself, of which ZFS does not tell whether it is done.
+  /// Returns the plan without the rollback step, whose completion ZFS does not report.
   private static Plan beforehand(Plan plan) {
     return new Plan(
         plan.root(), plan.pool(), plan.steps().subList(0, plan.steps().size() - 1), plan.notes());

@@ -5,11 +5,11 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.volumes.tool.DatasetName;
 import java.nio.file.Path;
 
-/// The dataset that a database lies on.
+/// The dataset that stores a database.
 ///
-/// @param root outside of which nothing is touched
-/// @param dataset of the shard
-/// @param within where in it the database is, such as `pins`; empty if it is at its top
+/// @param root the root dataset; nothing outside it is modified
+/// @param dataset the shard's dataset
+/// @param within the database's path in the dataset, such as `pins`; empty for the top directory
 public record ShardVolume(DatasetName root, DatasetName dataset, String within) {
 
   /// @throws ProblemException `outside_root`
@@ -17,7 +17,9 @@ public record ShardVolume(DatasetName root, DatasetName dataset, String within) 
     if (!dataset.isWithin(root) || dataset.equals(root)) {
       throw new ProblemException(
           Problem.of(
-                  Problem.Kind.INVALID, "outside_root", "the dataset of a shard is below the root")
+                  Problem.Kind.INVALID,
+                  "outside_root",
+                  "a shard's dataset must be below the root dataset")
               .with("dataset", dataset.text())
               .with("root", root.text()));
     }

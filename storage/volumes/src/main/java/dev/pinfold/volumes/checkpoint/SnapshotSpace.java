@@ -9,18 +9,18 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What snapshots hold, of each shard and in all. This is what a pool gets back when all of them
-/// go; that of one checkpoint alone is less than its share, as neighbours share blocks.
+/// The disk space used by snapshots, per shard and in total. This is what destroying all of them
+/// would free. Destroying one frees less than its share, because adjacent snapshots share blocks.
 ///
-/// @param shards by name
+/// @param shards the usage by dataset name
 public record SnapshotSpace(Map<DatasetName, OfShard> shards) {
 
-  /// What snapshots hold of one shard.
+  /// The snapshot usage of one shard.
   ///
-  /// @param bytes that only snapshots hold
-  /// @param snapshots how many there are, Pinfold's own and others
-  /// @param oldest when the oldest was made: what was removed since then is still in one; null if
-  ///     there is none, so that what was removed is gone
+  /// @param bytes the bytes used only by snapshots
+  /// @param snapshots the number of snapshots, including those that Pinfold did not create
+  /// @param oldest the time of the oldest snapshot; data deleted since then is still on disk. Null
+  ///     if the shard has no snapshots.
   public record OfShard(long bytes, int snapshots, @Nullable Instant oldest) {}
 
   public SnapshotSpace {

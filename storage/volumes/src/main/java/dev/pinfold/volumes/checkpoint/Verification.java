@@ -4,11 +4,11 @@ import dev.pinfold.documents.transaction.Check;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What was found when a checkpoint was opened.
+/// The result of verifying a checkpoint.
 ///
-/// @param sequence of the last commit in it
-/// @param documents that were looked at
-/// @param findings what is wrong; nothing, if it is what the catalogue says
+/// @param sequence the number of its last commit
+/// @param documents the number of documents checked
+/// @param findings the problems found; empty if the checkpoint matches the catalogue
 public record Verification(
     Checkpoint checkpoint, long sequence, long documents, List<String> findings) {
 
@@ -21,13 +21,17 @@ public record Verification(
     List<String> findings = new ArrayList<>();
     if (sequence != checkpoint.sequence()) {
       findings.add(
-          "its last commit is " + sequence + ", the catalogue says " + checkpoint.sequence());
+          "the last commit is "
+              + sequence
+              + ", but the catalogue records "
+              + checkpoint.sequence());
     }
     if (!checkpoint.database().isEmpty() && !checkpoint.database().equals(database)) {
-      findings.add("it is of database " + database + ", not " + checkpoint.database());
+      findings.add(
+          "the checkpoint belongs to database " + database + ", not " + checkpoint.database());
     }
     if (checkpoint.state() == Checkpoint.State.UNFINISHED) {
-      findings.add("the process that made it did not come to its end");
+      findings.add("the process that created the checkpoint was interrupted");
     }
     findings.addAll(report.findings());
     return new Verification(checkpoint, sequence, report.documents(), findings);

@@ -1,5 +1,5 @@
-/// Checkpoints of a database on ZFS: made while it runs, looked at, verified, restored, kept for as
-/// long as somebody wants them. The catalogue is ZFS itself: names and properties of snapshots.
+/// Online checkpoints of a database on ZFS: creation, inspection, verification, restore and
+/// retention. The catalogue consists of the names and properties of the ZFS snapshots.
 @NullMarked
 package dev.pinfold.volumes.checkpoint;
 

@@ -18,7 +18,7 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/// A key under a passphrase, as a text that can be printed and typed in again:
+/// A passphrase-encrypted copy of a key, in a text format that can be printed and retyped:
 ///
 /// ```text
 /// pinfold-key-escrow: 1
@@ -31,9 +31,9 @@ import javax.crypto.spec.SecretKeySpec;
 /// key: (32 bytes encrypted, and a tag of 16 bytes)
 /// ```
 ///
-/// The passphrase, as UTF-8, gives 32 bytes by PBKDF2, which encrypt the key. The lines before
-/// `key`, each with its end `\n`, are authenticated with it, so that a key is not taken for that of
-/// another dataset. Any program with OpenSSL's primitives can unwrap it without Pinfold.
+/// PBKDF2 derives 32 bytes from the UTF-8 passphrase, and these encrypt the key. The lines before
+/// `key`, each including its `\n`, are authenticated data, so the key cannot be mistaken for
+/// another dataset's. Any program with OpenSSL's primitives can decrypt it without Pinfold.
 public final class Escrow {
 
   /// So many times the passphrase is hashed: what OWASP advises for this function is a third.
@@ -69,9 +69,9 @@ public final class Escrow {
           Problem.of(
                   Problem.Kind.INVALID,
                   "weak_passphrase",
-                  "the passphrase of an escrow has at least "
+                  "the escrow passphrase must have at least "
                       + PASSPHRASE_MIN
-                      + " characters: take six words drawn by dice")
+                      + " characters: use six randomly chosen words, for example")
               .with("characters", passphrase.length));
     }
     byte[] salt = new byte[SALT_BYTES];
@@ -105,7 +105,7 @@ public final class Escrow {
   public static KeyBytes unwrap(DatasetName dataset, String escrow, char[] passphrase) {
     Map<String, String> fields = fields(escrow);
     if (!dataset.text().equals(fields.get("dataset"))) {
-      throw invalid("it is of another dataset: " + fields.get("dataset"));
+      throw invalid("the escrow belongs to another dataset: " + fields.get("dataset"));
     }
     String wrapped = fields.remove(KEY);
     byte[] salt;
@@ -118,7 +118,7 @@ public final class Escrow {
       encrypted = HexFormat.of().parseHex(wrapped == null ? "" : wrapped);
       iterations = Integer.parseInt(value(fields, "iterations"));
     } catch (IllegalArgumentException e) {
-      throw invalid("a number in it is none: " + e.getMessage());
+      throw invalid("invalid number: " + e.getMessage());
     }
     boolean isKnown =
         "1".equals(fields.get(VERSION))
@@ -129,13 +129,13 @@ public final class Escrow {
         || iterations > ITERATIONS_MAX
         || salt.length != SALT_BYTES
         || nonce.length != NONCE_BYTES) {
-      throw invalid("it is not of version 1, or a number in it is out of range");
+      throw invalid("the version is not 1, or a number is out of range");
     }
     byte[] key =
         crypt(Cipher.DECRYPT_MODE, text(fields), passphrase, salt, iterations, nonce, encrypted);
     if (key.length != KeyBytes.LENGTH) {
       Arrays.fill(key, (byte) 0);
-      throw invalid("what it holds is no key of 32 bytes");
+      throw invalid("the decrypted key is not 32 bytes long");
     }
     return new KeyBytes(key);
   }
@@ -154,7 +154,7 @@ public final class Escrow {
       if (lines.size() != LINES.size()
           || !line.startsWith(name + ": ")
           || line.length() > LINE_MAX) {
-        throw invalid("it has " + LINES.size() + " lines: " + String.join(", ", LINES));
+        throw invalid("expected " + LINES.size() + " lines: " + String.join(", ", LINES));
       }
       fields.put(name, line.substring(name.length() + 2).strip());
     }
@@ -182,12 +182,14 @@ public final class Escrow {
           Problem.of(
               Problem.Kind.INVALID,
               "wrong_passphrase",
-              "the passphrase is not the one of this escrow, or the escrow was changed"),
+              "cannot decrypt the escrow: the passphrase is wrong, or the file was modified"),
           e);
     } catch (GeneralSecurityException e) {
       throw new ProblemException(
           Problem.of(
-                  Problem.Kind.INTERNAL, "cipher_missing", "this Java lacks a cipher of the format")
+                  Problem.Kind.INTERNAL,
+                  "cipher_missing",
+                  "this Java runtime lacks a cipher that the escrow format requires")
               .with("why", String.valueOf(e.getMessage())),
           e);
     } finally {
@@ -201,7 +203,7 @@ public final class Escrow {
         Problem.of(
                 Problem.Kind.INVALID,
                 "invalid_escrow",
-                "this is not a key that \"pinfold zfs key escrow\" wrote")
+                "invalid escrow file: expected one written by \"pinfold zfs key escrow\"")
             .with("why", why));
   }
 }

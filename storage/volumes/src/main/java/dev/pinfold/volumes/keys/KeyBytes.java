@@ -3,8 +3,8 @@ package dev.pinfold.volumes.keys;
 import java.security.MessageDigest;
 import java.util.Arrays;
 
-/// A key for as long as it is needed; closed, it is zeros. It has no form as text, so that it gets
-/// into no log.
+/// An encryption key in memory, which is zeroed on close. It has no string form, so it cannot end
+/// up in a log.
 ///
 /// Used by one thread.
 public final class KeyBytes implements AutoCloseable {
@@ -17,7 +17,7 @@ public final class KeyBytes implements AutoCloseable {
   /// Takes the array over: it is zeroed on [#close].
   KeyBytes(byte[] bytes) {
     if (bytes.length != LENGTH) {
-      throw new IllegalArgumentException("a key has " + LENGTH + " bytes");
+      throw new IllegalArgumentException("a key must have " + LENGTH + " bytes");
     }
     this.bytes = bytes;
   }

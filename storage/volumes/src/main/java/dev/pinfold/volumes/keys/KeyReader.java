@@ -20,11 +20,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// Gets keys from where the operator keeps them: exactly 32 bytes, or 64 hexadecimal digits with or
-/// without an end of line. Anything else is refused, as ZFS would take a wrong key as wrong only
-/// when it is too late to ask why.
+/// Reads a key from a file or a command. A key is exactly 32 bytes, or 64 hexadecimal digits with
+/// an optional newline. Other input is rejected here, because ZFS would only report a wrong key,
+/// without the cause.
 ///
-/// A key is in no argument, no message and no log; buffers that held it are zeroed.
+/// Keys never appear in arguments, messages or logs, and buffers are zeroed after use.
 ///
 /// Safe for use by many threads.
 public final class KeyReader {
@@ -89,7 +89,7 @@ public final class KeyReader {
           Problem.of(
                   Problem.Kind.INVALID,
                   "invalid_key",
-                  "a key is 32 bytes, or 64 hexadecimal digits; make one with: openssl rand -hex"
+                  "invalid key: expected 32 bytes or 64 hexadecimal digits; generate one with: openssl rand -hex"
                       + " 32")
               .with("from", from)
               .with("bytes", read.length < READ_MAX ? read.length : "more than " + HEX_LENGTH));
@@ -106,7 +106,7 @@ public final class KeyReader {
             Problem.of(
                     Problem.Kind.INVALID,
                     "key_file_open_to_others",
-                    "a key file is for its owner only; close it with chmod 600, and if others may"
+                    "the key file is accessible to other users; run chmod 600 on it, and if others may"
                         + " have read it, rotate the key")
                 .with("file", file.toString())
                 .with("permissions", PosixFilePermissions.toString(permissions)));
@@ -115,7 +115,7 @@ public final class KeyReader {
         return in.readNBytes(READ_MAX);
       }
     } catch (NoSuchFileException e) {
-      throw missing(file, "it is not there", e);
+      throw missing(file, "file not found", e);
     } catch (IOException e) {
       throw missing(file, String.valueOf(e.getMessage()), e);
     }
@@ -126,8 +126,8 @@ public final class KeyReader {
         Problem.of(
                 Problem.Kind.UNAVAILABLE,
                 "key_file_missing",
-                "the file of the key cannot be read; if it is lost, \"pinfold zfs key escrow\" has"
-                    + " a copy, if one was made")
+                "cannot read the key file; if it is lost and you have an escrow file, restore it with"
+                    + " \"pinfold zfs key escrow\"")
             .with("file", file.toString())
             .with("why", why),
         cause);
@@ -155,7 +155,7 @@ public final class KeyReader {
     try {
       process.getOutputStream().close();
       if (!process.waitFor(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
-        throw failed(argv, "no answer within " + PATIENCE);
+        throw failed(argv, "timed out after " + PATIENCE);
       }
       byte[] key = printed.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
       // One that prints too much ends by a signal of the pipe; that it printed too much is better
@@ -180,7 +180,7 @@ public final class KeyReader {
         Problem.of(
                 Problem.Kind.UNAVAILABLE,
                 "key_command_failed",
-                "the command that prints the key failed; run it by hand to see why")
+                "the key command failed; run it manually to see why")
             .with("command", argv.getFirst())
             .with("why", why));
   }

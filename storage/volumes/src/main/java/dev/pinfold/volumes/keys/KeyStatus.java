@@ -2,13 +2,13 @@ package dev.pinfold.volumes.keys;
 
 import dev.pinfold.volumes.tool.DatasetName;
 
-/// What is known of the key of a dataset.
+/// The encryption status of a dataset.
 ///
-/// @param encryption such as `aes-256-gcm`; `off` for none
-/// @param root the dataset whose key it is
-/// @param isLoaded whether the data can be read now
+/// @param encryption the cipher, such as `aes-256-gcm`, or `off`
+/// @param root the encryption root, which is the dataset that owns the key
+/// @param isLoaded whether the key is loaded, so that the data is readable
 /// @param format `raw`, `hex`, `passphrase` or `none`
-/// @param location where ZFS itself looks for it; `prompt` if it is handed in
+/// @param location the ZFS `keylocation`; `prompt` if the key is passed on standard input
 public record KeyStatus(
     DatasetName dataset,
     String encryption,

@@ -13,8 +13,8 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 
-/// Keys of datasets on one host. They are handed to `zfs` on its standard input, never as arguments
-/// or in files of ours.
+/// Manages the encryption keys of datasets on one host. Keys are passed to `zfs` on standard input,
+/// never as arguments or in temporary files.
 ///
 /// Safe for use by many threads.
 public final class Keys {
@@ -114,7 +114,7 @@ public final class Keys {
           Problem.of(
                   Problem.Kind.CONFLICT,
                   "not_encrypted",
-                  "the dataset is not encrypted; only a copy of it can be")
+                  "the dataset is not encrypted; to encrypt it, copy it to a new dataset")
               .with("dataset", dataset.text()));
     }
     try (KeyBytes key = KeyReader.read(to)) {
@@ -140,7 +140,7 @@ public final class Keys {
               Problem.of(
                       Problem.Kind.CONFLICT,
                       "key_format",
-                      "the key of this dataset is none of 32 bytes: load it by hand")
+                      "this dataset does not use a 32-byte key: load its key manually")
                   .with("dataset", dataset.text())
                   .with("format", status.format()));
     };

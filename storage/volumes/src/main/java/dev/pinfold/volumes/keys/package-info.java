@@ -1,5 +1,4 @@
-/// The keys of encrypted datasets: where they come from, loading and unloading them, changing them,
-/// and a copy in escrow.
+/// Encryption keys of datasets: reading, loading, unloading, rotation and escrow.
 @NullMarked
 package dev.pinfold.volumes.keys;
 

@@ -24,12 +24,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// Plans what makes the datasets of shards as the file of volumes wants them: those that are
-/// missing are made, properties that differ are set, the user gets what the server needs. Nothing
-/// is destroyed but by [#removal], and the root dataset itself, which is the operator's, is only
-/// looked at.
+/// Plans the changes that make the shards' datasets match the volumes file: it creates missing
+/// datasets, sets properties that differ, and delegates permissions to the server's user. Only
+/// [#removal] destroys anything. The root dataset belongs to the operator and is never changed.
 ///
-/// Costs three calls of the tools, whatever the number of shards.
+/// Planning runs three commands, regardless of the number of shards.
 public final class LayoutPlanner {
 
   /// Who cares for a dataset: set on those that Pinfold makes.
@@ -69,7 +68,7 @@ public final class LayoutPlanner {
           Problem.of(
                   Problem.Kind.NOT_FOUND,
                   "root_missing",
-                  "the root dataset is not there; it is yours to make: zfs create " + spec.root())
+                  "the root dataset does not exist; create it with: zfs create " + spec.root())
               .with("dataset", spec.root().text()));
     }
     List<Step> steps = new ArrayList<>();
@@ -91,18 +90,19 @@ public final class LayoutPlanner {
     return new Plan(spec.root(), pool.getOrDefault(POOL_GUID, ""), steps, notes);
   }
 
-  /// What destroys the dataset of a shard that is no longer in the file of volumes, with all its
-  /// checkpoints. Replicas stay.
+  /// Plans the destruction of a shard's dataset and its checkpoints. Replicas are kept.
   ///
-  /// @throws ProblemException `shard_in_use` if the file has it, `zfs_not_found`, `not_a_shard` if
-  ///     the dataset was not made for a shard of that name
+  /// @throws ProblemException `shard_in_use` if the volumes file still lists the shard,
+  ///     `zfs_not_found`, or `not_a_shard` if the dataset was not created for a shard of that name
   public Plan removal(String shard) {
     if (spec.shards().containsKey(shard)) {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.CONFLICT,
                   "shard_in_use",
-                  "the file of volumes has the shard " + shard + ": take it out there first")
+                  "the volumes file still lists the shard "
+                      + shard
+                      + ": remove it from the file first")
               .with("shard", shard));
     }
     DatasetName dataset = spec.root().child(shard);
@@ -115,7 +115,7 @@ public final class LayoutPlanner {
           Problem.of(
                   Problem.Kind.CONFLICT,
                   "not_a_shard",
-                  "the dataset was not made for a shard of that name, and is yours to destroy")
+                  "the dataset was not created for a shard of this name; destroy it manually if you are sure")
               .with("dataset", dataset.text()));
     }
     return new Plan(
@@ -129,7 +129,7 @@ public final class LayoutPlanner {
                     + there.property("used").value()
                     + " bytes with all its checkpoints",
                 ZfsCommand.zfs(dataset, "destroy", "-r", dataset))),
-        List.of("replicas of it stay, and may be the last copy"));
+        List.of("its replicas are kept, and may be the only remaining copy"));
   }
 
   /// The removal as it is to be done yet: nothing, once the dataset is gone.
@@ -196,7 +196,7 @@ public final class LayoutPlanner {
     }
     arguments.add(dataset);
     return new Step(
-        "make the dataset of the shard " + shard.name(),
+        "create the dataset for shard " + shard.name(),
         ZfsCommand.zfs(dataset, "create", arguments),
         false,
         shard.key());
@@ -209,14 +209,14 @@ public final class LayoutPlanner {
     if (shard.key() != null) {
       notes.add(
           dataset
-              + " is encrypted from its first byte; without its key nothing of it can be read"
-              + " again, so put the key somewhere else, too: pinfold zfs key escrow --help");
+              + " is encrypted from the start and cannot be read without its key,"
+              + " so back up the key: pinfold zfs key escrow --help");
     }
     if (spec.user() != null) {
       notes.add(
-          "once it is mounted, give "
+          "after mounting, change the owner of "
               + dataset
-              + " to its user: chown "
+              + ": chown "
               + spec.user()
               + ": "
               + (shard.mountpoint() == null ? "(its mountpoint)" : shard.mountpoint()));
@@ -237,7 +237,7 @@ public final class LayoutPlanner {
                   Problem.Kind.CONFLICT,
                   "encryption_differs",
                   (isEncrypted ? "the dataset is encrypted" : "the dataset is not encrypted")
-                      + ", and that cannot be changed: name another shard and move the data there")
+                      + ", which cannot be changed in place: define another shard and move the data to it")
               .with("dataset", dataset.text()));
     }
     Map<String, String> values = new HashMap<>();
@@ -261,7 +261,7 @@ public final class LayoutPlanner {
     arguments.add(dataset);
     steps.add(
         Step.of(
-            "set what differs on the dataset of the shard " + shard.name(),
+            "update the properties of shard " + shard.name(),
             ZfsCommand.zfs(dataset, "set", arguments)));
     String later =
         changes.stream()
@@ -273,8 +273,8 @@ public final class LayoutPlanner {
           later
               + " of "
               + dataset
-              + " act on what is written from now on; what is there stays as it is until it is"
-              + " written again, by compaction or by pinfold zfs move");
+              + " apply to new writes only; existing data is unchanged until it is"
+              + " rewritten by compaction or by pinfold zfs move");
     }
   }
 
@@ -296,7 +296,8 @@ public final class LayoutPlanner {
             .map(DatasetName::text)
             .toList();
     if (!strangers.isEmpty()) {
-      notes.add("not in the file of volumes, and left alone: " + String.join(", ", strangers));
+      notes.add(
+          "ignored, because they are not in the volumes file: " + String.join(", ", strangers));
     }
   }
 }

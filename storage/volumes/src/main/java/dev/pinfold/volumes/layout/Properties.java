@@ -12,11 +12,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The properties of ZFS that a dataset of a shard is to have, as `zfs get -p` prints them.
+/// Computes the desired ZFS properties of a shard's dataset, in the format of `zfs get -p`.
 ///
-/// The same for all tiers is what makes writes durable, and what a database has no use for: times
-/// of access, programs, devices. What the operator wrote counts more than the tier, unless it makes
-/// a lie of an acknowledgement.
+/// All tiers share the settings that make writes durable and that disable access times, executables
+/// and devices. The operator's properties override the tier's, unless they would endanger
+/// acknowledged writes.
 final class Properties {
 
   /// Durability is said on the dataset itself, whatever it would inherit.
@@ -48,31 +48,34 @@ final class Properties {
           refusal(
               "sync",
               "disabled",
-              "a commit would be acknowledged seconds before it is on disk, and be gone after a"
-                  + " power cut; a log device makes sync=standard fast"),
+              "commits would be acknowledged seconds before they reach the disk, and be lost in a"
+                  + " power failure; add a log device to make sync=standard fast"),
           refusal(
               "dedup",
               "(?!off$).*",
-              "records of pins are unique, so nothing is saved, while the table of blocks takes"
-                  + " 1.25 GiB of memory a TiB and cannot be had back without rewriting all"),
+              "pin records are unique, so no space is saved, while the deduplication table needs"
+                  + " 1.25 GiB of memory per TiB and can only be removed by rewriting all data"),
           refusal(
               "checksum",
               "off",
-              "damaged blocks would be read as if they were good, and no mirror could heal them"),
+              "corrupt blocks would go undetected, and a mirror could not repair them"),
           refusal(
               "logbias",
               "throughput",
-              "data that was synced has been lost with it (openzfs issue 18996); a log device"
-                  + " brings more"),
+              "this setting has caused the loss of synced data (OpenZFS issue 18996); a log device"
+                  + " is more effective"),
           refusal(
               "redundant_metadata",
               "none|some",
-              "one bad sector could take a whole file, or directory, with it"),
-          refusal("readonly", "on", "a database is written to; a replica says so by itself"),
+              "one bad sector could destroy a whole file or directory"),
+          refusal(
+              "readonly",
+              "on",
+              "the database must be writable; replicas are made read-only automatically"),
           refusal(
               "(mountpoint|quota|refquota|reservation|encryption|keyformat|keylocation|canmount)",
               ".*",
-              "it has a key of its own in the file of volumes, or is Pinfold's to choose"));
+              "it is set by a dedicated key in the volumes file, or managed by Pinfold"));
 
   private Properties() {}
 
@@ -108,7 +111,7 @@ final class Properties {
             Problem.of(
                     Problem.Kind.INVALID,
                     "unsafe_property",
-                    property + "=" + value + " is refused: " + refusal.why())
+                    property + "=" + value + " is not allowed: " + refusal.why())
                 .with("field", "shards." + shard.name() + ".properties." + property)
                 .with("value", value));
       }
@@ -138,7 +141,7 @@ final class Properties {
     return changes;
   }
 
-  /// OpenZFS 2.3 calls `xattr=sa` what it does by itself, and prints it as `on`.
+  /// In OpenZFS 2.3, `xattr=sa` is the default behavior and is printed as `on`.
   private static boolean isSame(String wanted, @Nullable String there) {
     return wanted.equals(there) || (wanted.equals("sa") && "on".equals(there));
   }

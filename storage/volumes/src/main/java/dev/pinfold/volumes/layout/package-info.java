@@ -1,4 +1,4 @@
-/// Datasets and their properties, made to be as the operator wants them.
+/// Creates datasets and sets their properties to match the volumes file.
 @NullMarked
 package dev.pinfold.volumes.layout;
 

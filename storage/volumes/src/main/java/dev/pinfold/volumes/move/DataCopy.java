@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// Copies what a data directory holds: databases as databases, everything else as files. A database
-/// is open while it is copied, so nobody else writes to it.
+/// Copies a data directory. Databases are copied through the engine, and everything else as plain
+/// files. Each database is kept open during the copy, so no other process can write to it.
 final class DataCopy {
 
   private final Path source;
@@ -74,7 +74,7 @@ final class DataCopy {
             Problem.of(
                     Problem.Kind.CORRUPT,
                     "copy_differs",
-                    "the copy is not what it was copied from; the source is untouched")
+                    "the copy differs from the source; the source was not modified")
                 .with("directory", copy.toString())
                 .with("findings", report.findings().toString())
                 .with("sequence", report.sequence())
@@ -97,7 +97,7 @@ final class DataCopy {
       Path place = source.relativize(directory);
       Path copy = target.resolve(place.toString());
       if (Database.isIn(directory)) {
-        // The engine makes the directory of a copy by itself, and none may be there.
+        // The engine creates the target directory, which must not exist yet.
         Path made = place.toString().isEmpty() ? copy.resolve(".copy") : copy;
         long sequence;
         try (Database database = open(directory)) {

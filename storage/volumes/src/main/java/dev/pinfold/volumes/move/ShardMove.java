@@ -22,18 +22,18 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Writes a shard's data again, to a dataset as the file of volumes wants it now: of another tier,
-/// or under a new key, as properties act on new writes only and a key's change leaves the data as
-/// it is.
+/// Rewrites a shard's data into a new dataset with the current settings of the volumes file, such
+/// as another tier or a new key. This is necessary because properties affect only new writes, and
+/// key rotation does not re-encrypt data.
 ///
-/// The server is stopped meanwhile. Where a move stands is seen from the datasets, so one that
-/// ended half-way goes on when it is run again:
+/// The server must be stopped. The state of a move is derived from the datasets, so an interrupted
+/// move resumes when it is run again:
 ///
-/// 1. `SHARD.next` is made, the data is copied there, every database in it is checked and has the
-///    last commit of its source; only then it is marked `pinfold:copied`;
-/// 2. the shard's dataset becomes `SHARD.previous`, and `SHARD.next` the shard's.
+/// 1. `SHARD.next` is created and the data is copied. It is marked `pinfold:copied` once every
+///    database in it passes its check and has the last commit of its source.
+/// 2. The shard's dataset is renamed to `SHARD.previous`, and `SHARD.next` replaces it.
 ///
-/// `SHARD.previous` stays, with its checkpoints, until somebody destroys it, see [#discard].
+/// `SHARD.previous` and its checkpoints remain until the operator destroys them: see [#discard].
 public final class ShardMove {
 
   private static final String COPIED = "pinfold:copied";
@@ -95,7 +95,7 @@ public final class ShardMove {
           Problem.of(
                   Problem.Kind.CONFLICT,
                   "previous_exists",
-                  "an earlier move left its source, which has to go first: pinfold zfs move "
+                  "the source dataset of an earlier move still exists; destroy it first: pinfold zfs move "
                       + shard.name()
                       + " --discard")
               .with("dataset", previous.text()));
@@ -108,7 +108,7 @@ public final class ShardMove {
       copy(source, copy, from);
     }
     Tool tool = zfs.tool();
-    progress.accept("putting the copy in place");
+    progress.accept("switching to the copy");
     // Both have the shard's place in turn: the old one leaves it first.
     tool.run(ZfsCommand.zfs(current, "set", MOUNTPOINT + "=" + from + PREVIOUS, current));
     tool.run(ZfsCommand.zfs(current, "rename", current, previous));
@@ -119,7 +119,7 @@ public final class ShardMove {
   private void copy(Dataset source, @Nullable Dataset left, Path from) {
     Tool tool = zfs.tool();
     if (left != null) {
-      progress.accept("a copy that was not finished is made again");
+      progress.accept("restarting an unfinished copy");
       tool.run(ZfsCommand.zfs(next, "destroy", "-r", next));
     }
     long needed = (long) (source.property("logicalreferenced").number() * ROOM);
@@ -158,8 +158,11 @@ public final class ShardMove {
         pool,
         List.of(
             Step.destroying(
-                "destroy what the shard was before it moved, and all its checkpoints",
+                "destroy the shard's dataset from before the move, with all its checkpoints",
                 ZfsCommand.zfs(previous, "destroy", "-r", previous))),
-        List.of("replicas of " + current + " begin anew: a moved shard has no base in common"));
+        List.of(
+            "replicas of "
+                + current
+                + " need a full copy: a moved shard has no snapshot in common with them"));
   }
 }

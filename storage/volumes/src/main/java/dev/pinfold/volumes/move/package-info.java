@@ -1,4 +1,4 @@
-/// A shard's data written again to another dataset: to another tier, with another key.
+/// Rewrites a shard's data into a new dataset, to change its tier or encryption key.
 @NullMarked
 package dev.pinfold.volumes.move;
 

@@ -13,12 +13,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// Does what somebody approved, and nothing else.
+/// Executes an approved plan, and nothing beyond it.
 ///
-/// Before the first step the plan is made again from what is there now. Steps that were done in the
-/// meantime, or before a crash, are no longer in it. If it has a step that was not approved, what
-/// is there has changed, and nothing is done. After the last step it is made once more, and must be
-/// empty: what a step was to bring about is looked at, not believed.
+/// The plan is recomputed from the current state before the first step, which drops steps that are
+/// already done. If the new plan has a step that was not approved, nothing is executed. After the
+/// last step the plan is recomputed again and must be empty, which verifies the result.
 public final class Execution {
 
   private static final Duration PATIENCE = Duration.ofMinutes(10);
@@ -34,7 +33,7 @@ public final class Execution {
     this(
         tool,
         _ -> {
-          throw new IllegalStateException("a step of this plan has a key");
+          throw new IllegalStateException("a step of this plan needs a key, but none can be read");
         },
         progress);
   }
@@ -65,7 +64,7 @@ public final class Execution {
           Problem.of(
                   Problem.Kind.CONFLICT,
                   "plan_destroys",
-                  "the plan destroys, which has to be agreed to; nothing was done")
+                  "the plan destroys data and requires confirmation; nothing was changed")
               .with("step", first.command().toString()));
     }
     for (Step step : now.steps()) {
@@ -79,7 +78,7 @@ public final class Execution {
             Problem.of(
                     Problem.Kind.CONFLICT,
                     "plan_incomplete",
-                    "all steps succeeded, and something is left to do: did others change it, too?")
+                    "all steps succeeded, but the pool still differs from the plan; another process may have changed it")
                 .with("step", left.steps().getFirst().command().toString()));
       }
     }
@@ -114,7 +113,7 @@ public final class Execution {
             Problem.of(
                     Problem.Kind.CONFLICT,
                     "plan_stale",
-                    "the pool has changed since the plan was made; nothing was done: make the plan"
+                    "the pool has changed since the plan was created; nothing was changed: create the plan"
                         + " again")
                 .with("step", step.command().toString()));
       }

@@ -6,16 +6,16 @@ import dev.pinfold.volumes.tool.DatasetName;
 import dev.pinfold.volumes.tool.SnapshotName;
 import java.util.List;
 
-/// What is to be done on one pool, in order, and what there is to say about it. It can touch
-/// nothing outside of its root dataset.
+/// An ordered list of commands for one pool, with notes for the operator. It cannot modify anything
+/// outside its root dataset.
 ///
-/// A plan is made from what is wanted and what is there: what is done already is not in it. So one
-/// that ended half-way is resumed by making it again.
+/// A plan is the difference between the desired and the current state. To resume an interrupted
+/// plan, compute it again.
 ///
-/// @param root outside of which nothing is touched
-/// @param pool the guid of the pool, as another may bear its name tomorrow
-/// @param steps in order
-/// @param notes what somebody who approves it should know
+/// @param root the root dataset
+/// @param pool the pool's GUID, because a pool name can be reused
+/// @param steps the commands, in order
+/// @param notes information for the operator who approves the plan
 public record Plan(DatasetName root, String pool, List<Step> steps, List<String> notes) {
 
   /// @throws ProblemException `outside_root`
@@ -28,7 +28,7 @@ public record Plan(DatasetName root, String pool, List<Step> steps, List<String>
             Problem.of(
                     Problem.Kind.INVALID,
                     "outside_root",
-                    "a plan touches nothing outside of its root dataset")
+                    "a plan must not modify anything outside its root dataset")
                 .with("dataset", step.command().subject())
                 .with("root", root.text()));
       }

@@ -16,8 +16,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Plans as JSON, to be looked at and executed later. What a file says is never executed as it
-/// stands: it only approves steps of a plan that is made anew.
+/// Saves and loads plans as JSON, for review and later execution. A file's commands are never
+/// executed directly: they only approve the steps of a recomputed plan.
 public final class PlanFile {
 
   private static final int BYTES_MAX = 16 << 20;
@@ -60,7 +60,7 @@ public final class PlanFile {
   public static Plan read(Path file) {
     try {
       if (Files.size(file) > BYTES_MAX) {
-        throw invalid(file, "it is larger than " + BYTES_MAX + " bytes");
+        throw invalid(file, "the file is larger than " + BYTES_MAX + " bytes");
       }
       JsonNode json = JSON.readTree(Files.readString(file));
       List<Step> steps = new ArrayList<>();
@@ -79,7 +79,7 @@ public final class PlanFile {
       return new Plan(
           new DatasetName(json.path("root").asText()), json.path("pool").asText(), steps, notes);
     } catch (JsonProcessingException e) {
-      throw invalid(file, "it is not JSON: " + e.getOriginalMessage());
+      throw invalid(file, "invalid JSON: " + e.getOriginalMessage());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -90,7 +90,7 @@ public final class PlanFile {
         Problem.of(
                 Problem.Kind.INVALID,
                 "invalid_plan",
-                "the file holds no plan that \"pinfold zfs plan\" wrote: " + why)
+                "invalid plan file, expected one written by \"pinfold zfs plan\": " + why)
             .with("file", file.toString()));
   }
 }

@@ -6,10 +6,11 @@ import org.jspecify.annotations.Nullable;
 
 /// One command of a plan.
 ///
-/// @param what it does, as a sentence without an end
-/// @param command what is run
-/// @param destroys whether something is gone then that cannot be had back
-/// @param key that the command reads from its input, and that is printed nowhere; null for none
+/// @param what a description, without final punctuation
+/// @param command the command to run
+/// @param destroys whether the command irreversibly destroys data
+/// @param key the source of a key that the command reads from standard input, or null. The key is
+///     never printed.
 public record Step(String what, ZfsCommand command, boolean destroys, @Nullable KeySource key) {
 
   /// A step after which nothing is lost.

@@ -1,4 +1,4 @@
-/// Changes as plans: printed as the commands that they are, approved, executed step by step.
+/// Change plans: printed as ZFS commands, approved, and executed step by step.
 @NullMarked
 package dev.pinfold.volumes.plan;
 

@@ -2,7 +2,7 @@ package dev.pinfold.volumes.replica;
 
 import dev.pinfold.volumes.tool.Snapshot;
 
-/// What brings a replica nearer to its source.
+/// The next step that brings a replica closer to its source.
 public sealed interface NextAction {
 
   /// Nothing: it has the newest.

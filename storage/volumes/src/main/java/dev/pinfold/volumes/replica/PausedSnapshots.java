@@ -12,8 +12,8 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Makes snapshots of databases that this process has open, each while no commit is being written:
-/// it has exactly the commits up to the sequence in its name.
+/// Snapshots databases that this process has open. Commits are paused during each snapshot, so it
+/// contains exactly the commits up to the sequence number in its name.
 ///
 /// Safe for use by many threads.
 public final class PausedSnapshots implements SnapshotMaker {

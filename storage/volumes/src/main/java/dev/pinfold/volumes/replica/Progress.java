@@ -1,7 +1,7 @@
 package dev.pinfold.volumes.replica;
 
-/// Hears how a replication goes, in its thread. What it throws ends the replication there, which
-/// is resumed by the next one.
+/// Receives progress events on the replication thread. An exception interrupts the replication, and
+/// the next run resumes it.
 public interface Progress {
 
   /// Hears nothing.

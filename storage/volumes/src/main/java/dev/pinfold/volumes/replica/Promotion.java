@@ -13,22 +13,20 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Makes a replica the dataset that is written to.
+/// Promotes a replica to be the writable primary.
 ///
-/// Of a dataset and its replicas one has the highest *generation*, and only that one is written to
-/// and sends. A promotion has two plans, each on its host, between which the replica gets what is
-/// missing:
+/// Among a dataset and its replicas, only the one with the highest *generation* accepts writes and
+/// sends streams. A promotion consists of one plan on each host, with a final replication between:
 ///
 /// ```text
-/// source:  readonly=on, pinfold:fenced=G+1      nobody writes there any more
-///          (one last replication)
-/// target:  pinfold:generation=G+1, readonly=off  from here on it counts
+/// source:  readonly=on, pinfold:fenced=G+1       the source stops accepting writes
+///          (final replication)
+/// target:  pinfold:generation=G+1, readonly=off  the target becomes the primary
 /// ```
 ///
-/// A source of a lower generation is refused by the planner, so a host that comes back late cannot
-/// overwrite what took its place. What a source that was not reached has written after the last
-/// replication is lost to the new one, and found by the planner as diverged when that is to
-/// replicate back.
+/// The planner rejects a source with a lower generation, so an old primary that returns cannot
+/// overwrite the new one. If the source was unreachable, its writes after the last replication are
+/// missing from the new primary, and the planner reports them as a divergence on failback.
 public final class Promotion {
 
   private Promotion() {}
@@ -45,7 +43,7 @@ public final class Promotion {
     if (!isFenced(found)) {
       steps.add(
           Step.of(
-              "end writing on " + source.label(),
+              "stop writes on " + source.label(),
               ZfsCommand.zfs(
                   source.dataset(),
                   "set",
@@ -57,7 +55,8 @@ public final class Promotion {
         root,
         source.zfs().poolGuid(source.dataset().pool()),
         steps,
-        List.of("the server on that host must have been stopped, and does not start again on it"));
+        List.of(
+            "the server on that host must be stopped, and will no longer start on this dataset"));
   }
 
   private static boolean isFenced(Dataset dataset) {
@@ -79,7 +78,7 @@ public final class Promotion {
           Problem.of(
                   Problem.Kind.CONFLICT,
                   "replica_incomplete",
-                  "the replica has not received a whole snapshot yet; there is nothing to promote")
+                  "cannot promote the replica: it has not received a complete snapshot yet")
               .with("target", target.label()));
     }
     boolean isWritable =
@@ -94,7 +93,7 @@ public final class Promotion {
             Problem.of(
                     Problem.Kind.CONFLICT,
                     "source_not_fenced",
-                    "the source may still be written to: stop its server and fence it first")
+                    "the source is still writable: stop its server and fence it first")
                 .with("source", source.label()));
       }
       next = Math.max(next, old.property(Side.FENCED).number());
@@ -106,11 +105,11 @@ public final class Promotion {
         isWritable ? List.of() : steps(target, next, mountpoint, found),
         source == null
             ? List.of(
-                "the source was not fenced: should its server still run, two databases are written"
-                    + " to, and what was written there since the last replication is not here",
-                "a source that comes back is refused by its generation; fence it before its server"
+                "the source was not fenced: if its server is still running, both databases accept"
+                    + " writes; writes to the source since the last replication are missing here",
+                "if the source returns, its older generation prevents it from replicating; fence it before its server"
                     + " starts")
-            : List.of("the source can receive now what is written here: see failback"));
+            : List.of("the old source can now receive streams from this dataset (failback)"));
   }
 
   private static List<Step> steps(
@@ -120,12 +119,12 @@ public final class Promotion {
     if (found.property("receive_resume_token").isSet()) {
       steps.add(
           Step.destroying(
-              "give up what arrived of a stream that is not complete",
+              "discard the partially received stream",
               ZfsCommand.zfs(dataset, "receive", "-A", dataset)));
     }
     if (found.property(Side.FENCED).isSet()) {
       steps.add(
-          Step.of("lift the fence", ZfsCommand.zfs(dataset, "inherit", Side.FENCED, dataset)));
+          Step.of("remove the fence", ZfsCommand.zfs(dataset, "inherit", Side.FENCED, dataset)));
     }
     List<Object> set = new ArrayList<>(List.of("canmount=on"));
     if (mountpoint != null) {
@@ -136,7 +135,7 @@ public final class Promotion {
     set.add(dataset);
     steps.add(
         Step.of(
-            "make it generation " + generation + ", writable",
+            "set the generation to " + generation + " and make the dataset writable",
             ZfsCommand.zfs(dataset, "set", set)));
     return steps;
   }
@@ -160,8 +159,8 @@ public final class Promotion {
           Problem.of(
                   Problem.Kind.CONFLICT,
                   "dataset_fenced",
-                  "a replica has taken the place of this dataset, which is only written to again"
-                      + " when it is promoted itself")
+                  "this dataset is fenced because a replica was promoted; it becomes writable again only"
+                      + " if it is promoted in turn")
               .with("dataset", side.label())
               .with("generation", found.property(Side.FENCED).value()));
     }

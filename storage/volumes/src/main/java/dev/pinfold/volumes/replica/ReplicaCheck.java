@@ -21,12 +21,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Looks whether a replica is what it should be: that its newest snapshot is one of the source's,
-/// by guid, and that a database opened from a clone of it is sound and has the commits that the
-/// name says.
+/// Verifies a replica. Its newest snapshot must match one of the source's by GUID, and the database
+/// in a clone of that snapshot must be consistent and end at the commit in its name.
 ///
-/// The clone is mounted, which needs the rights of root on Linux; the replica itself is not
-/// touched. A clone that was left by a check that was killed is removed by the next one.
+/// Mounting the clone requires root on Linux. The replica itself is not modified. A clone left by a
+/// killed check is removed by the next one.
 ///
 /// Used by one thread.
 public final class ReplicaCheck {
@@ -50,27 +49,32 @@ public final class ReplicaCheck {
   public ReplicaReport run(@Nullable Side source, @Nullable Path directory) {
     Snapshot last = target.target().last();
     if (last == null) {
-      throw FailureType.NOT_FOUND.failure("verify", target.label(), "it has no snapshot yet");
+      throw FailureType.NOT_FOUND.failure(
+          "verify", target.label(), "the replica has no snapshot yet");
     }
     List<String> findings = new ArrayList<>();
     List<String> notes = new ArrayList<>();
     @Nullable Boolean isOfSource =
         source == null ? null : source.source().base(last.guid()) != null;
     if (isOfSource != null && !isOfSource) {
-      findings.add("the source does not know " + last.name() + " by its guid " + last.guid());
+      findings.add(
+          "the source has no snapshot or bookmark matching "
+              + last.name()
+              + " with GUID "
+              + last.guid());
     }
     Check.@Nullable Report report = null;
     if (directory == null || !target.zfs().tool().host().equals(Host.HERE)) {
       notes.add(
-          "the database was not opened: that is done where the replica is, by \"pinfold zfs"
+          "the database was not opened; to check it, run on the replica's host \"pinfold zfs"
               + " verify-replica "
               + target.dataset()
-              + "\"; a scrub of that pool reads all blocks without it");
+              + "\", or scrub that pool to verify all blocks");
     } else if (!isReadable()) {
       notes.add(
           "the database was not opened: the key of "
               + target.dataset()
-              + " is not loaded, as it should be on a replica; a scrub reads all blocks without it");
+              + " is not loaded, which is normal on a replica; a scrub verifies all blocks without the key");
     } else {
       report = opened(last, directory, findings);
     }
@@ -138,14 +142,14 @@ public final class ReplicaCheck {
           && named.find()
           && Long.parseLong(named.group(1)) != report.sequence()) {
         findings.add(
-            "the database ends with commit "
+            "the database ends at commit "
                 + report.sequence()
-                + ", the name of the snapshot says "
+                + ", but the snapshot name says "
                 + named.group(1));
       }
     }
     if (report == null) {
-      findings.add("there is no database in the snapshot");
+      findings.add("the snapshot contains no database");
     }
     return report;
   }

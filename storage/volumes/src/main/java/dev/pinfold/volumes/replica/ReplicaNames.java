@@ -3,7 +3,7 @@ package dev.pinfold.volumes.replica;
 import dev.pinfold.volumes.checkpoint.CheckpointName;
 import dev.pinfold.volumes.tool.Snapshot;
 
-/// What replication calls things. The names are on disks of others: they never change.
+/// The names that replication stores on pools, including remote ones. They must never change.
 final class ReplicaNames {
 
   /// Snapshots that are checkpoints, which are kept as the operator says.

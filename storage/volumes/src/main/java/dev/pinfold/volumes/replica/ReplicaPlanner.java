@@ -7,14 +7,13 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Decides what is sent next, from what both sides have. Pure.
+/// Decides what to send next from the state of both sides. It has no side effects.
 ///
-/// Snapshots are known by their guids, which are the same on all copies; names may lie. What the
-/// target has and the source does not know is never overwritten: `zfs receive -F` is never used.
+/// Snapshots are identified by GUID, which is the same on all replicas, rather than by name. Data
+/// that exists only on the target is never overwritten: `zfs receive -F` is not used.
 ///
-/// Of the snapshots between the target's last and the source's newest none is sent: a target that
-/// was away for a day gets one stream with what is different now, not a day of streams with what
-/// has been deleted since, and what it keeps of its own history has the step of its own schedule.
+/// Intermediate snapshots are skipped. A target that was unavailable for a day receives one stream
+/// with the net difference, and its history follows its own replication schedule.
 public final class ReplicaPlanner {
 
   private static final int SHOWN_MAX = 5;
@@ -30,7 +29,7 @@ public final class ReplicaPlanner {
               + target.generation()
               + ", the source's is "
               + source.generation()
-              + "; what is written here is not what counts any more");
+              + "; this source is no longer the primary");
     }
     if (target.token() != null) {
       return continued(source, target.token());
@@ -43,8 +42,8 @@ public final class ReplicaPlanner {
     if (last == null) {
       return new NextAction.Refuse(
           NextAction.Reason.NO_COMMON_BASE,
-          "there is a dataset on the target that was not received: it has no snapshot; give the"
-              + " replica another root, or destroy or rename the dataset there");
+          "the target dataset exists but has no snapshot, so replication did not create it; give the"
+              + " replica another root, or destroy or rename that dataset");
     }
     Snapshot base = source.base(last.guid());
     if (base == null) {
@@ -56,7 +55,7 @@ public final class ReplicaPlanner {
           target.written()
               + " bytes were written on the target since "
               + last.name().name()
-              + " was received; to give them up, roll the target back to it by hand");
+              + " was received; to discard them, manually roll the target back to that snapshot");
     }
     return newest == null || newest.createTxg() <= base.createTxg()
         ? new NextAction.UpToDate(last)
@@ -66,14 +65,14 @@ public final class ReplicaPlanner {
   private static NextAction continued(SourceFacts source, String text) {
     ResumeToken token = ResumeToken.parse(text);
     if (token == null) {
-      return new NextAction.Abort("the token is of a kind that this version does not know");
+      return new NextAction.Abort("the resume token has an unsupported format");
     }
     Snapshot to = source.snapshot(token.toGuid());
     if (to == null || !to.name().toString().equals(token.toName())) {
       return new NextAction.Abort("the source no longer has " + token.toName());
     }
     if (token.fromGuid() != null && source.base(token.fromGuid()) == null) {
-      return new NextAction.Abort("the source no longer has what the stream is relative to");
+      return new NextAction.Abort("the source no longer has the stream's incremental base");
     }
     return new NextAction.Resume(text, to);
   }
@@ -87,9 +86,9 @@ public final class ReplicaPlanner {
     if (common == null) {
       return new NextAction.Refuse(
           NextAction.Reason.NO_COMMON_BASE,
-          "no snapshot of the target is known on the source, neither as a snapshot nor as a"
+          "none of the target's snapshots exists on the source, either as a snapshot or as a"
               + " bookmark; give the replica another root for a full copy, or rename the dataset"
-              + " on the target and keep it until the copy is there");
+              + " on the target and keep it until the new copy is complete");
     }
     Snapshot last = common;
     List<Snapshot> after =
@@ -103,18 +102,18 @@ public final class ReplicaPlanner {
         NextAction.Reason.DIVERGED,
         "the target has "
             + after.size()
-            + " snapshots that the source does not know, after "
+            + " snapshots that the source does not have, after the common snapshot "
             + last.name().name()
-            + ", which both have: "
+            + ": "
             + names
-            + "; to give them up, roll the target back to it by hand");
+            + "; to discard them, manually roll the target back to the common snapshot");
   }
 
-  /// What on the source must not be destroyed, as replication still needs it: by guid.
+  /// Returns the GUIDs of the source snapshots that replication still needs.
   ///
-  /// That is what is held while it is sent, the newest that can be sent, and what a replica has but
-  /// no cursor says so yet. Other snapshots may go: a cursor is enough of a base. Holds and cursors
-  /// are all on the source, so this is known even while no target can be reached.
+  /// These are snapshots held for a running send, the newest sendable one, and any that a replica
+  /// has received but no cursor bookmark records yet. A cursor is a sufficient incremental base.
+  /// Holds and cursors are on the source, so this works while the targets are unreachable.
   public static Set<String> neededBases(SourceFacts source) {
     Set<String> needed = new HashSet<>();
     source

@@ -3,17 +3,17 @@ package dev.pinfold.volumes.replica;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What was found when a replica was looked at.
+/// The result of verifying a replica.
 ///
-/// @param target where
-/// @param snapshot the newest there
-/// @param guid of it
-/// @param isOfSource whether the source knows it by its guid; null if the source was not asked
-/// @param isOpened whether the database on it was opened
-/// @param sequence the last commit in it; 0 if it was not opened
-/// @param documents in it
-/// @param findings what is wrong; nothing, if all is well
-/// @param notes what was not looked at, and how it can be
+/// @param target the replica's location
+/// @param snapshot its newest snapshot
+/// @param guid the GUID of that snapshot
+/// @param isOfSource whether the source has that GUID, or null if the source was not queried
+/// @param isOpened whether the database was opened
+/// @param sequence the database's last commit, or 0 if it was not opened
+/// @param documents the number of documents
+/// @param findings the problems found
+/// @param notes the checks that were skipped, and how to run them
 public record ReplicaReport(
     String target,
     String snapshot,

@@ -6,18 +6,18 @@ import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// How one replica of one shard does.
+/// The replication status of one shard on one replica.
 ///
-/// @param replica its name
-/// @param shard its name
-/// @param asOf the replica has all that was committed until then; null if it has nothing yet
-/// @param last the newest snapshot that it has; null if there is none
-/// @param isSending whether a stream is on its way
-/// @param remaining bytes of that stream that are yet to be sent, or 0
-/// @param bytes sent since the start
-/// @param streams sent since the start
-/// @param failures in a row
-/// @param problem why the last try failed; null if it did not
+/// @param replica the replica name
+/// @param shard the shard name
+/// @param asOf the replica has all commits up to this time; null if it has none yet
+/// @param last its newest snapshot, or null
+/// @param isSending whether a stream is in flight
+/// @param remaining the unsent bytes of that stream, or 0
+/// @param bytes the bytes sent since startup
+/// @param streams the streams sent since startup
+/// @param failures the number of consecutive failures
+/// @param problem why the last attempt failed, or null if it succeeded
 public record ReplicaStatus(
     String replica,
     String shard,

@@ -15,21 +15,20 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Brings one dataset to where another one is.
+/// Brings a target dataset up to date with its source.
 ///
 /// ```text
-/// look at both sides → note what arrived → decide → hold, send | receive → look again → ...
+/// read both sides → record what arrived → decide → hold, send | receive → read again → ...
 /// ```
 ///
-/// Nothing is remembered from one round to the next but what is on the two pools, so it may end
-/// anywhere: the next run looks, and goes on. [ReplicaPlanner] decides, [Settlement] says what is
-/// to be noted.
+/// All state is stored on the two pools, so a run can be interrupted at any point and the next one
+/// resumes it. [ReplicaPlanner] decides what to send, and [Settlement] what to record.
 ///
 /// [#run] is for one thread at a time, [#cancel] for any.
 public final class Replication {
 
-  /// A stream, an older one that is resumed before it, one that is given up: more in one run is a
-  /// source that makes snapshots faster than they can be sent, which the next run goes on with.
+  /// Enough to discard one stream, resume another and send a new one. If the source creates
+  /// snapshots faster than they can be sent, the next run continues.
   private static final int ROUNDS_MAX = 4;
 
   /// What a stranger's stream must not bring to life here: programs, devices, mounts.
@@ -44,8 +43,8 @@ public final class Replication {
   private volatile @Nullable Transfer transfer;
   private volatile boolean cancelled;
 
-  /// @param name of the replica, which is in the names of holds and bookmarks
-  /// @param rate bytes a second; 0 for no bound
+  /// @param name the replica name, used in the names of holds and bookmarks
+  /// @param rate the limit in bytes per second, or 0 for unlimited
   public Replication(String name, Side source, Side target, long rate, Progress progress) {
     this.name = name;
     this.source = source;
@@ -89,7 +88,7 @@ public final class Replication {
       }
       if (round > 2 * ROUNDS_MAX) {
         throw FailureType.REPLICATION_FAILED.failure(
-            "receive", target.dataset().text(), "what arrives in part cannot be given up");
+            "receive", target.dataset().text(), "cannot discard the partially received stream");
       }
     }
   }
@@ -132,9 +131,9 @@ public final class Replication {
     };
   }
 
-  /// The arguments of `zfs send`. An encrypted dataset is sent as it lies on disk, so that the
-  /// target never needs its key; any other with its blocks compressed as they are, large and
-  /// embedded ones, too. It must be the same for all streams of a dataset.
+  /// Returns the arguments of `zfs send`. An encrypted dataset is sent raw, so the target never
+  /// needs its key. Others are sent with their compressed, large and embedded blocks intact. The
+  /// flags must be the same for all streams of a dataset.
   private static List<Object> stream(SourceFacts from, NextAction next) {
     List<Object> arguments = new ArrayList<>(List.of(from.isEncrypted() ? "-w" : "-Lec"));
     switch (next) {
@@ -212,7 +211,7 @@ public final class Replication {
   private void command(Side side, ZfsCommand command) {
     if (cancelled) {
       throw FailureType.REPLICATION_FAILED.failure(
-          command.operation(), command.subject(), "it was ended");
+          command.operation(), command.subject(), "the replication was canceled");
     }
     say(side, command);
     side.zfs().tool().run(command);
@@ -226,9 +225,9 @@ public final class Replication {
     return switch (refuse.reason()) {
       case DIVERGED -> FailureType.REPLICA_DIVERGED.failure("send", target.label(), refuse.why());
       case NO_COMMON_BASE ->
-          problem("replica_no_base", "the replica and its source have nothing in common", refuse);
+          problem("replica_no_base", "the replica and its source have no common snapshot", refuse);
       case FENCED ->
-          problem("replica_fenced", "the replica has taken the place of its source", refuse);
+          problem("replica_fenced", "the replica was promoted and has replaced its source", refuse);
     };
   }
 

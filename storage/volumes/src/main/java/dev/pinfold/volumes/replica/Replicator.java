@@ -23,16 +23,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps all replicas of all shards up to date, each on its schedule, until it is closed.
+/// Keeps every replica of every shard up to date on its schedule, until it is closed.
 ///
-/// Each replica has a thread, which goes through the shards: one that fails, or is slow, holds up
-/// no other. What fails is tried again after a pause that doubles, up to a bound; what a person
-/// must decide is tried again, too, so that it goes on by itself when that was done.
+/// Each replica has its own thread, so a failing or slow replica does not delay the others.
+/// Failures are retried with capped exponential backoff. This includes failures that need an
+/// operator, so replication resumes automatically once they are resolved.
 ///
-/// Before a shard is sent, a snapshot is made if its newest one is older than the schedule of the
-/// replica, and something was committed since: it is the replica's own (`replica_...`), not a
-/// checkpoint, and goes when a newer one was sent. So a replica may follow every second without
-/// filling the grid of checkpoints.
+/// Before sending a shard, it takes a snapshot if the newest one is older than the replica's
+/// interval and there are new commits. These `replica_...` snapshots are not checkpoints, and are
+/// destroyed once a newer one is sent. A replica can thus follow every second without affecting
+/// checkpoint retention.
 ///
 /// Safe for use by many threads.
 public final class Replicator implements AutoCloseable {
@@ -85,7 +85,7 @@ public final class Replicator implements AutoCloseable {
   /// Begins. Returns at once.
   public synchronized void start() {
     for (ReplicaSpec replica : spec.replicas()) {
-      // Not a virtual one: reads of pipes keep its carrier busy.
+      // A platform thread, because pipe reads would pin a virtual thread.
       threads.add(
           Thread.ofPlatform()
               .name("pinfold-replica-" + replica.name())
@@ -122,13 +122,13 @@ public final class Replicator implements AutoCloseable {
     return one.compareTo(other) > 0 ? one : other;
   }
 
-  /// How long to wait after so many failures in a row.
+  /// Returns the backoff after the given number of consecutive failures.
   static Duration pauseAfter(int failures) {
     Duration pause = PAUSE_MIN.multipliedBy(1L << Math.min(failures - 1, DOUBLINGS_MAX));
     return pause.compareTo(PAUSE_MAX) > 0 ? PAUSE_MAX : pause;
   }
 
-  /// Tries again what failed, without waiting for the end of a pause.
+  /// Retries failed replications immediately, skipping the backoff.
   public void retry() {
     synchronized (pausing) {
       retries++;
@@ -168,10 +168,13 @@ public final class Replicator implements AutoCloseable {
       } catch (ProblemException e) {
         failed(key, e.problem(), e);
       } catch (RuntimeException e) {
-        // A defect in one round must not end replication for good.
+        // An internal error in one round must not stop replication permanently.
         failed(
             key,
-            Problem.of(Problem.Kind.INTERNAL, "replication_defect", "replication has a defect")
+            Problem.of(
+                    Problem.Kind.INTERNAL,
+                    "replication_defect",
+                    "internal error during replication")
                 .with("why", String.valueOf(e.getMessage())),
             e);
       }
@@ -272,7 +275,7 @@ public final class Replicator implements AutoCloseable {
         .orElse(null);
   }
 
-  /// Ends all, soon: streams stop where they are, and go on from there after the next start.
+  /// Stops all replication promptly. Interrupted streams resume after a restart.
   ///
   /// @throws ProblemException `zfs_timeout` if a command does not end
   @Override
@@ -284,7 +287,8 @@ public final class Replicator implements AutoCloseable {
     for (Thread thread : threads) {
       try {
         if (!thread.join(max(Duration.between(clock.instant(), until), Duration.ofMillis(1)))) {
-          throw FailureType.TIMEOUT.failure("close", thread.getName(), "it goes on");
+          throw FailureType.TIMEOUT.failure(
+              "close", thread.getName(), "the replication thread did not stop");
         }
       } catch (InterruptedException _) {
         Thread.currentThread().interrupt();

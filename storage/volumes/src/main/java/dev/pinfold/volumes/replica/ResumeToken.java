@@ -10,21 +10,19 @@ import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 import org.jspecify.annotations.Nullable;
 
-/// What a target says of a stream that it has received in part, so that it can be continued.
+/// A parsed ZFS resume token, which describes a partially received stream.
 ///
-/// It is read here, not only passed on, because whether it can be continued is to be known before
-/// `zfs send -t` fails: it can be as long as the source has the snapshot, by guid and under its
-/// name, and what it is relative to.
+/// It is parsed to find out, before running `zfs send -t`, whether the stream can be resumed. The
+/// source must still have the snapshot, with the same GUID and name, and its incremental base.
 ///
-/// A token is `VERSION-CHECKSUM-LENGTH-HEX`: names and values as OpenZFS packs them in memory
-/// (`nvlist`, in the byte order of the machine that received), compressed. ZFS checks the checksum
-/// when it is given the token.
+/// A token is `VERSION-CHECKSUM-LENGTH-HEX`, where `HEX` is a compressed OpenZFS `nvlist` in the
+/// receiver's byte order. ZFS verifies the checksum when it is given the token.
 ///
 /// @param text the token, for `zfs send -t`
-/// @param toGuid of the snapshot that is being sent
-/// @param toName of that snapshot, on the source
-/// @param fromGuid of the snapshot or bookmark that it is relative to; null for a full stream
-/// @param bytes that have arrived
+/// @param toGuid the GUID of the snapshot being sent
+/// @param toName the name of that snapshot on the source
+/// @param fromGuid the GUID of the incremental base, or null for a full stream
+/// @param bytes the bytes received so far
 record ResumeToken(
     String text, String toGuid, String toName, @Nullable String fromGuid, long bytes) {
 

@@ -8,17 +8,16 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What is noted on both sides about what has arrived: a cursor on the source, a hold on the
-/// target; and what earlier such notes are given up. Pure; empty if all is noted, so that it can be
-/// made again and again, whatever was interrupted where.
+/// The commands that record a received snapshot: a cursor bookmark on the source, a hold on the
+/// target, and the removal of older ones. It is empty once everything is recorded, so it can be
+/// recomputed after any interruption.
 ///
-/// The cursor comes first: from then on the source may lose the snapshot and still send what
-/// changed since. Then the hold: from then on the target cannot lose its side. Only then older
-/// ones go.
+/// The cursor is created first, so the source can send increments even if it loses the snapshot.
+/// The hold then protects the target's snapshot. Older cursors and holds are removed last.
 ///
-/// @param first on the source
-/// @param then on the target
-/// @param last on the source
+/// @param first the commands to run first, on the source
+/// @param then the commands to run next, on the target
+/// @param last the commands to run last, on the source
 record Settlement(List<ZfsCommand> first, List<ZfsCommand> then, List<ZfsCommand> last) {
 
   static Settlement of(String replica, SourceFacts source, TargetFacts target) {

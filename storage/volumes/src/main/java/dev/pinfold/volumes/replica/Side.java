@@ -15,17 +15,17 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// A dataset on a host, as one side of a replication.
+/// One end of a replication: a dataset on a host.
 ///
 /// Safe for use by many threads.
 ///
-/// @param zfs of the host
+/// @param zfs the ZFS client for that host
 public record Side(Zfs zfs, DatasetName dataset) {
 
   /// The generation of a dataset: it counts promotions.
   static final String GENERATION = "pinfold:generation";
 
-  /// On a dataset that is no longer written to: the generation that took its place.
+  /// The property that marks a fenced dataset. Its value is the generation that replaced it.
   static final String FENCED = "pinfold:fenced";
 
   private static final String TOKEN = "receive_resume_token";

@@ -7,13 +7,13 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What there is on the side that sends.
+/// The state of the sending side.
 ///
-/// @param generation how many promotions it is behind; see [Promotion]
-/// @param isEncrypted whether it is sent raw
-/// @param snapshots in the order in which they were made
-/// @param bookmarks in that order, too
-/// @param holds tags, by guid of the snapshot; only of snapshots that are held
+/// @param generation the number of promotions in its history; see [Promotion]
+/// @param isEncrypted whether the dataset is encrypted, and therefore sent raw
+/// @param snapshots its snapshots, in creation order
+/// @param bookmarks its bookmarks, in creation order
+/// @param holds the hold tags of held snapshots, by snapshot GUID
 public record SourceFacts(
     DatasetName dataset,
     long generation,
@@ -28,7 +28,7 @@ public record SourceFacts(
     holds = Map.copyOf(holds);
   }
 
-  /// The newest that a replica can be opened from; null if there is none.
+  /// Returns the newest snapshot that contains a consistent database, or null.
   @Nullable Snapshot newest() {
     return snapshots.reversed().stream()
         .filter(snapshot -> ReplicaNames.isSent(snapshot.name().name()))

@@ -7,15 +7,14 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What there is on the side that receives.
+/// The state of the receiving side.
 ///
-/// @param exists whether there is a dataset, complete or not
-/// @param generation as the source's
-/// @param snapshots in the order in which they were received
-/// @param token of a stream that was received in part; null if there is none
-/// @param written bytes written since the last snapshot: anything is a change that is not the
-///     source's
-/// @param holds tags, by guid of the snapshot; only of snapshots that are held
+/// @param exists whether the dataset exists, even if incomplete
+/// @param generation the number of promotions in its history; see [Promotion]
+/// @param snapshots its snapshots, in the order received
+/// @param token the resume token of a partially received stream, or null
+/// @param written the bytes written since the last snapshot; any such write is a divergence
+/// @param holds the hold tags of held snapshots, by snapshot GUID
 public record TargetFacts(
     DatasetName dataset,
     boolean exists,
@@ -35,7 +34,7 @@ public record TargetFacts(
     return new TargetFacts(dataset, false, 0, List.of(), null, 0, Map.of());
   }
 
-  /// The newest; null if there is none.
+  /// Returns the newest snapshot, or null.
   @Nullable Snapshot last() {
     return snapshots.isEmpty() ? null : snapshots.getLast();
   }

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 
-/// Which checkpoints go on a target, by a grid such as the source's. Snapshots that Pinfold did not
-/// make are never among them. Pure.
+/// Selects the checkpoints to destroy on a target. It never selects snapshots that Pinfold did not
+/// create, and has no side effects.
 ///
-/// @param grid which are kept
+/// @param grid the retention policy
 public record TargetRetention(Grid grid) implements UnaryOperator<List<Snapshot>> {
 
   @Override

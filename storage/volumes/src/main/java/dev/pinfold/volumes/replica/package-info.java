@@ -1,5 +1,5 @@
-/// Copies of shards on other pools and hosts: what to send next, sending it, verifying it, and
-/// making a copy the one that is written to.
+/// ZFS replication of shards to other pools and hosts: planning, sending, verification and
+/// promotion.
 @NullMarked
 package dev.pinfold.volumes.replica;
 

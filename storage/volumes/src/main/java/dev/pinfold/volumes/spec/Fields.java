@@ -14,7 +14,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The members of an object in the file of volumes, each of which must be known.
+/// Reads the fields of one object in the volumes file, and rejects unknown ones.
 ///
 /// Used by one thread.
 final class Fields {
@@ -30,7 +30,7 @@ final class Fields {
     this.path = path;
     this.object = object;
     if (!object.isObject() || object.size() > MEMBERS_MAX) {
-      throw wrong(path, object.toString(), "an object with at most " + MEMBERS_MAX + " members");
+      throw wrong(path, object.toString(), "an object with at most " + MEMBERS_MAX + " fields");
     }
   }
 
@@ -148,10 +148,10 @@ final class Fields {
         String closest = ClosestName.of(name, read);
         throw wrong(
             at(name),
-            "not a key",
+            "unknown key",
             closest == null
                 ? "one of " + String.join(", ", new TreeSet<>(read))
-                : closest + " (probably meant)");
+                : closest + " (the closest known key)");
       }
     }
   }
@@ -161,7 +161,7 @@ final class Fields {
         Problem.of(
                 Problem.Kind.INVALID,
                 "invalid_volumes",
-                "the file of volumes is wrong at " + field + ": allowed is " + allowed)
+                "invalid volumes file at " + field + ": expected " + allowed)
             .with("field", field)
             .with("value", value.length() > SHOWN_MAX ? value.substring(0, SHOWN_MAX) : value));
   }

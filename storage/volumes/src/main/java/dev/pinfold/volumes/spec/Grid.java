@@ -8,10 +8,11 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Which checkpoints are kept, from fine to coarse: `1x1h(keep=all) | 24x1h | 35x1d | 6x30d` keeps
-/// all of an hour, then one an hour for a day, one a day for 35 days, one in 30 days for 180 days.
+/// A checkpoint retention policy. For example, `1x1h(keep=all) | 24x1h | 35x1d | 6x30d` keeps all
+/// checkpoints for an hour, then one per hour for a day, one per day for 35 days, and one per 30
+/// days for 180 days.
 ///
-/// @param rules from fine to coarse
+/// @param rules the rules, from the shortest interval to the longest
 public record Grid(List<Rule> rules) {
 
   private static final int RULES_MAX = 16;
@@ -57,7 +58,7 @@ public record Grid(List<Rule> rules) {
   public static Grid parse(String text) {
     String[] parts = text.split("\\|", -1);
     if (parts.length > RULES_MAX) {
-      throw wrong(text, "at most " + RULES_MAX + " parts are allowed");
+      throw wrong(text, "at most " + RULES_MAX + " rules are allowed");
     }
     List<Rule> rules = new ArrayList<>();
     Duration reach = Duration.ZERO;
@@ -65,11 +66,13 @@ public record Grid(List<Rule> rules) {
       Rule rule = rule(part);
       if (!rules.isEmpty() && rule.every().compareTo(rules.getLast().every()) < 0) {
         throw wrong(
-            part.strip(), "parts go from fine to coarse: it is shorter than " + rules.getLast());
+            part.strip(),
+            "rules must go from fine to coarse, but this interval is shorter than that of "
+                + rules.getLast());
       }
       reach = reach.plus(rule.every().multipliedBy(rule.count()));
       if (reach.compareTo(REACH_MAX) > 0) {
-        throw wrong(part.strip(), "it reaches back further than " + REACH_MAX.toDays() + " days");
+        throw wrong(part.strip(), "the retention period exceeds " + REACH_MAX.toDays() + " days");
       }
       rules.add(rule);
     }
@@ -82,21 +85,21 @@ public record Grid(List<Rule> rules) {
     if (!matcher.matches()) {
       throw wrong(
           text,
-          "a part is COUNTxSPAN with a span such as 30m, 1h, 1d or 1w, and (keep=all) or (keep=N)"
-              + " behind it or not");
+          "a rule is COUNTxINTERVAL, with an interval such as 30m, 1h, 1d or 1w, optionally followed by"
+              + " (keep=all) or (keep=N)");
     }
     int count = Integer.parseInt(matcher.group(1));
     Duration every = span(Integer.parseInt(matcher.group(2)), matcher.group(3).charAt(0));
     String kept = matcher.group(4);
     int keep = kept == null ? 1 : kept.equals("all") ? Integer.MAX_VALUE : Integer.parseInt(kept);
     if (count < 1 || count > COUNT_MAX) {
-      throw wrong(text, "a part has 1 to " + COUNT_MAX + " spans");
+      throw wrong(text, "the count must be from 1 to " + COUNT_MAX);
     }
     if (every.isZero() || every.compareTo(EVERY_MAX) > 0) {
-      throw wrong(text, "a span is 1s to " + EVERY_MAX.toDays() + "d");
+      throw wrong(text, "the interval must be from 1s to " + EVERY_MAX.toDays() + "d");
     }
     if (keep < 1) {
-      throw wrong(text, "of a span at least one is kept");
+      throw wrong(text, "keep must be at least 1");
     }
     return new Rule(count, every, keep);
   }
@@ -116,7 +119,7 @@ public record Grid(List<Rule> rules) {
         Problem.of(
                 Problem.Kind.INVALID,
                 "invalid_grid",
-                "what is kept is wrong at \"" + part + "\": " + why + ", such as " + EXAMPLE)
+                "invalid retention policy at \"" + part + "\": " + why + "; example: " + EXAMPLE)
             .with("part", part));
   }
 

@@ -3,7 +3,7 @@ package dev.pinfold.volumes.spec;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Where the key of an encrypted dataset comes from: 32 bytes, or 64 hexadecimal digits.
+/// The source of an encrypted dataset's key, which is 32 bytes or 64 hexadecimal digits.
 public sealed interface KeySource {
 
   /// A file that only its owner may read.

@@ -4,11 +4,11 @@ import dev.pinfold.volumes.tool.DatasetName;
 import dev.pinfold.volumes.tool.Host;
 import java.time.Duration;
 
-/// Where copies of all shards go.
+/// A replication target for all shards.
 ///
-/// @param name in messages, metrics, holds and bookmarks
-/// @param host where
-/// @param root under which each shard has a dataset of its name; outside of it nothing is touched
-/// @param every how often
-/// @param rate bytes a second; 0 for no bound
+/// @param name the name used in messages, metrics, holds and bookmarks
+/// @param host the target host
+/// @param root the parent of the shards' datasets on the target; nothing outside it is modified
+/// @param every the replication interval
+/// @param rate the limit in bytes per second, or 0 for unlimited
 public record ReplicaSpec(String name, Host host, DatasetName root, Duration every, long rate) {}

@@ -4,14 +4,14 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A dataset that a database lies on.
+/// The desired state of a dataset that stores a database.
 ///
-/// @param name of the dataset below the root
-/// @param quota bytes that it and its snapshots may take; 0 for no bound
-/// @param reservation bytes that are its own whatever others do; 0 for none
-/// @param mountpoint null for the place that it inherits
-/// @param key null if it is not encrypted
-/// @param properties that differ from those of its tier
+/// @param name the dataset's name below the root
+/// @param quota the limit in bytes, including snapshots, or 0 for unlimited
+/// @param reservation the guaranteed space in bytes, or 0
+/// @param mountpoint the mountpoint, or null to inherit it
+/// @param key the key source, or null if the dataset is not encrypted
+/// @param properties the ZFS properties that override those of the tier
 public record ShardSpec(
     String name,
     Tier tier,

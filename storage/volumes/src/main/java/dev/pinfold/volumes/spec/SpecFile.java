@@ -21,7 +21,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the file of volumes, YAML or JSON:
+/// Parses the volumes file, which is YAML or JSON:
 ///
 /// ```yaml
 /// root: tank/pinfold
@@ -50,7 +50,7 @@ public final class SpecFile {
   private static final String UNITS = "KMGTP";
   private static final int UNIT_BITS = 10;
   private static final String SIZES = "a size such as 200GiB";
-  private static final String SPANS = "a time such as 30s, 10m, 1h or 1d";
+  private static final String SPANS = "a duration such as 30s, 10m, 1h or 1d";
   private static final String GRID = "1x1h(keep=all) | 24x1h | 35x1d | 6x30d";
 
   private SpecFile() {}
@@ -65,7 +65,7 @@ public final class SpecFile {
       }
       return parse(Files.readString(file), file.resolveSibling("").toAbsolutePath());
     } catch (CharacterCodingException _) {
-      throw Fields.wrong("the file", file.toString(), "text in UTF-8: save it so");
+      throw Fields.wrong("the file", file.toString(), "UTF-8 text: convert the file to UTF-8");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -80,14 +80,14 @@ public final class SpecFile {
     try {
       tree = YAML.readTree(text);
     } catch (JsonProcessingException e) {
-      String why = e.getOriginalMessage().lines().findFirst().orElse("it is not YAML");
+      String why = e.getOriginalMessage().lines().findFirst().orElse("invalid YAML");
       throw Fields.wrong("line " + e.getLocation().getLineNr(), why, "YAML or JSON");
     }
     Fields fields = new Fields("", tree);
     VolumesSpec spec =
         new VolumesSpec(
             fields.required("root", "a dataset such as tank/pinfold", DatasetName::new),
-            fields.optional("user", "the name of a user of this machine", user -> form(USER, user)),
+            fields.optional("user", "the name of a local user", user -> form(USER, user)),
             shards(fields.object("shards"), base),
             checkpoints(fields.object("checkpoints")),
             replicas(fields.objects("replicas")),
@@ -126,7 +126,9 @@ public final class SpecFile {
       for (String name : fields.names()) {
         if (!NAME.matcher(name).matches()) {
           throw Fields.wrong(
-              "shards", name, "names of up to 63 of a-z, 0-9, '_' and '-', such as main");
+              "shards",
+              name,
+              "names of up to 63 characters from a-z, 0-9, '_' and '-', such as main");
         }
         Fields shard = fields.object(name);
         if (shard == null) {
@@ -154,11 +156,10 @@ public final class SpecFile {
             fields.parsed("reservation", SIZES, "0", SpecFile::size),
             fields.optional("mountpoint", "an absolute path", SpecFile::absolute),
             key(fields.object("key"), base),
-            fields.map("properties", "a value as zfs takes it"));
+            fields.map("properties", "a ZFS property value"));
     for (String property : shard.properties().keySet()) {
       if (!PROPERTY.matcher(property).matches()) {
-        throw Fields.wrong(
-            "shards." + name + ".properties", property, "names of properties of ZFS");
+        throw Fields.wrong("shards." + name + ".properties", property, "ZFS property names");
       }
     }
     fields.end();
@@ -193,7 +194,11 @@ public final class SpecFile {
     CheckpointSpec spec =
         new CheckpointSpec(
             fields.parsed("every", SPANS, "0s", SpecFile::span),
-            fields.parsed("keep", "such as " + GRID, GRID, text -> Grid.parse(text).toString()));
+            fields.parsed(
+                "keep",
+                "a retention policy such as " + GRID,
+                GRID,
+                text -> Grid.parse(text).toString()));
     fields.end();
     return spec;
   }
@@ -201,23 +206,24 @@ public final class SpecFile {
   private static List<ReplicaSpec> replicas(List<Fields> all) {
     List<ReplicaSpec> replicas = new ArrayList<>();
     for (Fields fields : all) {
-      List<String> options = fields.texts("ssh", "options of ssh", text -> text);
+      List<String> options = fields.texts("ssh", "ssh options", text -> text);
       Host host =
           fields.optional(
               "host",
-              "a host for ssh, such as pinfold@backup.example.org",
+              "an ssh destination such as pinfold@backup.example.org",
               text -> new Host.Ssh(text, options));
       replicas.add(
           new ReplicaSpec(
-              fields.required("name", "up to 63 of a-z, 0-9, '_' and '-'", SpecFile::name),
+              fields.required(
+                  "name", "up to 63 characters from a-z, 0-9, '_' and '-'", SpecFile::name),
               host == null ? Host.HERE : host,
               fields.required("root", "a dataset such as backup/pinfold", DatasetName::new),
               fields.parsed("every", SPANS, "1m", SpecFile::span),
-              fields.parsed("rate", "bytes a second such as 50MiB", "0", SpecFile::size)));
+              fields.parsed("rate", "bytes per second, such as 50MiB", "0", SpecFile::size)));
       fields.end();
     }
     if (replicas.stream().map(ReplicaSpec::name).distinct().count() != replicas.size()) {
-      throw Fields.wrong("replicas", "two of one name", "a name of its own for each");
+      throw Fields.wrong("replicas", "duplicate name", "a unique name for each replica");
     }
     return replicas;
   }

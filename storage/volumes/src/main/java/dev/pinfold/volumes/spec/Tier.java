@@ -2,10 +2,10 @@ package dev.pinfold.volumes.spec;
 
 import java.util.Map;
 
-/// How often what lies on a dataset is read. A tier says how it is stored; where it is stored, on
-/// fast or slow devices, the pool says.
+/// A storage tier, chosen by how often a dataset is read. The tier sets the dataset's properties;
+/// the pool determines whether it is on fast or slow devices.
 ///
-/// All tiers are as durable as each other: `sync` is `standard` in each.
+/// All tiers are equally durable: each uses `sync=standard`.
 public enum Tier {
   /// Read all the time: databases of pins. Records as large as RocksDB's blocks compressed, so that
   /// a read of one block reads little else.

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the list `tuning` in the part `watch` of the file of volumes:
+/// Parses the `watch.tuning` list of the volumes file:
 ///
 /// ```yaml
 /// tuning:
@@ -31,11 +31,11 @@ import org.jspecify.annotations.Nullable;
 ///     why: the archive is read in order
 /// ```
 ///
-/// A rule with the name of one that there is anyway changes what it names.
+/// A rule with the name of a built-in rule overrides the fields that it specifies.
 final class TuningFields {
 
   private static final Pattern VALUE = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,63}");
-  private static final String NAMES = "up to 63 of a-z, 0-9, '_' and '-'";
+  private static final String NAMES = "up to 63 characters from a-z, 0-9, '_' and '-'";
   private static final String METRICS =
       "one of " + Stream.of(Metric.values()).map(Metric::word).collect(Collectors.joining(", "));
   private static final int PRIORITY = 100;
@@ -61,24 +61,27 @@ final class TuningFields {
   private static TuningRule rule(String name, @Nullable TuningRule base, Fields fields) {
     String property =
         base == null
-            ? fields.required("property", "a property of datasets", SpecFile::property)
+            ? fields.required("property", "a dataset property", SpecFile::property)
             : base.property();
-    Value given = fields.optional("value", "a value as zfs takes it", TuningFields::value);
+    Value given = fields.optional("value", "a ZFS property value", TuningFields::value);
     Value value = given != null ? given : base != null ? base.value() : null;
     Fields better = fields.object("goal");
     Goal goal = better != null ? goal(better) : base != null ? base.goal() : null;
     if (value == null || goal == null) {
-      throw Fields.wrong("watch.tuning", name, "a value and a goal for a rule of one's own");
+      throw Fields.wrong("watch.tuning", name, "a value and a goal, which a custom rule requires");
     }
     List<String> present =
-        fields.texts("present", "values that it may have now", text -> SpecFile.form(VALUE, text));
+        fields.texts(
+            "present",
+            "current values for which the rule applies",
+            text -> SpecFile.form(VALUE, text));
     List<Condition> conditions = conditions(fields.objects("when"));
     try {
       return new TuningRule(
           name,
           fields.parsed(
               "priority",
-              "a number, the smallest first",
+              "a number; lower numbers come first",
               Integer.toString(base == null ? PRIORITY : base.priority()),
               Integer::valueOf),
           property,
@@ -88,7 +91,7 @@ final class TuningFields {
           TuningRule.effectOf(property),
           goal,
           fields.parsed(
-              "why", "a text", base == null ? "a rule of yours" : base.why(), text -> text));
+              "why", "a string", base == null ? "custom rule" : base.why(), text -> text));
     } catch (IllegalArgumentException e) {
       throw Fields.wrong("watch.tuning", name, String.valueOf(e.getMessage()));
     }
@@ -103,7 +106,8 @@ final class TuningFields {
         new Goal(
             fields.required("metric", METRICS, TuningFields::metric),
             fields.required("better", "smaller or larger", TuningFields::isSmaller),
-            fields.parsed("by", "a part of what it was, such as 0.05", "0.05", Double::valueOf));
+            fields.parsed(
+                "by", "a fraction of the previous value, such as 0.05", "0.05", Double::valueOf));
     fields.end();
     return goal;
   }

@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What the operator wants.
+/// The desired state, as declared in the volumes file.
 ///
-/// @param root outside of which nothing is touched; it must be there
-/// @param user who the server runs as, if it is to be allowed what it needs; null for nobody
-/// @param shards by name
-/// @param watch how they are watched
+/// @param root the root dataset, which must exist; nothing outside it is modified
+/// @param user the server's user, to whom permissions are delegated, or null for no delegation
+/// @param shards the shards by name
+/// @param watch the monitoring settings
 public record VolumesSpec(
     DatasetName root,
     @Nullable String user,
@@ -38,7 +38,7 @@ public record VolumesSpec(
           Problem.of(
                   Problem.Kind.NOT_FOUND,
                   "no_such_shard",
-                  "the file of volumes has no shard of that name; it has "
+                  "the volumes file has no shard with this name; its shards are: "
                       + String.join(", ", shards.keySet()))
               .with("shard", name));
     }

@@ -17,7 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the part `watch` of the file of volumes:
+/// Parses the `watch` section of the volumes file:
 ///
 /// ```yaml
 /// watch:
@@ -34,11 +34,11 @@ import org.jspecify.annotations.Nullable;
 ///     - {rules: scrub_overdue, until: "2027-01-01T00:00:00Z"}
 /// ```
 ///
-/// A rule with the name of one that there is anyway changes what it names.
+/// A rule with the name of a built-in rule overrides the fields that it specifies.
 final class WatchFields {
 
-  private static final String SPANS = "a time such as 30s, 10m, 1h or 1d";
-  private static final String NAMES = "a name in which * stands for any characters";
+  private static final String SPANS = "a duration such as 30s, 10m, 1h or 1d";
+  private static final String NAMES = "a name pattern in which * matches any characters";
   private static final Duration PATIENCE_MAX = Duration.ofMinutes(5);
 
   private WatchFields() {}
@@ -66,11 +66,12 @@ final class WatchFields {
     Map<String, AlertRule> rules = new LinkedHashMap<>();
     AlertRule.defaults().forEach(rule -> rules.put(rule.name(), rule));
     for (Fields fields : all) {
-      String name = fields.required("name", "up to 63 of a-z, 0-9, '_' and '-'", SpecFile::name);
+      String name =
+          fields.required("name", "up to 63 characters from a-z, 0-9, '_' and '-'", SpecFile::name);
       AlertRule rule = rule(name, rules.get(name), fields);
       for (String channel : rule.channels()) {
         if (channels.stream().noneMatch(one -> one.name().equals(channel))) {
-          throw Fields.wrong("watch.rules", channel, "names of channels that are in the file");
+          throw Fields.wrong("watch.rules", channel, "names of channels defined in watch.channels");
         }
       }
       fields.end();
@@ -96,7 +97,7 @@ final class WatchFields {
     Double given = fields.optional("threshold", "a number", Double::valueOf);
     if (given == null) {
       if (base == null) {
-        throw Fields.wrong("watch.rules", name, "a threshold for a rule of one's own");
+        throw Fields.wrong("watch.rules", name, "a threshold, which a custom rule requires");
       }
       given = base.threshold();
     }
@@ -121,7 +122,7 @@ final class WatchFields {
               text -> Severity.valueOf(text.toUpperCase(Locale.ROOT))),
           fields.parsed(
               "subjects", NAMES, base == null ? "*" : base.subjects().text(), Pattern::new),
-          fields.texts("channels", "names of channels", text -> text),
+          fields.texts("channels", "channel names", text -> text),
           base == null ? null : base.failure());
     } catch (IllegalArgumentException e) {
       throw Fields.wrong("watch.rules", name, String.valueOf(e.getMessage()));
@@ -131,15 +132,18 @@ final class WatchFields {
   private static List<ChannelSpec> channels(List<Fields> all) {
     List<ChannelSpec> channels = new ArrayList<>(WatchSpec.DEFAULT.channels());
     for (Fields fields : all) {
-      String name = fields.required("name", "up to 63 of a-z, 0-9, '_', '-'", SpecFile::name);
+      String name =
+          fields.required("name", "up to 63 characters from a-z, 0-9, '_' and '-'", SpecFile::name);
       Duration after = fields.parsed("after", SPANS, "0s", SpecFile::span);
       Duration patience = fields.parsed("timeout", SPANS, "10s", SpecFile::span);
-      URI webhook = fields.optional("webhook", "a URL of http or https", WatchFields::uri);
+      URI webhook = fields.optional("webhook", "an http or https URL", WatchFields::uri);
       List<String> command = fields.texts("command", "arguments", text -> text);
       fields.end();
       if ((webhook == null) == command.isEmpty()) {
         throw Fields.wrong(
-            "watch.channels", name, "either a webhook or a command; the log is always one");
+            "watch.channels",
+            name,
+            "either a webhook or a command (alerts are always logged as well)");
       }
       if (patience.isZero() || patience.compareTo(PATIENCE_MAX) > 0) {
         throw Fields.wrong("watch.channels", name, "a timeout of at most " + PATIENCE_MAX);
@@ -150,7 +154,7 @@ final class WatchFields {
               : new ChannelSpec.Webhook(name, after, webhook, patience));
     }
     if (channels.stream().map(ChannelSpec::name).distinct().count() != channels.size()) {
-      throw Fields.wrong("watch.channels", "two of one name", "a name of its own for each");
+      throw Fields.wrong("watch.channels", "duplicate name", "a unique name for each channel");
     }
     return channels;
   }

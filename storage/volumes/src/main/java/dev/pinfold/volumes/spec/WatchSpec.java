@@ -8,15 +8,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// How volumes are watched.
+/// The monitoring settings of the volumes file.
 ///
-/// @param every how often; zero for never by itself
-/// @param state a directory for what is remembered: alerts, history, what was healed
-/// @param rules those that there are unless the file says otherwise, and the file's own
-/// @param channels at least the log
-/// @param silences those of the file; more can be ordered later
-/// @param heal whether a server does by itself what is safe to do so
-/// @param tuning what `pinfold zfs tune` proposes, and when
+/// @param every the interval; zero disables automatic monitoring
+/// @param state the directory for alert state, usage history and the repair log
+/// @param rules the built-in alert rules, with the file's overrides and additions
+/// @param channels the notification channels, always including the log
+/// @param silences the silences in the file; operators can add more at run time
+/// @param heal whether a server performs safe repairs automatically
+/// @param tuning the rules for `pinfold zfs tune`
 public record WatchSpec(
     Duration every,
     Path state,

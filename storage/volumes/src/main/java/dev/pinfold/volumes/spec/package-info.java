@@ -1,4 +1,4 @@
-/// What the operator wants of volumes, as the file says it.
+/// The model and parser of the volumes file, which declares the desired state.
 @NullMarked
 package dev.pinfold.volumes.spec;
 

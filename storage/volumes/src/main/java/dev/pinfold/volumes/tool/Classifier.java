@@ -3,11 +3,11 @@ package dev.pinfold.volumes.tool;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// What the exit status and the messages of `zfs` and `zpool` mean.
+/// Classifies failures of `zfs` and `zpool` by exit status and message.
 ///
-/// Exit codes say little: 1 is any failure, 2 wrong usage and also a missing dataset, 255 a value
-/// that was refused and also a wrong key. So the messages decide; the tools are run with
-/// `LC_ALL=C`, and the messages are those of OpenZFS 2.1 to 2.4 (lib/libzfs/libzfs_util.c there).
+/// Exit codes are ambiguous: 1 is any failure, 2 is a usage error or a missing dataset, and 255 is
+/// a rejected value or a wrong key. The message therefore decides. The tools run with `LC_ALL=C`,
+/// and the patterns match OpenZFS 2.1 to 2.4 (its lib/libzfs/libzfs_util.c).
 final class Classifier {
 
   private record Rule(Pattern pattern, FailureType type) {}

@@ -2,9 +2,9 @@ package dev.pinfold.volumes.tool;
 
 import java.util.Map;
 
-/// A dataset as it is.
+/// The current state of a dataset.
 ///
-/// @param properties those that were asked for, by name
+/// @param properties the requested properties, by name
 public record Dataset(DatasetName name, Map<String, Property> properties) {
 
   private static final Property NONE = new Property("-", "-");

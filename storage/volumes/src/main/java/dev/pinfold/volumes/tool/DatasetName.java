@@ -5,12 +5,12 @@ import dev.pinfold.base.ProblemException;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// The name of a file system of ZFS, such as `tank/pinfold/main`.
+/// The name of a ZFS file system, such as `tank/pinfold/main`.
 ///
-/// ZFS takes more: a name may begin with a dash or hold spaces. Such names are refused, as they
-/// read like options, and mean something else to the shell of another host.
+/// ZFS also allows names that start with a dash or contain spaces. They are rejected here, because
+/// they could be parsed as options or split by a remote shell.
 ///
-/// @param text the pool, and the names below it
+/// @param text the pool name, followed by the path below it
 public record DatasetName(String text) implements Comparable<DatasetName> {
 
   /// That ZFS takes.
@@ -26,10 +26,10 @@ public record DatasetName(String text) implements Comparable<DatasetName> {
           Problem.of(
                   Problem.Kind.INVALID,
                   "invalid_dataset",
-                  "this is not the name of a dataset: a pool and names below it, separated by '/',"
-                      + " each of letters, digits, '_', '-', '.' and ':', in all at most "
+                  "invalid dataset name: expected a pool and child names separated by '/',"
+                      + " each consisting of letters, digits, '_', '-', '.' and ':', and at most "
                       + LENGTH_MAX
-                      + " characters, such as tank/pinfold")
+                      + " characters in total, such as tank/pinfold")
               .with("name", text.length() > LENGTH_MAX ? text.substring(0, LENGTH_MAX) : text));
     }
   }

@@ -4,18 +4,19 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.util.Optional;
 
-/// What can go wrong with ZFS, as far as it makes a difference what to do then.
+/// The classes of ZFS failure that call for different responses.
 public enum FailureType {
-  /// No room in the pool.
+  /// The pool has no free space.
   POOL_FULL("zfs_pool_full", Problem.Kind.LIMIT, true, "the pool is out of space"),
-  /// A quota or a reservation says no.
+  /// A quota or reservation would be exceeded.
   INSUFFICIENT_SPACE(
       "zfs_insufficient_space",
       Problem.Kind.LIMIT,
       true,
-      "a quota or reservation leaves no space for this"),
+      "a quota or reservation leaves too little space"),
   /// Blocks cannot be read, and no copy of them is good.
-  DATASET_CORRUPTED("zfs_dataset_corrupted", Problem.Kind.CORRUPT, false, "data cannot be read"),
+  DATASET_CORRUPTED(
+      "data is corrupt and cannot be read", Problem.Kind.CORRUPT, false, "data cannot be read"),
   /// A stream, or a block, is not what its checksum says.
   CHECKSUM_MISMATCH(
       "zfs_checksum_mismatch",
@@ -36,39 +37,49 @@ public enum FailureType {
       "zfs_performance_degraded", Problem.Kind.UNAVAILABLE, true, "the pool is slower than usual"),
   /// The user may not do that.
   PERMISSION_DENIED(
-      "zfs_permission_denied", Problem.Kind.UNAVAILABLE, false, "this user may not do that"),
+      "zfs_permission_denied", Problem.Kind.UNAVAILABLE, false, "ZFS permission denied"),
   /// Something uses it.
-  BUSY("zfs_busy", Problem.Kind.BUSY, true, "something uses the dataset"),
-  /// Not there.
-  NOT_FOUND("zfs_not_found", Problem.Kind.NOT_FOUND, false, "there is no such pool or dataset"),
-  /// There already.
-  EXISTS("zfs_exists", Problem.Kind.CONFLICT, false, "there is one of that name already"),
+  BUSY("zfs_busy", Problem.Kind.BUSY, true, "the dataset is busy"),
+  /// The pool or dataset does not exist.
+  NOT_FOUND("zfs_not_found", Problem.Kind.NOT_FOUND, false, "the pool or dataset does not exist"),
+  /// The name is already in use.
+  EXISTS("zfs_exists", Problem.Kind.CONFLICT, false, "the name already exists"),
   /// Others depend on it: snapshots, clones, holds.
   HAS_DEPENDENTS(
-      "zfs_has_dependents", Problem.Kind.CONFLICT, false, "others depend on the dataset"),
+      "zfs_has_dependents",
+      Problem.Kind.CONFLICT,
+      false,
+      "the dataset has dependent snapshots, clones or holds"),
   /// This version of ZFS, or this pool, cannot do that.
   FEATURE_MISSING(
-      "zfs_feature_missing", Problem.Kind.INVALID, false, "this ZFS, or the pool, cannot do that"),
+      "zfs_feature_missing",
+      Problem.Kind.INVALID,
+      false,
+      "this ZFS version or pool does not support the operation"),
   /// The pool waits for its devices.
   POOL_SUSPENDED(
       "zfs_pool_suspended",
       Problem.Kind.UNAVAILABLE,
       true,
-      "the pool is suspended after errors of its devices"),
+      "the pool is suspended because of device errors"),
   /// The key of an encrypted dataset is not loaded, or is another.
   KEY_UNAVAILABLE(
       "zfs_key_unavailable", Problem.Kind.UNAVAILABLE, false, "the key is wrong or not loaded"),
   /// A name or a value that ZFS refuses.
-  REFUSED("zfs_refused", Problem.Kind.INVALID, false, "ZFS refuses that"),
-  /// No answer in time. Whether it was done is not known: look, then do it again.
-  TIMEOUT("zfs_timeout", Problem.Kind.UNAVAILABLE, true, "no answer in time"),
+  REFUSED("zfs_refused", Problem.Kind.INVALID, false, "ZFS rejected a name or value"),
+  /// The command timed out and may or may not have taken effect. Check the state, then retry.
+  TIMEOUT("zfs_timeout", Problem.Kind.UNAVAILABLE, true, "the ZFS command timed out"),
   /// There is no zfs, or no zpool.
-  TOOL_MISSING("zfs_tool_missing", Problem.Kind.UNAVAILABLE, false, "there is no ZFS here"),
+  TOOL_MISSING(
+      "zfs_tool_missing",
+      Problem.Kind.UNAVAILABLE,
+      false,
+      "ZFS is not installed, or its kernel module is not loaded"),
   /// The other host is not reached.
   HOST_UNREACHABLE(
-      "zfs_host_unreachable", Problem.Kind.UNAVAILABLE, true, "the other host is not reached"),
-  /// Not one of the above: the message of the tool tells.
-  UNKNOWN("zfs_failed", Problem.Kind.UNAVAILABLE, false, "the command failed");
+      "zfs_host_unreachable", Problem.Kind.UNAVAILABLE, true, "the remote host is unreachable"),
+  /// Any other failure. The tool's message has the details.
+  UNKNOWN("zfs_failed", Problem.Kind.UNAVAILABLE, false, "the ZFS command failed");
 
   /// The detail that holds whether the same may succeed later.
   public static final String RECOVERABLE = "recoverable";
@@ -90,7 +101,7 @@ public enum FailureType {
     return code;
   }
 
-  /// Whether the same may succeed later, or after a cure that needs no decision of a person.
+  /// Returns whether a retry may succeed, either later or after an automatic repair.
   public boolean isRecoverable() {
     return recoverable;
   }

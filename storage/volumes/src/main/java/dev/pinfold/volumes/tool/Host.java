@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Where commands run.
+/// The local or remote host on which commands run.
 public sealed interface Host {
 
   /// This machine.
@@ -71,7 +71,7 @@ public sealed interface Host {
             Problem.of(
                     Problem.Kind.INVALID,
                     "invalid_host",
-                    "this is not a host for ssh: it is like pinfold@backup.example.org, with at"
+                    "invalid ssh destination: expected one such as pinfold@backup.example.org, with at"
                         + " most "
                         + OPTIONS_MAX
                         + " options")

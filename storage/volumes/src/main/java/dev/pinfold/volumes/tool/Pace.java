@@ -3,7 +3,7 @@ package dev.pinfold.volumes.tool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/// Holds a stream to a number of bytes a second, on average over a second.
+/// Limits a stream's rate in bytes per second, averaged over one second.
 ///
 /// Used by one thread.
 final class Pace {
@@ -13,7 +13,7 @@ final class Pace {
   private final long rate;
   private long due;
 
-  /// @param rate bytes a second; 0 for no bound
+  /// @param rate the limit in bytes per second, or 0 for unlimited
   Pace(long rate) {
     this.rate = rate;
     this.due = System.nanoTime();

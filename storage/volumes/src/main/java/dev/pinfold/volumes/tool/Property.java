@@ -1,8 +1,8 @@
 package dev.pinfold.volumes.tool;
 
-/// What a property of a dataset is.
+/// The value and source of a dataset property.
 ///
-/// @param value with numbers as plain digits; `-` for none
+/// @param value the value, with numbers as plain digits; `-` if unset
 /// @param source `local`, `default`, `received`, `-`, or `inherited from DATASET`
 public record Property(String value, String source) {
 
@@ -18,7 +18,7 @@ public record Property(String value, String source) {
     return !value.equals(NONE);
   }
 
-  /// As a number; 0 if there is none.
+  /// Returns the value as a number, or 0 if it is unset.
   public long number() {
     return value.equals(NONE) || value.equals("none") ? 0 : Long.parseLong(value);
   }

@@ -4,10 +4,10 @@ import java.time.Instant;
 
 /// A snapshot or a bookmark.
 ///
-/// @param guid the same on all copies of it; names may lie
-/// @param createTxg in what order they were made, within one pool
-/// @param creation to the second
-/// @param used bytes that only it holds; 0 for a bookmark
-/// @param holds how many hold it
+/// @param guid the GUID, which unlike the name is the same on all replicas
+/// @param createTxg the transaction group, which orders snapshots within one pool
+/// @param creation the creation time, in whole seconds
+/// @param used the bytes used only by this snapshot; 0 for a bookmark
+/// @param holds the number of holds on it
 public record Snapshot(
     SnapshotName name, String guid, long createTxg, Instant creation, long used, int holds) {}

@@ -6,9 +6,9 @@ import java.util.regex.Pattern;
 
 /// The name of a snapshot, `tank/pinfold/main@monday`, or of a bookmark, with `#`.
 ///
-/// @param dataset that it is of
+/// @param dataset the dataset that it belongs to
 /// @param mark `@` or `#`
-/// @param name behind the mark
+/// @param name the part after the mark
 public record SnapshotName(DatasetName dataset, char mark, String name) {
 
   private static final Pattern FORM = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.:-]{0,99}");
@@ -20,7 +20,7 @@ public record SnapshotName(DatasetName dataset, char mark, String name) {
           Problem.of(
                   Problem.Kind.INVALID,
                   "invalid_snapshot",
-                  "this is not the name of a snapshot: 1 to 100 letters, digits, '_', '-', '.' and"
+                  "invalid snapshot name: use 1 to 100 letters, digits, '_', '-', '.' and"
                       + " ':', such as monday")
               .with("name", name));
     }
@@ -50,7 +50,7 @@ public record SnapshotName(DatasetName dataset, char mark, String name) {
           Problem.of(
                   Problem.Kind.INVALID,
                   "invalid_snapshot",
-                  "this is not the name of a snapshot: it is like tank/pinfold/main@monday")
+                  "invalid snapshot name: expected one such as tank/pinfold/main@monday")
               .with("name", text));
     }
     return new SnapshotName(

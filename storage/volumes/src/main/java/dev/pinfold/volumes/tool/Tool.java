@@ -15,11 +15,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Runs `zfs` and `zpool` on one host. The one place that does.
+/// Runs `zfs` and `zpool` on one host. No other class does.
 ///
-/// Every call has a time-out, after which it is killed: a suspended pool answers some commands
-/// never. What the tool prints is read as it comes and bounded. A failure becomes a problem with a
-/// [FailureType], the operation and the dataset.
+/// Every command is killed after a timeout, because some never return on a suspended pool. Output
+/// is read as it arrives, up to a size limit. A failure becomes a problem with a [FailureType], the
+/// operation and the dataset.
 ///
 /// Safe for use by many threads.
 public final class Tool {
@@ -80,19 +80,19 @@ public final class Tool {
         in.write(input);
       }
     } catch (IOException e) {
-      // It ended before it read all; why, its status and messages tell.
-      running.note("it did not read its input: " + e.getMessage());
+      // The command exited early. Its exit status and messages give the reason.
+      running.note("the command did not read its input: " + e.getMessage());
     }
     running.await(patience);
     byte[] printed = get(output);
     if (printed.length == OUTPUT_MAX) {
       throw FailureType.UNKNOWN.failure(
-          command.operation(), command.subject(), "it printed more than " + OUTPUT_MAX + " bytes");
+          command.operation(), command.subject(), "the output exceeded " + OUTPUT_MAX + " bytes");
     }
     return new String(printed, StandardCharsets.UTF_8).lines().toList();
   }
 
-  /// Starts a command whose input or output is a stream; [Running#await] tells how it went.
+  /// Starts a command with streaming input or output. [Running#await] reports the result.
   ///
   /// @throws ProblemException `zfs_tool_missing`
   public Running start(ZfsCommand command) {
@@ -184,7 +184,7 @@ public final class Tool {
         if (!process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS)) {
           kill();
           throw FailureType.TIMEOUT.failure(
-              command.operation(), command.subject(), "no answer within " + patience);
+              command.operation(), command.subject(), "timed out after " + patience);
         }
       } catch (InterruptedException e) {
         kill();

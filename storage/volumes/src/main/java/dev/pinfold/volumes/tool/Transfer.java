@@ -8,13 +8,13 @@ import java.time.Duration;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// One `zfs send` into one `zfs receive`, each on its host, with this program in between: it counts
-/// the bytes, holds the pace, and looks at how both ended.
+/// Pipes one `zfs send` into one `zfs receive`, each on its own host. The stream passes through
+/// this process, which counts the bytes, limits the rate and checks both exit statuses.
 ///
 /// [#run] is for one thread, once; [#cancel] for any.
 public final class Transfer {
 
-  /// Nothing moved for so long: it hangs. A receive may be still for minutes while it frees much.
+  /// The stall timeout. A receive can be idle for minutes while it frees many blocks.
   private static final Duration STALLED = Duration.ofMinutes(10);
 
   /// A receive that gets no more notes how far it came, and ends.
@@ -31,9 +31,9 @@ public final class Transfer {
   private volatile boolean ended;
   private volatile boolean cancelled;
 
-  /// Starts both.
+  /// Starts both commands.
   ///
-  /// @param rate bytes a second; 0 for no bound
+  /// @param rate the limit in bytes per second, or 0 for unlimited
   /// @throws ProblemException of a [FailureType]
   public Transfer(Tool source, ZfsCommand send, Tool target, ZfsCommand receive, long rate) {
     this.subject = send.subject();
@@ -82,7 +82,8 @@ public final class Transfer {
     }
     if (cancelled) {
       end();
-      throw FailureType.REPLICATION_FAILED.failure("send", subject, "it was ended, or hung");
+      throw FailureType.REPLICATION_FAILED.failure(
+          "send", subject, "the transfer was canceled or stalled");
     }
     verifyEnds(refused);
     return bytes;
@@ -99,7 +100,7 @@ public final class Transfer {
       throw received != null
           ? received
           : FailureType.REPLICATION_FAILED.failure(
-              "receive", subject, "the stream broke: " + refused.getMessage());
+              "receive", subject, "the stream was interrupted: " + refused.getMessage());
     }
     if (sent != null) {
       throw sent;

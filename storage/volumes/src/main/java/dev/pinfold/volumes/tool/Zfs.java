@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// What is known about datasets, snapshots and bookmarks on one host. Reads only; each call is one
-/// process, which takes some ten milliseconds and more for thousands of snapshots.
+/// Read-only queries for the datasets, snapshots and bookmarks on one host. Each call runs one
+/// process, which takes tens of milliseconds, or longer with thousands of snapshots.
 ///
 /// Safe for use by many threads.
 public final class Zfs {

@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// One call of `zfs` or `zpool`: arguments as data, never a line for a shell.
+/// One invocation of `zfs` or `zpool`, as an argument list rather than a shell command line.
 ///
-/// @param argv the program, its operation, its arguments
-/// @param subject the pool or dataset that it is about
+/// @param argv the program, the operation and its arguments
+/// @param subject the pool or dataset that it operates on
 public record ZfsCommand(List<String> argv, String subject) {
 
   public ZfsCommand {

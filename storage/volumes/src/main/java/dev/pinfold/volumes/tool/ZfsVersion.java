@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Which OpenZFS there is. What a pool can do is said by its features.
+/// The installed OpenZFS version. A pool's capabilities depend on its feature flags instead.
 ///
 /// @param major such as 2
 /// @param minor such as 3
@@ -34,7 +34,9 @@ public record ZfsVersion(int major, int minor, String text) {
     }
     if (oldest == null || oldest.major < OLDEST_MAJOR) {
       throw FailureType.FEATURE_MISSING.failure(
-          "version", "zfs", "OpenZFS 2.0 or newer is needed; this is " + String.join(", ", lines));
+          "version",
+          "zfs",
+          "OpenZFS 2.0 or newer is required, but found " + String.join(", ", lines));
     }
     return oldest;
   }

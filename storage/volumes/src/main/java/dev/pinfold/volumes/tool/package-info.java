@@ -1,4 +1,4 @@
-/// Running zfs and zpool, here or on another host: names, commands, what their failures mean.
+/// Runs `zfs` and `zpool` locally or over ssh: names, commands and failure classification.
 @NullMarked
 package dev.pinfold.volumes.tool;
 

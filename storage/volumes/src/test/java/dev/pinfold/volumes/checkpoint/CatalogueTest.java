@@ -86,12 +86,12 @@ class CatalogueTest {
 
   @Test
   void aProcessIsGoneWhenItsNumberAndStartAreNotThoseOfARunningOne() {
-    Maker here = Maker.here();
+    CreatorProcess here = CreatorProcess.here();
     assertFalse(here.isGone());
-    assertEquals(here, Maker.parse(here.toString()));
-    assertTrue(new Maker(here.host(), here.process(), here.started() - 1).isGone());
-    assertFalse(new Maker("elsewhere", here.process(), 1).isGone());
-    assertNull(Maker.parse("-"));
+    assertEquals(here, CreatorProcess.parse(here.toString()));
+    assertTrue(new CreatorProcess(here.host(), here.process(), here.started() - 1).isGone());
+    assertFalse(new CreatorProcess("elsewhere", here.process(), 1).isGone());
+    assertNull(CreatorProcess.parse("-"));
   }
 
   @Test

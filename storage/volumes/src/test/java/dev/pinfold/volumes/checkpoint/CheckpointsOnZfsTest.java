@@ -388,7 +388,7 @@ class CheckpointsOnZfsTest {
       made = checkpoints.make(database);
     }
     DatasetName left = volume.root().child("_inspect_main_1_1");
-    Maker here = Maker.here();
+    CreatorProcess here = CreatorProcess.here();
     zfs.tool()
         .run(
             ZfsCommand.zfs(

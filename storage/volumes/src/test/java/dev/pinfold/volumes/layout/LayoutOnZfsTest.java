@@ -142,7 +142,7 @@ class LayoutOnZfsTest {
     Files.write(pool.mountpoint().resolve("pinfold/main/file"), new byte[100_000]);
     Plan plan = planner("{main: {tier: warm}}").plan();
     assertTrue(
-        plan.notes().stream().anyMatch(note -> note.contains("written from now on")),
+        plan.notes().stream().anyMatch(note -> note.contains("apply to new writes only")),
         plan.notes().toString());
   }
 

@@ -99,7 +99,7 @@ class PromotionOnZfsTest {
       Replication back = new Replication("back", pair.target, pair.source, 0, Progress.NONE);
       ProblemException refused = assertThrows(ProblemException.class, back::run);
       assertEquals("zfs_replica_diverged", refused.problem().code());
-      assertTrue(refused.getMessage().contains("snapshots that the source does not know"));
+      assertTrue(refused.getMessage().contains("snapshots that the source does not have"));
     }
   }
 }

@@ -30,17 +30,17 @@ class GridTest {
   @CsvSource(
       delimiter = ';',
       value = {
-        "''; a part is COUNTxSPAN",
-        "24; a part is COUNTxSPAN",
-        "24x1y; a part is COUNTxSPAN",
-        "24x1h |; a part is COUNTxSPAN",
-        "24x1h(keep=some); a part is COUNTxSPAN",
-        "0x1h; 1 to 100000 spans",
-        "1x0h; a span is 1s to",
-        "1x1h(keep=0); at least one is kept",
-        "35x1d | 24x1h; from fine to coarse: it is shorter than 35x1d",
-        "9999x999d; further than 36600 days",
-        "1x4000d; a span is 1s to 3660d"
+        "''; a rule is COUNTxINTERVAL",
+        "24; a rule is COUNTxINTERVAL",
+        "24x1y; a rule is COUNTxINTERVAL",
+        "24x1h |; a rule is COUNTxINTERVAL",
+        "24x1h(keep=some); a rule is COUNTxINTERVAL",
+        "0x1h; the count must be from 1 to 100000",
+        "1x0h; the interval must be from 1s to",
+        "1x1h(keep=0); keep must be at least 1",
+        "35x1d | 24x1h; from fine to coarse, but this interval is shorter than that of 35x1d",
+        "9999x999d; exceeds 36600 days",
+        "1x4000d; the interval must be from 1s to 3660d"
       })
   void whatIsWrongIsSaidWithItsPlace(String text, String why) {
     ProblemException wrong = assertThrows(ProblemException.class, () -> Grid.parse(text));

@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
 
-/// How long requests to each pool's devices usually take: what the 99th part in a hundred takes,
-/// averaged over about a thousand rounds. It moves slowly, and not at all while a pool is much
-/// slower than it: what is wrong for a day is not usual by then.
+/// Tracks each pool's normal I/O latency: the 99th percentile, averaged over about a thousand
+/// rounds. It adapts slowly, and not at all while a pool is much slower than the baseline, so a
+/// long degradation does not become the new normal.
 ///
-/// It begins anew when the process does, and says nothing in its first [#ROUNDS_MIN] rounds.
+/// It resets when the process restarts, and has no value for the first [#ROUNDS_MIN] rounds.
 ///
 /// Used by one thread.
 final class Baseline {

@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// How pools and datasets have grown, and when they are full.
+/// Records the growth of pools and datasets, and forecasts when they will be full.
 final class Growth {
 
   private final History history;

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
 
-/// What a round says to the rules of alerts. Pure.
+/// Converts a measurement into readings for the alert rules. It has no side effects.
 public final class Readings {
 
   private static final double SECONDS_OF_DAY = 86_400;

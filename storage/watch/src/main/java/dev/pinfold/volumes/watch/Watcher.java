@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Watches volumes: measures, forecasts, tells, and heals what is safe to, round by round.
+/// Monitors volumes in rounds: it measures, forecasts, sends alerts and performs safe repairs.
 ///
-/// [#round] is used by one thread, such as its own after [#start]; what the last round found can be
-/// asked for from any.
+/// [#round] is called by one thread, such as the one that [#start] creates. Any thread may read the
+/// result of the last round.
 public final class Watcher implements AutoCloseable {
 
   /// In the directory of what is remembered.
@@ -55,12 +55,12 @@ public final class Watcher implements AutoCloseable {
   private volatile @Nullable Thread thread;
   private volatile boolean closed;
 
-  /// What a round found.
+  /// The result of a monitoring round.
   ///
-  /// @param measurement all that was measured
-  /// @param forecasts by pool or dataset
-  /// @param alerts those that are going on
-  /// @param lags how far replicas are behind
+  /// @param measurement all measured values
+  /// @param forecasts the forecasts, by pool or dataset
+  /// @param alerts the active alerts
+  /// @param lags the replication lags
   public record Found(
       Measurement measurement,
       Map<String, Forecast> forecasts,
@@ -74,8 +74,8 @@ public final class Watcher implements AutoCloseable {
     }
   }
 
-  /// @param lags how far replicas are behind, by their name and the shard's
-  /// @param healer null if nothing is healed by itself
+  /// @param lags the replication lags, by replica and shard name
+  /// @param healer the healer, or null to disable automatic repair
   /// @throws dev.pinfold.base.ProblemException `invalid_alerts`
   public Watcher(
       WatchSpec spec,
@@ -122,7 +122,7 @@ public final class Watcher implements AutoCloseable {
                 now);
     for (Notice notice : round.notices()) {
       if (!channels.send(notice)) {
-        LOG.warn("an alert reached nobody on channel={}", notice.channel());
+        LOG.warn("an alert could not be delivered channel={}", notice.channel());
       }
     }
     board = round.board();
@@ -183,10 +183,10 @@ public final class Watcher implements AutoCloseable {
       try {
         round();
       } catch (RuntimeException e) {
-        // The next round may do better, and those who look at the figures see that they are old.
-        // One that was broken off by close() has nothing to tell.
+        // The next round may succeed, and the metrics show that they are stale. A round interrupted
+        // by close() is not an error.
         if (!closed) {
-          LOG.error("a round of watching volumes failed", e);
+          LOG.error("a volume monitoring round failed", e);
         }
       }
       Duration left = spec.every().minus(Duration.between(begun, Instant.now()));
@@ -212,7 +212,7 @@ public final class Watcher implements AutoCloseable {
       running.interrupt();
       try {
         if (!running.join(CLOSING)) {
-          LOG.warn("a round of watching volumes does not end; it is left behind");
+          LOG.warn("a volume monitoring round did not finish in time; shutting down without it");
         }
       } catch (InterruptedException _) {
         Thread.currentThread().interrupt();

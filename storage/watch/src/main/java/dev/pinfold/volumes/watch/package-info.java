@@ -1,4 +1,4 @@
-/// Volumes watched: measured each round, alerts, forecasts; tuned and healed on demand.
+/// Volume monitoring: periodic measurement, alerts and forecasts, with tuning and repair on demand.
 @NullMarked
 package dev.pinfold.volumes.watch;
 

@@ -18,9 +18,9 @@ import dev.pinfold.volumes.tool.Host;
 import dev.pinfold.volumes.tool.Tool;
 import dev.pinfold.volumes.tool.Zfs;
 import dev.pinfold.volumes.watch.alert.Alert;
-import dev.pinfold.volumes.watch.heal.Deed;
 import dev.pinfold.volumes.watch.heal.Healer;
 import dev.pinfold.volumes.watch.heal.Journal;
+import dev.pinfold.volumes.watch.heal.RepairRecord;
 import dev.pinfold.volumes.watch.measure.DatasetIo;
 import dev.pinfold.volumes.watch.measure.DatasetMeasure;
 import dev.pinfold.volumes.watch.measure.Kstat;
@@ -144,10 +144,12 @@ class WatchOnZfsTest {
       assertTrue(seen.status().isSuspended(), seen.status().toString());
 
       Pool.injectNothing();
-      List<Deed> deeds =
+      List<RepairRecord> deeds =
           healer(measuring(pool), List.of()).byHand(FailureType.POOL_SUSPENDED, pool.name(), false);
       assertEquals(
-          List.of(Deed.Outcome.DONE), deeds.stream().map(Deed::outcome).toList(), deeds.toString());
+          List.of(RepairRecord.Outcome.DONE),
+          deeds.stream().map(RepairRecord::outcome).toList(),
+          deeds.toString());
       assertEquals(0, writing.waitFor());
       assertEquals("ONLINE", pool.get("health"));
     }
@@ -202,7 +204,8 @@ class WatchOnZfsTest {
       pool.scrub();
       Watcher.Found found = watcher.round();
       assertEquals(List.of("pool_errors"), alerts(found));
-      assertEquals(List.of("pool_errors"), alerts(Look.at(spec(), measuring(pool).measure(0))));
+      assertEquals(
+          List.of("pool_errors"), alerts(AlertPreview.at(spec(), measuring(pool).measure(0))));
       PoolMeasure measured = found.measurement().pools().get(pool.name());
       assertNotNull(measured);
       assertTrue(measured.status().errors() > 0);
@@ -261,19 +264,20 @@ class WatchOnZfsTest {
 
       Path copy = cellar.mountpoint().resolve("main/db");
       Healer none = healer(measuring, List.of());
-      List<Deed> dry = none.byHand(FailureType.DATASET_CORRUPTED, pool.name(), true);
-      assertTrue(dry.stream().anyMatch(d -> d.outcome() == Deed.Outcome.PLANNED), dry.toString());
-      List<Deed> inVain = none.byHand(FailureType.DATASET_CORRUPTED, pool.name(), false);
+      List<RepairRecord> dry = none.byHand(FailureType.DATASET_CORRUPTED, pool.name(), true);
+      assertTrue(
+          dry.stream().anyMatch(d -> d.outcome() == RepairRecord.Outcome.PLANNED), dry.toString());
+      List<RepairRecord> inVain = none.byHand(FailureType.DATASET_CORRUPTED, pool.name(), false);
       assertTrue(inVain.toString().contains("no_good_copy"), inVain.toString());
 
       Healer healer =
           healer(measuring, List.of(pool.mountpoint().resolve("main/.zfs/snapshot/1/db"), copy));
-      List<Deed> deeds = healer.byHand(FailureType.DATASET_CORRUPTED, pool.name(), false);
+      List<RepairRecord> deeds = healer.byHand(FailureType.DATASET_CORRUPTED, pool.name(), false);
       assertTrue(
           deeds.stream()
               .anyMatch(
                   deed ->
-                      deed.outcome() == Deed.Outcome.DONE
+                      deed.outcome() == RepairRecord.Outcome.DONE
                           && deed.detail().contains(copy.toString())),
           deeds.toString());
       try (Database database = Database.open(directory)) {

@@ -33,7 +33,7 @@ import org.apache.lucene.search.Sort;
 import org.apache.lucene.search.SortField;
 import org.apache.lucene.util.BytesRef;
 
-/// A request as a document of the index. Its fields are a format: see [LuceneSink#FORMAT].
+/// A pin request as a Lucene document. The fields are a stored format: see [LuceneSink#FORMAT].
 ///
 /// | field | holds |
 /// |---|---|
@@ -42,8 +42,9 @@ import org.apache.lucene.util.BytesRef;
 /// | `high`, `low` | the id, by which documents are sorted |
 /// | `value` | hash of the CID:8, hash of id and terms:4, priority:1, name |
 ///
-/// A trigram is three bytes of the name in lower case; the last two are filled up, so that each
-/// shorter part of a name begins one. All other terms begin with a byte that UTF-8 does not have.
+/// A trigram is three bytes of the lower-case name. The last two trigrams are padded, so every
+/// shorter substring is a prefix of some trigram. All other terms start with a byte that is invalid
+/// in UTF-8.
 record Entry(String key, PinRequest request) {
   static final String KEY = "key";
   static final String TERM = "term";

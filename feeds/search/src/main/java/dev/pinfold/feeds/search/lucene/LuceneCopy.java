@@ -37,29 +37,29 @@ import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.IOUtils;
 import org.jspecify.annotations.Nullable;
 
-/// An open index. The progress is a part of its commit.
+/// An open Lucene index. The progress is stored in the Lucene commit.
 final class LuceneCopy implements Copy {
   private static final int BUFFER_MIB = 32;
 
-  /// The disk is the store's, too: this much of it is left alone.
+  /// The disk space to leave free, because the store shares the disk.
   private static final long ROOM_BYTES = 512 << 20;
 
   private final Path path;
-  private final Consumer<@Nullable Moment> show;
+  private final Consumer<@Nullable IndexSnapshot> show;
   private final FSDirectory directory;
   private final IndexWriter writer;
   private final Entry.Tokens tokens = new Entry.Tokens();
   private @Nullable DirectoryReader reader;
   private boolean damaged;
 
-  LuceneCopy(Path path, Consumer<@Nullable Moment> show) throws IOException {
+  LuceneCopy(Path path, Consumer<@Nullable IndexSnapshot> show) throws IOException {
     this.path = path;
     this.show = show;
     this.directory = FSDirectory.open(path);
     if (DirectoryReader.indexExists(directory)) {
       try (DirectoryReader stored = DirectoryReader.open(directory)) {
         if (!LuceneSink.FORMAT.equals(stored.getIndexCommit().getUserData().get("format"))) {
-          throw new CorruptIndexException("it has another format", path.toString());
+          throw new CorruptIndexException("unsupported index format", path.toString());
         }
       }
     }
@@ -104,11 +104,11 @@ final class LuceneCopy implements Copy {
   public Map<String, Refusal> write(Batch batch) throws IOException {
     if (path.toFile().getUsableSpace() < ROOM_BYTES) {
       throw new IOException(
-          "less than "
+          "search indexing is suspended: less than "
               + (ROOM_BYTES >> 20)
               + " MiB are free in "
               + path
-              + ", and are left to the store");
+              + ", and the store needs that space");
     }
     writer.deleteDocuments(
         batch.keys().stream().map(key -> new Term(Entry.KEY, key)).toArray(Term[]::new));
@@ -134,7 +134,7 @@ final class LuceneCopy implements Copy {
 
   @Override
   public void reached(String history, long position) throws IOException {
-    show.accept(new Moment(reader(), history, position));
+    show.accept(new IndexSnapshot(reader(), history, position));
   }
 
   /// The values of the documents of some keys, as far as there are any.

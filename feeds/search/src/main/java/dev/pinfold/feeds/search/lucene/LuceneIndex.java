@@ -24,7 +24,8 @@ import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.util.BytesRef;
 import org.jspecify.annotations.Nullable;
 
-/// Answers lists by a part of a name, or by several tags and metadata, exactly as the store would.
+/// Answers list queries by name substring, or by several tags and metadata entries, with exactly
+/// the results that the store would return.
 public final class LuceneIndex implements RequestIndex {
   private static final System.Logger LOG = System.getLogger(LuceneIndex.class.getName());
 
@@ -98,7 +99,7 @@ public final class LuceneIndex implements RequestIndex {
 
   private <T> @Nullable T search(RequestQuery query, IdRange range, Gathering<T> gathering) {
     LuceneSink there = isWorth(query) ? sink.get() : null;
-    Moment moment = there == null ? null : there.acquire();
+    IndexSnapshot moment = there == null ? null : there.acquire();
     if (moment == null) {
       return null;
     }
@@ -126,7 +127,7 @@ public final class LuceneIndex implements RequestIndex {
           more ->
               LOG.log(
                   System.Logger.Level.WARNING,
-                  "the search index fails, so the store answers: " + e + more));
+                  "the search index failed, falling back to the store: " + e + more));
       return null;
     }
   }

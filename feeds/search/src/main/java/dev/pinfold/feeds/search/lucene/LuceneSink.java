@@ -19,8 +19,8 @@ import org.apache.lucene.index.IndexFormatTooNewException;
 import org.apache.lucene.index.IndexFormatTooOldException;
 import org.jspecify.annotations.Nullable;
 
-/// The files of the index, in `index` and, during a rebuild, `next` below a directory. They hold
-/// nothing that the store has not: files that are damaged, or of another format, are made anew.
+/// The embedded search index, stored in the subdirectory `index` and, during a rebuild, in `next`.
+/// It contains only derived data, so damaged files and files in another format are recreated.
 public final class LuceneSink implements Sink.Rebuildable {
   /// Changes with the fields of an [Entry].
   static final String FORMAT = "1";
@@ -31,27 +31,27 @@ public final class LuceneSink implements Sink.Rebuildable {
 
   private final Path live;
   private final Path next;
-  private final AtomicReference<@Nullable Moment> shown = new AtomicReference<>();
+  private final AtomicReference<@Nullable IndexSnapshot> shown = new AtomicReference<>();
 
   public LuceneSink(Path directory) {
     this.live = directory.resolve("index");
     this.next = directory.resolve("next");
   }
 
-  /// The newest moment with a reference to its reader; null while the index is not whole.
-  @Nullable Moment acquire() {
-    Moment moment = shown.get();
+  /// Returns the newest snapshot and retains its reader, or null while the index is incomplete.
+  @Nullable IndexSnapshot acquire() {
+    IndexSnapshot moment = shown.get();
     while (moment != null && !moment.reader().tryIncRef()) {
       moment = shown.get();
     }
     return moment;
   }
 
-  private void show(@Nullable Moment moment) {
+  private void show(@Nullable IndexSnapshot moment) {
     if (moment != null) {
       moment.reader().incRef();
     }
-    Moment before = shown.getAndSet(moment);
+    IndexSnapshot before = shown.getAndSet(moment);
     try {
       if (before != null) {
         before.reader().decRef();
@@ -71,7 +71,7 @@ public final class LuceneSink implements Sink.Rebuildable {
     return open(live, this::show);
   }
 
-  private static Copy open(Path path, Consumer<@Nullable Moment> show) throws IOException {
+  private static Copy open(Path path, Consumer<@Nullable IndexSnapshot> show) throws IOException {
     Path home = Objects.requireNonNull(path.toAbsolutePath().getParent());
     // A server on CQL has nothing else in its data directory, which may not be there yet.
     Files.createDirectories(Objects.requireNonNullElse(home.getParent(), home));
@@ -84,7 +84,8 @@ public final class LuceneSink implements Sink.Rebuildable {
         | EOFException
         | NoSuchFileException
         | IllegalArgumentException e) {
-      LOG.log(System.Logger.Level.WARNING, "the search index is made anew: " + e.getMessage());
+      LOG.log(
+          System.Logger.Level.WARNING, "recreating the unreadable search index: " + e.getMessage());
       Disk.deleteTree(path);
       return new LuceneCopy(path, show);
     }

@@ -25,12 +25,12 @@ import org.apache.lucene.util.DocIdSetBuilder;
 import org.apache.lucene.util.StringHelper;
 import org.jspecify.annotations.Nullable;
 
-/// The documents of one segment that match a query, the newest first. Used by one thread.
+/// Iterates over the documents of one segment that match a query, newest first. Used by one thread.
 final class Matches {
   /// The rarest trigrams choose the candidates; the name itself decides.
   private static final int GRAMS_MAX = 6;
 
-  /// A short part that more than one document in so many has is found sooner by reading names.
+  /// If more than one in this many documents contains a short substring, reading names is faster.
   private static final int COMMON = 32;
 
   private final LeafReader segment;

@@ -1,4 +1,4 @@
-/// The search index inside the server: a Lucene document for each request, the newest first.
+/// The embedded search index: one Lucene document per pin request, sorted newest first.
 @NullMarked
 package dev.pinfold.feeds.search.lucene;
 

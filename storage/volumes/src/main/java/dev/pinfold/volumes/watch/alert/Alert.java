@@ -2,24 +2,23 @@ package dev.pinfold.volumes.watch.alert;
 
 import java.time.Instant;
 
-/// One episode of one rule with one subject.
+/// One occurrence of an alert, for one rule and one subject.
 ///
 /// ```
-/// (none) ──begins──> PENDING ──lasting──> FIRING ──ends──> (none), or ENDED
-///    ^                  │                      while a silence holds     │
-///    └── not any more ──┘                                                │
-///                       ^──────────────────── begins ────────────────────┘
+/// (none) ──breach──> PENDING ──lasting──> FIRING ──resolves──> (none), or ENDED
+///    ^                  │                            while silenced         │
+///    └──── recovers ────┘                   ^──────────── breach ───────────┘
 /// ```
 ///
-/// @param rule its name
-/// @param subject pool, dataset or replica
-/// @param phase where it is
-/// @param since when the value went beyond the bound
-/// @param value the last one
-/// @param seen when that was measured
-/// @param told when its first notice was sent; [Instant#MAX] if none was
-/// @param level how many steps of the escalation were told
-/// @param acknowledged whether somebody is at it
+/// @param rule the rule name
+/// @param subject the pool, dataset or replica
+/// @param phase the current state
+/// @param since when the value crossed the threshold
+/// @param value the latest value
+/// @param seen when that value was measured
+/// @param told when the first notification was sent, or [Instant#MAX]
+/// @param level the number of escalation steps notified
+/// @param acknowledged whether an operator has acknowledged the alert
 public record Alert(
     String rule,
     String subject,
@@ -35,7 +34,7 @@ public record Alert(
   public enum Phase {
     /// Beyond the bound, but not for long enough.
     PENDING,
-    /// Somebody is told.
+    /// The alert is firing, and notifications are sent.
     FIRING,
     /// Over, with the notice of its end held back by a silence.
     ENDED
@@ -54,7 +53,7 @@ public record Alert(
     return new Alert(rule, subject, phase, since, measured, at, told, level, acknowledged);
   }
 
-  /// Begun once more before anybody was told of its end.
+  /// Returns the alert, firing again before its resolution was notified.
   Alert again(Instant at) {
     return new Alert(rule, subject, Phase.PENDING, at, value, seen, told, level, acknowledged);
   }

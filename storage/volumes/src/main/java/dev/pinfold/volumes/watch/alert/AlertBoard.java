@@ -10,26 +10,26 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What is going on: all episodes. A value: a round makes the next one of it, and the notices that
-/// are due. It knows no clock.
+/// The immutable set of active alerts. Each evaluation round produces the next board and the
+/// notifications that are due. It does not read a clock.
 ///
-/// - An episode has one notice at its beginning and one at its end, to the channels of its rule; in
-///   between each step of the escalation once, in order, as long as nobody has acknowledged it.
-/// - A silence holds notices back. What is still due when it ends is told then; an episode that
-///   began and ended within it is not told at all.
-/// - What was not measured in a round stays as it is: no value is no good value. What was not
-///   measured for [#GONE_AFTER] is over.
+/// - An alert notifies its rule's channels once when it fires and once when it resolves. In
+///   between, each escalation step is notified once, in order, until the alert is acknowledged.
+/// - A silence suppresses notifications. Those still due when it expires are sent then. An alert
+///   that fires and resolves within a silence is never notified.
+/// - An alert without a reading keeps its state, because missing data is not a recovery. It
+///   resolves after [#GONE_AFTER] without readings.
 ///
-/// @param alerts by rule and subject, at most [#ALERTS_MAX]
+/// @param alerts the alerts, sorted by rule and subject; at most [#ALERTS_MAX]
 public record AlertBoard(List<Alert> alerts) {
 
-  /// Nothing is going on.
+  /// A board without alerts.
   public static final AlertBoard EMPTY = new AlertBoard(List.of());
 
   /// Further ones are not noted: by then somebody has been told.
   public static final int ALERTS_MAX = 10_000;
 
-  /// A pool or dataset of which nothing is heard for so long was taken away on purpose.
+  /// A pool or dataset without readings for this long is assumed to be removed on purpose.
   public static final Duration GONE_AFTER = Duration.ofHours(1);
 
   /// What a round makes.
@@ -83,7 +83,7 @@ public record AlertBoard(List<Alert> alerts) {
     return new Round(new AlertBoard(List.copyOf(next.values())), notices);
   }
 
-  /// The episode after a value; null if there is none.
+  /// Returns the alert's state after a reading, or null if it is inactive.
   private static @Nullable Alert moved(
       AlertRule rule, String subject, double value, @Nullable Alert alert, Instant now) {
     if (alert == null) {
@@ -161,9 +161,9 @@ public record AlertBoard(List<Alert> alerts) {
             notices.add(new Notice(kind, alert, rule.severity(), rule.threshold(), channel)));
   }
 
-  /// With those that match acknowledged: nobody else is told that they go on.
+  /// Acknowledges the matching alerts, which stops their escalation.
   ///
-  /// @param at alerts that began later are not meant
+  /// @param at alerts that began after this time are not affected
   public AlertBoard acknowledge(Pattern rules, Pattern subjects, Instant at) {
     return new AlertBoard(
         alerts.stream()

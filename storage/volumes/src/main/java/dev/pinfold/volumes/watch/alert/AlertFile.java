@@ -21,12 +21,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What must survive a restart, in a directory: episodes, so that nobody is told twice, and what
-/// operators said: silences and acknowledgements. The server writes `alerts.json`, operators'
-/// commands write `orders.json`; so neither waits for the other.
+/// Persists alert state in a directory: active alerts, so that a restart does not repeat their
+/// notifications, and the operators' silences and acknowledgements. The server writes `alerts.json`
+/// and the CLI writes `orders.json`, so neither blocks the other.
 ///
-/// Each is replaced as a whole: after a crash it is the old one or the new one. After a crash
-/// between a notice and its note the notice is sent again: twice rather than never.
+/// Each file is replaced atomically. If the server crashes between sending a notification and
+/// recording it, the notification is sent again: delivery is at least once.
 public final class AlertFile {
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -56,9 +56,9 @@ public final class AlertFile {
     }
   }
 
-  /// That somebody is at what was going on at that time.
+  /// An operator's acknowledgement of the alerts that were firing at a given time.
   ///
-  /// @param at no alert that began later
+  /// @param at alerts that began after this time are not affected
   public record Acknowledgement(Pattern rules, Pattern subjects, Instant at) {}
 
   /// The episodes; none if there is no file yet.
@@ -160,7 +160,9 @@ public final class AlertFile {
           Problem.of(
               Problem.Kind.LIMIT,
               "too_many_silences",
-              "there are " + ORDERS_MAX + " silences; one with stars does for many"));
+              "the limit of "
+                  + ORDERS_MAX
+                  + " silences is reached; use * to cover several alerts with one silence"));
     }
     ArrayNode acknowledged = root.putArray("acknowledged");
     List<Acknowledgement> all = orders.acknowledged();
@@ -221,7 +223,7 @@ public final class AlertFile {
         Problem.of(
                 Problem.Kind.CORRUPT,
                 "invalid_alerts",
-                "the file of alerts is not as it was written; without it, alerts begin anew")
+                "the alert state file is corrupt; delete it to reset the alert state")
             .with("file", directory.resolve(name).toString()));
   }
 }

@@ -5,19 +5,19 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// When somebody is told: a bound, how long a value must be beyond it, and how far it must come
-/// back. Between both bounds nothing changes, so a value that trembles at one tells nobody twice.
+/// An alerting rule: a threshold, how long it must be breached, and a separate recovery threshold.
+/// The gap between the two thresholds prevents flapping.
 ///
-/// @param name stable: silences name it
-/// @param measure what is looked at
-/// @param comparison on which side of the bound is the wrong one
-/// @param threshold beyond which it begins; the bound itself is beyond
-/// @param resolve behind which it ends: on the good side of the threshold, or the threshold itself
-/// @param lasting how long it must have been beyond without a break
-/// @param severity how soon somebody should look
-/// @param subjects of which pools, datasets or replicas
-/// @param channels that are told at once; empty for those without a wait
-/// @param failure what it is a sign of, for what heals; null for nothing that can be healed
+/// @param name a stable name, which silences refer to
+/// @param measure the measurement to evaluate
+/// @param comparison which side of the threshold is a breach
+/// @param threshold the value, inclusive, at which a breach starts
+/// @param resolve the value past which the alert resolves: the threshold, or on its healthy side
+/// @param lasting how long the breach must last without interruption
+/// @param severity the urgency
+/// @param subjects the pools, datasets or replicas that the rule applies to
+/// @param channels the channels to notify immediately; empty for all channels without a delay
+/// @param failure the failure type that selects a repair, or null if no repair applies
 public record AlertRule(
     String name,
     Measure measure,
@@ -52,7 +52,7 @@ public record AlertRule(
         || !Double.isFinite(threshold)
         || !Double.isFinite(resolve)) {
       throw new IllegalArgumentException(
-          "resolve is on the good side of the threshold, and lasting is no negative time");
+          "resolve must be on the healthy side of the threshold, and lasting must not be negative");
     }
   }
 
@@ -139,8 +139,8 @@ public record AlertRule(
             now,
             Severity.CRITICAL,
             FailureType.POOL_SUSPENDED),
-        // What a mirror repaired needs no cure; whether the device is to be replaced, a person
-        // says.
+        // Errors that a mirror corrected need no repair. An operator decides whether to replace the
+        // device.
         high("pool_errors", Measure.POOL_ERRORS, 1, 0, now, Severity.WARNING, null),
         high(
             "files_damaged",

@@ -4,13 +4,13 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 
-/// How somebody is told.
+/// The configuration of a notification channel.
 public sealed interface ChannelSpec {
 
   /// In rules.
   String name();
 
-  /// How long after the first notice it is told; zero for at once.
+  /// Returns the delay after the first notification before this channel is notified.
   Duration after();
 
   /// The log of the server.

@@ -19,10 +19,10 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends notices: to the log, to programs, to services.
+/// Sends alert notifications to the log, to commands and to webhooks.
 ///
-/// A notice that cannot be sent is tried [#TRIES] times in all, with a wait that doubles in
-/// between; then it is logged, with why. All notices are logged anyway.
+/// A notification is attempted up to [#TRIES] times with exponential backoff, and a final failure
+/// is logged with its reason. Every notification is also logged.
 ///
 /// Used by one thread.
 public final class Channels implements AutoCloseable {
@@ -66,7 +66,7 @@ public final class Channels implements AutoCloseable {
     log(notice);
     ChannelSpec channel = channels.get(notice.channel());
     if (channel == null) {
-      LOG.warn("there is no channel of that name channel={}", notice.channel());
+      LOG.warn("unknown notification channel channel={}", notice.channel());
       return false;
     }
     byte[] body = body(notice);
@@ -84,7 +84,7 @@ public final class Channels implements AutoCloseable {
       } catch (Unsent e) {
         if (!e.isPassing || attempt == TRIES) {
           LOG.warn(
-              "a notice was not sent channel={} attempts={} why={}",
+              "failed to send an alert notification channel={} attempts={} why={}",
               channel.name(),
               attempt,
               e.getMessage());
@@ -132,7 +132,8 @@ public final class Channels implements AutoCloseable {
       return JSON.writeValueAsBytes(json);
     } catch (JsonProcessingException e) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.INTERNAL, "internal", "a map of texts is not JSON"), e);
+          Problem.of(Problem.Kind.INTERNAL, "internal", "cannot encode the notification as JSON"),
+          e);
     }
   }
 
@@ -145,18 +146,18 @@ public final class Channels implements AutoCloseable {
               .redirectError(ProcessBuilder.Redirect.DISCARD)
               .start();
     } catch (IOException e) {
-      throw new Unsent("the program does not start: " + e.getMessage(), false);
+      throw new Unsent("cannot start the command: " + e.getMessage(), false);
     }
     try (OutputStream in = process.getOutputStream()) {
       // It fits into the pipe, whether it is read or not.
       in.write(body);
     } catch (IOException _) {
-      // It ended without reading; its status tells whether that is well.
+      // The command exited without reading its input. Its exit status decides the result.
     }
     try {
       if (!process.waitFor(command.patience().toMillis(), TimeUnit.MILLISECONDS)) {
         process.destroyForcibly();
-        throw new Unsent("the program did not end within " + command.patience(), true);
+        throw new Unsent("the command timed out after " + command.patience(), true);
       }
     } catch (InterruptedException _) {
       process.destroyForcibly();
@@ -164,7 +165,7 @@ public final class Channels implements AutoCloseable {
       throw new Unsent("interrupted", false);
     }
     if (process.exitValue() != 0) {
-      throw new Unsent("the program ended with " + process.exitValue(), true);
+      throw new Unsent("the command exited with status " + process.exitValue(), true);
     }
   }
 
@@ -179,14 +180,14 @@ public final class Channels implements AutoCloseable {
     try {
       status = http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
     } catch (IOException e) {
-      throw new Unsent("no answer: " + e, true);
+      throw new Unsent("the webhook request failed: " + e, true);
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
       throw new Unsent("interrupted", false);
     }
     if (status < SUCCESS || status >= REDIRECTS) {
       boolean refused = status >= CLIENT_ERRORS && status < SERVER_ERRORS && status != TOO_MANY;
-      throw new Unsent("the service answered " + status, !refused);
+      throw new Unsent("the webhook returned HTTP " + status, !refused);
     }
   }
 

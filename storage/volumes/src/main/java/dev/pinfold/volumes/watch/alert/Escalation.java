@@ -4,15 +4,15 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 
-/// Whom to tell, and whom next if nobody acknowledges.
+/// The channels to notify, in turn, while an alert is not acknowledged.
 ///
-/// @param steps the sooner first
+/// @param steps the steps, earliest first
 public record Escalation(List<Step> steps) {
 
-  /// One more that is told.
+  /// One escalation step.
   ///
-  /// @param after how long after the first notice
-  /// @param channel its name
+  /// @param after the delay after the first notification
+  /// @param channel the channel name
   public record Step(Duration after, String channel) {}
 
   public Escalation {
@@ -26,7 +26,7 @@ public record Escalation(List<Step> steps) {
         : rule.channels();
   }
 
-  /// The steps behind the first.
+  /// Returns the delayed steps.
   List<Step> later() {
     return steps.stream().filter(step -> !step.after().isZero()).toList();
   }

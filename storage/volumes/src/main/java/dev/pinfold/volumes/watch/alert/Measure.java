@@ -2,7 +2,7 @@ package dev.pinfold.volumes.watch.alert;
 
 import java.util.Locale;
 
-/// What an alert can look at. A reading of it has a subject: a pool, a dataset, a replica.
+/// The measurements that alert rules can evaluate, each for a pool, dataset or replica.
 public enum Measure {
   /// The part of a pool's space that datasets can still take, 0 to 1.
   POOL_AVAILABLE,
@@ -36,9 +36,9 @@ public enum Measure {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /// The one of that name.
+  /// Returns the measure with the given name.
   ///
-  /// @throws IllegalArgumentException if there is none
+  /// @throws IllegalArgumentException if the name is unknown
   public static Measure of(String word) {
     return valueOf(word.toUpperCase(Locale.ROOT));
   }

@@ -1,15 +1,15 @@
 package dev.pinfold.volumes.watch.alert;
 
-/// What a channel is told.
+/// An alert notification for one channel.
 ///
-/// @param kind why
-/// @param alert the episode as it is
-/// @param severity of its rule
-/// @param threshold of its rule
-/// @param channel its name
+/// @param kind the reason for the notification
+/// @param alert the alert's current state
+/// @param severity the rule's severity
+/// @param threshold the rule's threshold
+/// @param channel the channel name
 public record Notice(Kind kind, Alert alert, Severity severity, double threshold, String channel) {
 
-  /// Why a channel is told.
+  /// The reason for a notification.
   public enum Kind {
     /// It has begun.
     FIRING,

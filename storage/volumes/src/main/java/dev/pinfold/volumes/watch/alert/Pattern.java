@@ -1,6 +1,6 @@
 package dev.pinfold.volumes.watch.alert;
 
-/// A name in which each `*` stands for any characters.
+/// A name pattern in which `*` matches any characters.
 ///
 /// @param text such as `tank/*`
 public record Pattern(String text) {

@@ -1,8 +1,8 @@
 package dev.pinfold.volumes.watch.alert;
 
-/// One value of one round.
+/// One measured value from one monitoring round.
 ///
-/// @param measure what was looked at
-/// @param subject of which pool, dataset or replica
-/// @param value see [Measure]
+/// @param measure what was measured
+/// @param subject the pool, dataset or replica
+/// @param value the value, as defined by the [Measure]
 public record Reading(Measure measure, String subject, double value) {}

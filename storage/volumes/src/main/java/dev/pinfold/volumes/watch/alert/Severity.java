@@ -1,6 +1,6 @@
 package dev.pinfold.volumes.watch.alert;
 
-/// How soon somebody should look.
+/// The urgency of an alert.
 public enum Severity {
   /// Some day.
   INFO,

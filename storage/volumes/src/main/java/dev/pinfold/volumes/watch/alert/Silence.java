@@ -2,11 +2,11 @@ package dev.pinfold.volumes.watch.alert;
 
 import java.time.Instant;
 
-/// Notices that nobody wants for a while. What is going on is noted all the same.
+/// Temporarily suppresses notifications. The matching alerts are still tracked.
 ///
-/// @param rules which alerts
-/// @param subjects of which pools, datasets or replicas
-/// @param until when it ends; it always does
+/// @param rules the rules to silence
+/// @param subjects the pools, datasets or replicas to silence
+/// @param until the expiry time, which is mandatory
 public record Silence(Pattern rules, Pattern subjects, Instant until) {
 
   /// Whether it holds back notices of that alert.

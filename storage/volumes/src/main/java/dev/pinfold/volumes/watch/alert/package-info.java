@@ -1,6 +1,6 @@
-/// When somebody is told: rules as data, episodes as a state machine without a clock, channels.
+/// Alerting: declarative rules, a clock-free alert state machine, and notification channels.
 ///
-/// This package does not measure: it is given readings.
+/// This package takes readings as input and measures nothing itself.
 @NullMarked
 package dev.pinfold.volumes.watch.alert;
 

@@ -2,15 +2,15 @@ package dev.pinfold.volumes.watch.rules;
 
 import java.util.Locale;
 
-/// What a tuning rule looks at: of one dataset, over a window of time. Those that begin with `DISK`
-/// are of its whole pool, as devices do not know datasets: they say something of the dataset only
-/// as far as it makes the load.
+/// The metrics that tuning rules evaluate, for one dataset over a time window. The `DISK` metrics
+/// cover the whole pool, because devices do not distinguish datasets. They describe a dataset only
+/// to the extent that it causes the load.
 public enum Metric {
   /// Bytes of a read, as programs call for them, in the mean.
   READ_BYTES,
   /// Reads a second.
   READS,
-  /// Writes a second.
+  /// Writes per second.
   WRITES,
   /// Largest bytes of a block of a file.
   RECORD_BYTES,

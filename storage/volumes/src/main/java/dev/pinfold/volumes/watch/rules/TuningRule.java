@@ -4,17 +4,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// When another value of a property would fit better, and how one sees whether it did.
+/// A rule that proposes a property change, with the goal by which its effect is judged.
 ///
-/// @param name stable
-/// @param priority the smallest first
-/// @param property that would change
-/// @param present values that it may have for the rule to apply; empty for any
-/// @param conditions all must hold; what is not known does not
-/// @param value what it would be
-/// @param effect on what it acts
-/// @param goal the figure that should be better after it
-/// @param why as a sentence without an end
+/// @param name a stable name
+/// @param priority the evaluation order, lowest first
+/// @param property the property to change
+/// @param present the current values for which the rule applies; empty for any
+/// @param conditions the conditions, all of which must be true; an unknown metric counts as false
+/// @param value the proposed value
+/// @param effect whether the change applies immediately or only to new writes
+/// @param goal the metric that should improve
+/// @param why the rationale, without final punctuation
 public record TuningRule(
     String name,
     int priority,
@@ -26,9 +26,8 @@ public record TuningRule(
     Goal goal,
     String why) {
 
-  /// Never proposed, whatever is measured: with the first what was acknowledged can be lost, the
-  /// second cannot be taken back and gains nothing on unique records, with the third synced data
-  /// was reported lost.
+  /// Properties that are never tuned. For example, `sync` can lose acknowledged writes, `dedup` is
+  /// irreversible and useless for unique records, and `logbias` has reportedly lost synced data.
   private static final Set<String> NEVER = Set.of("sync", "dedup", "logbias", "checksum", "copies");
 
   private static final Set<String> NEW_WRITES_ONLY =
@@ -91,7 +90,7 @@ public record TuningRule(
   /// @throws IllegalArgumentException for a property that is never proposed
   public TuningRule {
     if (NEVER.contains(property)) {
-      throw new IllegalArgumentException("no rule changes " + property);
+      throw new IllegalArgumentException("a tuning rule must not change " + property);
     }
     present = Set.copyOf(present);
     conditions = List.copyOf(conditions);
@@ -102,7 +101,7 @@ public record TuningRule(
     return NEW_WRITES_ONLY.contains(property) ? Effect.NEW_WRITES : Effect.AT_ONCE;
   }
 
-  /// The rules that there are unless the file of volumes says otherwise.
+  /// Returns the built-in rules, which the volumes file can override.
   public static List<TuningRule> defaults() {
     return List.of(
         new TuningRule(
@@ -118,7 +117,7 @@ public record TuningRule(
             new Value.ReadSize(16 << 10, 128 << 10),
             Effect.NEW_WRITES,
             new Goal(Metric.DISK_READ_AMPLIFICATION, true, 0.2),
-            "each read that the cache does not answer reads a whole record from the devices"),
+            "every cache miss reads a whole record from the devices"),
         new TuningRule(
             "cache_metadata_only",
             20,
@@ -130,7 +129,7 @@ public record TuningRule(
             new Value.Fixed("all"),
             Effect.AT_ONCE,
             new Goal(Metric.DISK_READ_AMPLIFICATION, true, 0.2),
-            "ZFS caches no data of the dataset, and the program's own cache does not make up"),
+            "ZFS does not cache this dataset's data, and the application's cache does not compensate"),
         new TuningRule(
             "not_compressed",
             30,
@@ -140,7 +139,7 @@ public record TuningRule(
             new Value.Fixed("lz4"),
             Effect.NEW_WRITES,
             new Goal(Metric.COMPRESS_RATIO_NEW, false, 0.05),
-            "lz4 costs next to nothing, and gives up at once on what it cannot shrink"),
+            "lz4 is very cheap, and skips incompressible data quickly"),
         new TuningRule(
             "compress_more",
             40,
@@ -153,7 +152,7 @@ public record TuningRule(
             new Value.Fixed("zstd"),
             Effect.NEW_WRITES,
             new Goal(Metric.COMPRESS_RATIO_NEW, false, 0.1),
-            "it is seldom used, and compresses well already with lz4"),
+            "the dataset is rarely accessed, and already compresses well with lz4"),
         new TuningRule(
             "access_times",
             50,
@@ -163,6 +162,6 @@ public record TuningRule(
             new Value.Fixed("off"),
             Effect.AT_ONCE,
             new Goal(Metric.DISK_WRITES_PER_READ, true, 0),
-            "reading files writes their access times, which nobody looks at"));
+            "every file read writes an access time, which Pinfold does not use"));
   }
 }

@@ -1,4 +1,4 @@
-/// The rules of tuning, which the file of volumes can change and add to.
+/// Tuning rules, which the volumes file can override and extend.
 @NullMarked
 package dev.pinfold.volumes.watch.rules;
 

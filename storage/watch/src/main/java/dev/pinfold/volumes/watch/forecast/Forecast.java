@@ -5,10 +5,10 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// When something is full, as it has grown so far.
+/// A forecast of when a pool or dataset will be full, based on its past growth.
 public sealed interface Forecast {
 
-  /// Further ahead than so many times what was looked back on, nothing is said.
+  /// The forecast horizon, as a multiple of the length of the history.
   int AHEAD = 5;
 
   /// There are too few values.

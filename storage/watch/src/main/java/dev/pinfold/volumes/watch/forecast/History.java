@@ -14,15 +14,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/// How much there was, hour by hour for a year, each name in a file of its own: a ring of slots of
-/// 24 bytes, 211 KiB when it is full.
+/// Stores a year of hourly usage samples, in one file per pool or dataset. Each file is a ring
+/// buffer of 24-byte slots, 211 KiB when full.
 ///
 /// ```
 /// slot = (hour since 1970) mod 9,000:   seconds:8   bytes:8   0:4   crc32c of those before:4
 /// ```
 ///
-/// The first value of an hour stays. A slot that was torn by a crash does not match its sum and is
-/// left out; so nothing has to be synced or replaced. Writing costs one small write an hour.
+/// The first sample of each hour is kept. A slot torn by a crash fails its checksum and is skipped,
+/// so no sync or atomic replacement is needed. The cost is one small write per hour.
 ///
 /// Safe for use by many threads.
 public final class History {

@@ -2,8 +2,8 @@ package dev.pinfold.volumes.watch.forecast;
 
 import java.time.Instant;
 
-/// How much there was.
+/// A disk usage sample.
 ///
-/// @param at when, to the second
-/// @param bytes how much
+/// @param at the time, in whole seconds
+/// @param bytes the usage
 public record Sample(Instant at, long bytes) {}

@@ -7,22 +7,20 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// How something grows: the slope of Theil and Sen, the median of the slopes between all pairs of
-/// values. A third of the values may be wild, such as while a copy or a retention ran, and it still
-/// holds.
+/// A growth trend, fitted with the Theil-Sen estimator: the median of the slopes between all pairs
+/// of samples. It tolerates about a third of outliers, such as those caused by copying or pruning.
 ///
-/// The interval of the slope is Sen's, from the ranks of the pairs' slopes, at 95 %. It takes
-/// values as independent of each other; of growth that comes in waves longer than the history it
-/// knows nothing, so it is then too narrow.
+/// The 95 % confidence interval is Sen's, derived from the ranks of the pairwise slopes. It assumes
+/// independent samples, so it is too narrow if growth has cycles longer than the history.
 ///
-/// @param from the first value
-/// @param to the last value
-/// @param count how many
-/// @param slope bytes a second
-/// @param slopeLow the lower end of its interval
-/// @param slopeHigh the upper end
-/// @param level bytes at `to`, as the line says
-/// @param spread how far from the line values are: 95 % of them are nearer, if they are normal
+/// @param from the time of the first sample
+/// @param to the time of the last sample
+/// @param count the number of samples
+/// @param slope the growth in bytes per second
+/// @param slopeLow the lower end of the confidence interval
+/// @param slopeHigh the upper end of the confidence interval
+/// @param level the fitted usage in bytes at `to`
+/// @param spread the distance from the line that covers 95 % of normally distributed samples
 public record Trend(
     Instant from,
     Instant to,
@@ -39,7 +37,7 @@ public record Trend(
   /// From less nothing is known.
   public static final Duration SPAN_MIN = Duration.ofDays(1);
 
-  /// All pairs of so many values are looked at; of more, medians of neighbours.
+  /// Longer histories are reduced to this many points by taking medians of adjacent samples.
   private static final int POINTS_MAX = 400;
 
   private static final double NORMAL_95 = 1.96;

@@ -1,4 +1,4 @@
-/// How datasets grow, and when they are full, with the error of that.
+/// Disk usage history, and forecasts with confidence intervals of when a volume will be full.
 @NullMarked
 package dev.pinfold.volumes.watch.forecast;
 

@@ -3,10 +3,10 @@ package dev.pinfold.volumes.watch.heal;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// A line of the list of damaged files of `zpool status -v`.
+/// One entry in the list of damaged files printed by `zpool status -v`.
 ///
-/// @param text as it is there
-/// @param path of the file as it is mounted; null if it is in a snapshot, not mounted, or metadata
+/// @param text the entry as printed
+/// @param path the mounted file, or null if it is in a snapshot, unmounted, or metadata
 public record DamagedFile(String text, @Nullable Path path) {
 
   private static final String TABLE = ".sst";

@@ -15,7 +15,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// Whether the devices of a pool are there: the first bytes of each can be read.
+/// Checks that a pool's devices are present by reading the first bytes of each.
 final class Devices {
 
   private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -44,7 +44,7 @@ final class Devices {
     try {
       return answer.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException _) {
-      return "no answer within " + PATIENCE;
+      return "timed out after " + PATIENCE;
     } catch (ExecutionException e) {
       return String.valueOf(e.getCause());
     } catch (InterruptedException _) {
@@ -55,9 +55,9 @@ final class Devices {
 
   private static String read(Path device) {
     try (InputStream in = Files.newInputStream(device)) {
-      return in.readNBytes(BYTES).length == BYTES ? "" : "it is empty";
+      return in.readNBytes(BYTES).length == BYTES ? "" : "the device is empty";
     } catch (AccessDeniedException _) {
-      return "this user may not read it, so whether it is back is not known";
+      return "permission denied, so the device's availability is unknown";
     } catch (IOException e) {
       return e.getClass().getSimpleName() + " " + e.getMessage();
     }

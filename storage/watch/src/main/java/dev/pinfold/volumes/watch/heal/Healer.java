@@ -14,7 +14,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Does about failures what [Recovery] says: so often, so far apart, and notes it.
+/// Runs the repair that [Recovery] prescribes for a failure, with its attempt limit and backoff,
+/// and records the result.
 ///
 /// Used by one thread.
 public final class Healer {
@@ -56,7 +57,7 @@ public final class Healer {
     this.clock = clock;
   }
 
-  /// A failure is there: does what is done by itself, if it is time to.
+  /// Runs the automatic repair for a current failure, if an attempt is due.
   ///
   /// @param subject the pool or dataset
   public void automatic(FailureType type, String subject) {
@@ -76,7 +77,7 @@ public final class Healer {
     }
   }
 
-  /// A failure is over: the next one has all tries again.
+  /// Marks a failure as resolved, which resets its attempt count.
   public void over(FailureType type, String subject) {
     attempts.remove(new Case(type, subject));
   }
@@ -85,23 +86,25 @@ public final class Healer {
   ///
   /// @param dry whether to do nothing
   /// @return what was done
-  public List<Deed> byHand(FailureType type, String subject, boolean dry) {
-    List<Deed> deeds = heal(type, subject, dry);
+  public List<RepairRecord> byHand(FailureType type, String subject, boolean dry) {
+    List<RepairRecord> deeds = heal(type, subject, dry);
     if (!dry) {
       deeds.forEach(journal::add);
     }
     return deeds;
   }
 
-  private List<Deed> heal(FailureType type, String subject, boolean dry) {
+  private List<RepairRecord> heal(FailureType type, String subject, boolean dry) {
     return switch (Recovery.of(type).cure()) {
-      case Cure.ClearPool _ -> List.of(clear(subject, dry));
-      case Cure.ResumeSend _ -> List.of(done(subject, "send again", dry, this::resume));
-      case Cure.Prune _ ->
-          List.of(done(subject, "prune as the retention says", dry, others::prune));
-      case Cure.ReplaceFiles _ -> replace(subject, dry);
-      case Cure.Wait _ -> List.of();
-      case Cure.Advise(String text) -> List.of(deed(subject, "advice", Deed.Outcome.ADVISED, text));
+      case RepairAction.ClearPool _ -> List.of(clear(subject, dry));
+      case RepairAction.ResumeSend _ ->
+          List.of(done(subject, "resume replication", dry, this::resume));
+      case RepairAction.Prune _ ->
+          List.of(done(subject, "prune by the retention policy", dry, others::prune));
+      case RepairAction.ReplaceFiles _ -> replace(subject, dry);
+      case RepairAction.Wait _ -> List.of();
+      case RepairAction.Advise(String text) ->
+          List.of(deed(subject, "advice", RepairRecord.Outcome.ADVISED, text));
     };
   }
 
@@ -110,7 +113,7 @@ public final class Healer {
     return "";
   }
 
-  private Deed clear(String subject, boolean dry) {
+  private RepairRecord clear(String subject, boolean dry) {
     String pool = pool(subject);
     List<String> missing = Devices.missing(measuring.status(pool));
     ZfsCommand command = ZfsCommand.zpool(pool, "clear", pool);
@@ -118,8 +121,8 @@ public final class Healer {
       return deed(
           pool,
           command.toString(),
-          Deed.Outcome.REFUSED,
-          "devices are not there: " + String.join("; ", missing));
+          RepairRecord.Outcome.REFUSED,
+          "devices are missing: " + String.join("; ", missing));
     }
     return done(
         pool,
@@ -131,20 +134,20 @@ public final class Healer {
         });
   }
 
-  private List<Deed> replace(String subject, boolean dry) {
+  private List<RepairRecord> replace(String subject, boolean dry) {
     String pool = pool(subject);
     PoolStatus status = measuring.status(pool);
-    List<Deed> deeds = new java.util.ArrayList<>();
+    List<RepairRecord> deeds = new java.util.ArrayList<>();
     boolean replaced = false;
     for (String text : status.damaged()) {
       DamagedFile file = DamagedFile.parse(text);
       Path path = file.path();
       if (path == null || !file.isTable()) {
-        deeds.add(deed(pool, text, Deed.Outcome.ADVISED, advice(text)));
+        deeds.add(deed(pool, text, RepairRecord.Outcome.ADVISED, advice(text)));
         continue;
       }
       Path directory = path.toAbsolutePath().resolveSibling("");
-      Deed deed =
+      RepairRecord deed =
           done(
               pool,
               "replace " + path + " from a copy",
@@ -158,7 +161,7 @@ public final class Healer {
                     + from.damagedBytes()
                     + " bytes could not be read; the database's check is clean";
               });
-      replaced |= deed.outcome() == Deed.Outcome.DONE;
+      replaced |= deed.outcome() == RepairRecord.Outcome.DONE;
       deeds.add(deed);
     }
     if (replaced) {
@@ -170,7 +173,7 @@ public final class Healer {
               false,
               () -> {
                 tool.run(scrub);
-                return "it reads all blocks; the list of damaged files is empty after the next one";
+                return "the scrub reads all blocks; the list of damaged files is cleared after a second scrub";
               }));
     }
     return deeds;
@@ -178,11 +181,11 @@ public final class Healer {
 
   private static String advice(String text) {
     if (text.contains("@")) {
-      return "it is in a snapshot: destroy that, if a replica has it";
+      return "the file is in a snapshot: destroy the snapshot if a replica has it";
     }
     return text.startsWith("/")
-        ? "it is no table of a database: restore a checkpoint or a replica into a new dataset"
-        : "it has no name any more, or is metadata: scrub twice; if it stays, move the data to a"
+        ? "the file is not a database table: restore a checkpoint or a replica into a new dataset"
+        : "the object is a deleted file or metadata: scrub twice; if the error remains, move the data to a"
             + " new dataset";
   }
 
@@ -190,23 +193,24 @@ public final class Healer {
     String run();
   }
 
-  private Deed done(String subject, String what, boolean dry, Doing doing) {
+  private RepairRecord done(String subject, String what, boolean dry, Doing doing) {
     if (dry) {
-      return deed(subject, what, Deed.Outcome.PLANNED, "");
+      return deed(subject, what, RepairRecord.Outcome.PLANNED, "");
     }
     try {
-      return deed(subject, what, Deed.Outcome.DONE, doing.run());
+      return deed(subject, what, RepairRecord.Outcome.DONE, doing.run());
     } catch (ProblemException e) {
       return deed(
           subject,
           what,
-          Deed.Outcome.FAILED,
+          RepairRecord.Outcome.FAILED,
           e.problem().code() + ": " + e.problem().message() + " " + e.problem().details());
     }
   }
 
-  private Deed deed(String subject, String what, Deed.Outcome outcome, String detail) {
-    return new Deed(clock.instant(), subject, what, outcome, detail);
+  private RepairRecord deed(
+      String subject, String what, RepairRecord.Outcome outcome, String detail) {
+    return new RepairRecord(clock.instant(), subject, what, outcome, detail);
   }
 
   private static String pool(String subject) {

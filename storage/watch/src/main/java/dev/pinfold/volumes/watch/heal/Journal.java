@@ -15,8 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What was done to heal, in a file of JSON lines. When it has [#BYTES_MAX], it becomes the older
-/// of two files, and the one before is gone.
+/// The repair log, a file of JSON lines. It is rotated at [#BYTES_MAX], and one older file is kept.
 ///
 /// Safe for use by many threads.
 public final class Journal {
@@ -38,7 +37,7 @@ public final class Journal {
   }
 
   /// Notes a deed, synced.
-  public synchronized void add(Deed deed) {
+  public synchronized void add(RepairRecord deed) {
     ObjectNode line = JSON.createObjectNode();
     line.put("at", deed.at().toString());
     line.put("subject", deed.subject());
@@ -63,8 +62,8 @@ public final class Journal {
   }
 
   /// What was done, the oldest first. A line that a crash tore is left out.
-  public synchronized List<Deed> deeds() {
-    List<Deed> deeds = new ArrayList<>();
+  public synchronized List<RepairRecord> deeds() {
+    List<RepairRecord> deeds = new ArrayList<>();
     try {
       for (Path one : List.of(older(), file)) {
         if (Files.exists(one)) {
@@ -79,7 +78,7 @@ public final class Journal {
     return deeds;
   }
 
-  private static void read(String line, List<Deed> into) {
+  private static void read(String line, List<RepairRecord> into) {
     JsonNode json;
     try {
       json = JSON.readTree(line);
@@ -87,11 +86,11 @@ public final class Journal {
       return;
     }
     into.add(
-        new Deed(
+        new RepairRecord(
             Instant.parse(json.path("at").asText()),
             json.path("subject").asText(),
             json.path("what").asText(),
-            Deed.Outcome.valueOf(json.path("outcome").asText()),
+            RepairRecord.Outcome.valueOf(json.path("outcome").asText()),
             json.path("detail").asText()));
   }
 

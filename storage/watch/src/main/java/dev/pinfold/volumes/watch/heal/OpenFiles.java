@@ -8,10 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
-/// Whether a program has a database open, as the kernel's list of locks tells.
+/// Checks the kernel's lock table to see whether a process has a database open.
 ///
-/// RocksDB locks a file as long as it is open. Trying to lock it would take the lock away from a
-/// database of this same process, so it is only looked at.
+/// RocksDB locks a file while the database is open. Trying to acquire that lock would release it
+/// for a database open in this same process, so the lock is only inspected.
 final class OpenFiles {
 
   private static final Path LOCKS = Path.of("/proc/locks");
@@ -32,7 +32,7 @@ final class OpenFiles {
               Problem.of(
                       Problem.Kind.BUSY,
                       "database_open",
-                      "the database is open; stop what has it open first")
+                      "the database is open; stop the process that uses it first")
                   .with("directory", database.toString())
                   .with("process", fields[INODE_FIELD - 1]));
         }
@@ -42,7 +42,7 @@ final class OpenFiles {
           Problem.of(
                   Problem.Kind.INVALID,
                   "not_a_database",
-                  "there is no database: it has no file LOCK")
+                  "the directory is not a database: it has no LOCK file")
               .with("directory", database.toString()),
           e);
     } catch (IOException e) {

@@ -15,18 +15,18 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Replaces a table of a database that cannot be read by the same table of a copy.
+/// Replaces an unreadable table file of a database with the same file from a copy.
 ///
-/// Tables (`*.sst`) never change after they were written and their numbers are not used again, so
-/// the same number in a copy is the same table. That is not believed but looked at: the copy must
-/// be as long, must be readable as a whole (ZFS verifies the checksum of each block), and must be
-/// equal wherever the damaged one can be read. Afterwards the database is opened and checked with
-/// all its checksums; if that finds anything, the damaged table is put back.
+/// Table files (`*.sst`) are immutable and their numbers are never reused, so the same number in a
+/// copy should be the same table. This is verified: the copy must have the same length, be fully
+/// readable (ZFS verifies each block's checksum), and match every readable part of the damaged
+/// file. The database is then opened and checked, including all checksums. If the check finds a
+/// problem, the damaged file is put back.
 ///
-/// A checkpoint in the same pool shares its blocks with the database, so what is damaged here is
-/// damaged there. Copies that help lie in other pools: replicas, or checkpoints that were copied.
+/// A checkpoint in the same pool shares its blocks, and therefore the damage, with the database. A
+/// useful copy must be in another pool: a replica, or a copied checkpoint.
 ///
-/// Refused while the database is open. Nobody may open it meanwhile.
+/// The database must be closed, and must stay closed during the replacement.
 ///
 /// ```
 /// DB/000123.sst          -> DB/000123.sst.damaged     (a rename: it cannot be read, so not copied)
@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 /// check is clean         -> the damaged one is removed
 /// ```
 ///
-/// RocksDB leaves files alone whose names end in `.damaged` or `.new`, so a crash in between leaves
-/// a database that misses the table, and this can be run again.
+/// RocksDB ignores files ending in `.damaged` or `.new`. A crash between the steps leaves the table
+/// missing, and the replacement can be run again.
 public final class TableReplacement {
 
   private static final int CHUNK = 4_096;
@@ -64,7 +64,7 @@ public final class TableReplacement {
           Problem.of(
                   Problem.Kind.INVALID,
                   "not_a_table",
-                  "only tables of a database never change, and can be taken from a copy")
+                  "only immutable table files (*.sst) can be replaced from a copy")
               .with("file", table.toString()));
     }
     Path directory = table.toAbsolutePath().resolveSibling("");
@@ -88,7 +88,7 @@ public final class TableReplacement {
         Problem.of(
                 Problem.Kind.NOT_FOUND,
                 "no_good_copy",
-                "no copy has the same table, whole and readable; nothing was changed")
+                "no copy has a complete, readable version of this table; nothing was changed")
             .with("file", table.toString())
             .with("copies", copies.toString()));
   }
@@ -177,7 +177,7 @@ public final class TableReplacement {
           Problem.of(
                   Problem.Kind.CORRUPT,
                   "check_failed",
-                  "with the copy's table the database is not well; the old one was put back")
+                  "the database failed its check with the replacement table; the original was put back")
               .with("file", table.toString())
               .with("found", String.join("; ", problems.subList(0, Math.min(5, problems.size())))));
     }

@@ -1,4 +1,4 @@
-/// What is done about each type of failure, and what is only advised.
+/// Automatic repairs and recommended actions for each type of ZFS failure.
 @NullMarked
 package dev.pinfold.volumes.watch.heal;
 

@@ -3,12 +3,12 @@ package dev.pinfold.volumes.watch.measure;
 import java.util.Map;
 import java.util.OptionalDouble;
 
-/// The cache of ZFS, which all pools of a host share.
+/// Statistics of the ARC, the ZFS read cache that all pools on a host share.
 ///
-/// @param hits since the kernel started, those of reads under way included
-/// @param misses since then
-/// @param size bytes now
-/// @param sizeMax bytes at most
+/// @param hits the hits since boot, including hits on in-flight reads
+/// @param misses the misses since boot
+/// @param size the current size in bytes
+/// @param sizeMax the maximum size in bytes
 public record ArcStats(long hits, long misses, long size, long sizeMax) {
 
   static ArcStats of(String file, Map<String, String> values) {

@@ -2,13 +2,12 @@ package dev.pinfold.volumes.watch.measure;
 
 import java.util.Map;
 
-/// What programs read and wrote on a dataset since it was mounted: their calls, not those of
-/// devices.
+/// Application-level I/O on a dataset since it was mounted, as opposed to device I/O.
 ///
-/// @param reads calls
-/// @param bytesRead by them
-/// @param writes calls
-/// @param bytesWritten by them
+/// @param reads the number of read calls
+/// @param bytesRead the bytes read
+/// @param writes the number of write calls
+/// @param bytesWritten the bytes written
 public record DatasetIo(long reads, long bytesRead, long writes, long bytesWritten) {
 
   static DatasetIo of(String file, Map<String, String> values) {

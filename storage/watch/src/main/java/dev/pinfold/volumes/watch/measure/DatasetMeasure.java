@@ -9,16 +9,16 @@ import java.util.Map;
 import java.util.OptionalDouble;
 import org.jspecify.annotations.Nullable;
 
-/// A dataset as it was.
+/// The measured state of a dataset.
 ///
-/// @param used bytes that it, its snapshots and what is below it take
-/// @param available bytes that it can still take
-/// @param usedBySnapshots bytes that would be free without its snapshots
-/// @param referenced bytes of its files as they are now
-/// @param logicalReferenced the same, without compression
-/// @param compressRatio of all that it holds
-/// @param quota bytes; 0 for none
-/// @param settings properties that matter for its speed, by name, with where they are from
+/// @param used the bytes used by the dataset, its snapshots and its children
+/// @param available the bytes still available to it
+/// @param usedBySnapshots the bytes that destroying its snapshots would free
+/// @param referenced the size of its current files in bytes
+/// @param logicalReferenced the same size before compression
+/// @param compressRatio the overall compression ratio
+/// @param quota the quota in bytes, or 0
+/// @param settings the properties that affect performance, with their sources, by name
 public record DatasetMeasure(
     long used,
     long available,

@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What the kernel counts of ZFS, in files. Reading them never waits for a device, so they answer
-/// also while a pool is suspended.
+/// Reads the kernel's ZFS statistics files. Reading them never waits for a device, so it works
+/// while a pool is suspended.
 ///
 /// Safe for use by many threads.
 public final class Kstat {
@@ -49,7 +49,7 @@ public final class Kstat {
     Path file = directory.resolve("arcstats");
     String text = read(file);
     if (text == null) {
-      throw Output.unknown(file.toString(), "it is not there");
+      throw Output.unknown(file.toString(), "file not found");
     }
     return ArcStats.of(file.toString(), parse(file.toString(), text.lines().toList()));
   }
@@ -107,7 +107,7 @@ public final class Kstat {
   static long count(String file, Map<String, String> values, String name) {
     String value = values.get(name);
     if (value == null) {
-      throw Output.unknown(file, "there is no " + name);
+      throw Output.unknown(file, "missing field " + name);
     }
     return Output.number(file, value);
   }

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.ToLongFunction;
 
-/// How long requests to a pool's devices took, queues included, as `zpool iostat -Hpw` counts them
-/// since the pool was imported.
+/// A histogram of a pool's device latencies since import, including queue time, as reported by
+/// `zpool iostat -Hpw`.
 ///
-/// @param buckets by the longest time, each twice as long as the one before
+/// @param buckets the buckets by upper bound; each bound is twice the previous one
 public record Latencies(List<Bucket> buckets) {
 
   /// Of which nothing is known.

@@ -10,15 +10,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// All that was measured in one round. What could not be is missing, and in `failures`.
+/// Everything measured in one round. Failed measurements are omitted and listed in `failures`.
 ///
-/// @param at when it ended
-/// @param took how long
-/// @param pools by name
-/// @param datasets by name
-/// @param arc the cache; null if the kernel did not tell
-/// @param io what programs did since each dataset was mounted
-/// @param failures what could not be measured, by the pool or dataset
+/// @param at when the round ended
+/// @param took its duration
+/// @param pools the pools by name
+/// @param datasets the datasets by name
+/// @param arc the ARC statistics, or null if unavailable
+/// @param io the application I/O of each dataset since it was mounted
+/// @param failures the failed measurements, by pool or dataset
 public record Measurement(
     Instant at,
     Duration took,
@@ -28,7 +28,7 @@ public record Measurement(
     Map<DatasetName, DatasetIo> io,
     Map<String, List<Problem>> failures) {
 
-  /// Under which failures of the cache's figures are.
+  /// The key in `failures` for the ARC statistics.
   public static final String ARC = "arc";
 
   public Measurement {

@@ -28,11 +28,11 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A round runs four processes for each pool (`zpool status`, `list`, `iostat` over one second, and
 /// its histogram) and one for each tree of datasets, and reads a small file for each dataset that
-/// is mounted. It changes nothing and needs no rights.
+/// is mounted. It changes nothing and needs no privileges.
 ///
-/// A suspended pool is found out from the kernel, without a process; then only `zpool status` is
-/// asked, as the other commands may wait until its devices come back. Each command has a short
-/// time-out all the same: a pool may be suspended at any moment.
+/// A suspended pool is detected from kernel statistics, without running a process. Only `zpool
+/// status` is then run, because the other commands may block until the devices return. Every
+/// command still has a short timeout, since a pool can be suspended at any time.
 ///
 /// Safe for use by many threads; each round is independent of others.
 public final class Measuring {
@@ -122,7 +122,7 @@ public final class Measuring {
   private PoolMeasure pool(String pool, int seconds) {
     String state = kstat.state(pool);
     if (state == null) {
-      throw FailureType.NOT_FOUND.failure("measure", pool, "the kernel has no pool of that name");
+      throw FailureType.NOT_FOUND.failure("measure", pool, "the kernel has no pool with this name");
     }
     PoolStatus status = status(pool, state.equals(PoolStatus.SUSPENDED));
     if (status.isSuspended()) {

@@ -3,7 +3,7 @@ package dev.pinfold.volumes.watch.measure;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 
-/// What a tool or the kernel printed, and how to say that it is not understood.
+/// Helpers to parse the output of a tool or the kernel, and to report unrecognized output.
 final class Output {
 
   private static final int SHOWN_MAX = 200;
@@ -18,7 +18,7 @@ final class Output {
         Problem.of(
                 Problem.Kind.UNAVAILABLE,
                 "zfs_output_unknown",
-                "what the command printed is not understood: is this another version of ZFS?")
+                "cannot parse the command's output; this ZFS version may be unsupported")
             .with("command", command)
             .with("said", said.length() > SHOWN_MAX ? said.substring(0, SHOWN_MAX) : said));
   }

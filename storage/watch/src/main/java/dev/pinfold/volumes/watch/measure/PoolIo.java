@@ -3,16 +3,14 @@ package dev.pinfold.volumes.watch.measure;
 import java.util.List;
 import java.util.OptionalLong;
 
-/// What a pool's devices did in a second, or in the mean of some, as `zpool iostat -Hpy -l POOL 1
-/// 1` says.
+/// A pool's device I/O, averaged over one or more seconds, as reported by `zpool iostat -Hpy -l`.
 ///
-/// @param reads operations a second
-/// @param writes operations a second
-/// @param bytesRead a second
-/// @param bytesWritten a second
-/// @param readNanos how long a read took in the mean, with its time in queues; empty if there was
-///     none
-/// @param writeNanos how long a write took
+/// @param reads read operations per second
+/// @param writes write operations per second
+/// @param bytesRead bytes read per second
+/// @param bytesWritten bytes written per second
+/// @param readNanos the mean read latency including queue time; empty without reads
+/// @param writeNanos the mean write latency
 public record PoolIo(
     long reads,
     long writes,

@@ -3,15 +3,15 @@ package dev.pinfold.volumes.watch.measure;
 import java.util.List;
 import java.util.OptionalDouble;
 
-/// The space of a pool.
+/// The space usage of a pool.
 ///
-/// @param size bytes of all devices
-/// @param allocated bytes of them
-/// @param used bytes, as its root dataset counts them: parity and the like are no part
-/// @param available bytes that datasets can still take. A pool may be full long before all its
-///     devices are allocated: it keeps some for itself, and a small pool keeps half
-/// @param fragmentation of the free space, 0 to 1; empty if the pool does not tell
-/// @param dedupRatio 1 if no block is shared
+/// @param size the total size of its devices in bytes
+/// @param allocated the allocated bytes on those devices
+/// @param used the bytes used according to the root dataset, excluding parity and similar overhead
+/// @param available the bytes still available to datasets. A pool can be full long before its
+///     devices are, because ZFS reserves some space: half, in a small pool.
+/// @param fragmentation the free-space fragmentation from 0 to 1; empty if not reported
+/// @param dedupRatio the deduplication ratio; 1 if no block is shared
 public record PoolSpace(
     long size,
     long allocated,

@@ -2,17 +2,17 @@ package dev.pinfold.volumes.watch.measure;
 
 import java.util.List;
 
-/// What `zpool status` says.
+/// The parsed output of `zpool status`.
 ///
-/// @param pool its name
-/// @param health such as `ONLINE`, `DEGRADED`, `SUSPENDED`
-/// @param messageId such as `ZFS-8000-8A`; empty if there is none
-/// @param scan the last scrub or resilvering
-/// @param vdevs the pool first, then its parts, each behind the one it is in
-/// @param dataErrors how many files and the like hold data that cannot be read
-/// @param damaged the files, as far as they are told: a path, `DATASET@SNAPSHOT:/PATH`, or
-///     `<OBJSET>:<OBJECT>` for what has no name any more
-/// @param unread what the tool printed and is not understood, so that it is in none of the others
+/// @param pool the pool name
+/// @param health the state, such as `ONLINE`, `DEGRADED` or `SUSPENDED`
+/// @param messageId the message id, such as `ZFS-8000-8A`, or empty
+/// @param scan the last scrub or resilver
+/// @param vdevs the vdev tree in preorder, starting with the pool
+/// @param dataErrors the number of files and other objects with unreadable data
+/// @param damaged the reported objects: a path, `DATASET@SNAPSHOT:/PATH`, or `<OBJSET>:<OBJECT>`
+///     for an object without a name
+/// @param unread the output that could not be parsed, and is missing from the other fields
 public record PoolStatus(
     String pool,
     String health,

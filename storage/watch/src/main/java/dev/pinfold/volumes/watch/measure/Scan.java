@@ -3,12 +3,12 @@ package dev.pinfold.volumes.watch.measure;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// The last scrub or resilvering of a pool.
+/// The last scrub or resilver of a pool.
 ///
-/// @param kind what was done
-/// @param state how far it is
-/// @param at when it ended, or when it began if it has not ended; null if there was none
-/// @param errors that it could not repair
+/// @param kind the kind of scan
+/// @param state its state
+/// @param at its end time, or its start time if it is unfinished; null if no scan has run
+/// @param errors the number of errors that it could not repair
 public record Scan(Kind kind, State state, @Nullable Instant at, long errors) {
 
   /// There was none.

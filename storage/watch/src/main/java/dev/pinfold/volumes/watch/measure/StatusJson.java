@@ -8,8 +8,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Reads what `zpool status -j --json-int -vP POOL` prints, from OpenZFS 2.3 on. A scan that is not
-/// understood costs nothing but its figures.
+/// Parses the output of `zpool status -j --json-int -vP POOL`, available from OpenZFS 2.3. If the
+/// scan section is unrecognized, only that section is omitted.
 final class StatusJson {
 
   private static final ObjectMapper JSON = new ObjectMapper();
@@ -67,7 +67,7 @@ final class StatusJson {
 
   private void vdevs(JsonNode members, List<Vdev> into, int depth) {
     if (depth > DEPTH_MAX) {
-      throw Output.unknown(command, "vdevs in more than " + DEPTH_MAX + " others");
+      throw Output.unknown(command, "vdevs are nested more than " + DEPTH_MAX + " levels deep");
     }
     for (JsonNode vdev : members) {
       JsonNode below = vdev.path("vdevs");

@@ -13,8 +13,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reads what `zpool status -vpP` prints: the only form of OpenZFS 2.0 to 2.2. A line that is not
-/// understood costs what it says, and nothing else.
+/// Parses the output of `zpool status -vpP`, the only format in OpenZFS 2.0 to 2.2. An unrecognized
+/// line is skipped without affecting the rest.
 ///
 /// ```
 ///   pool: t

@@ -1,15 +1,15 @@
 package dev.pinfold.volumes.watch.measure;
 
-/// A part of a pool: the pool itself, a mirror, a disk.
+/// A node in a pool's vdev tree: the pool itself, a mirror or a disk.
 ///
-/// @param name such as `mirror-0`, or the path of a device
-/// @param state such as `ONLINE`
-/// @param readErrors since the pool was imported or cleared
-/// @param writeErrors since then
-/// @param checksumErrors since then
+/// @param name a name such as `mirror-0`, or a device path
+/// @param state the state, such as `ONLINE`
+/// @param readErrors the read errors since the pool was imported or cleared
+/// @param writeErrors the write errors in the same period
+/// @param checksumErrors the checksum errors in the same period
 /// @param isLeaf whether it is a device
-/// @param blockBytes of which its sectors are taken to be; 0 if they are what the device says
-/// @param nativeBytes of which the device says that they are; 0 if they are
+/// @param blockBytes the configured sector size, or 0 if it matches the device's
+/// @param nativeBytes the device's native sector size, or 0 if it matches the configured one
 public record Vdev(
     String name,
     String state,

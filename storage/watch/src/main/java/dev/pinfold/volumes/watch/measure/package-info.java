@@ -1,5 +1,6 @@
-/// What pools and datasets are, as zfs, zpool and the kernel tell it. Parsers are pure; output that
-/// is not understood is a problem that names the command, never a zero.
+/// Measures pools and datasets through `zfs`, `zpool` and kernel statistics. The parsers have no
+/// side effects. Unrecognized output is reported as a problem that names the command, never as
+/// zero.
 @NullMarked
 package dev.pinfold.volumes.watch.measure;
 

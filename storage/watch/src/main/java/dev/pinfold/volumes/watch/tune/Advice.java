@@ -1,7 +1,7 @@
 package dev.pinfold.volumes.watch.tune;
 
-/// What only a person can decide or do.
+/// A recommendation that only an operator can act on.
 ///
 /// @param subject the pool
-/// @param text what was found, and what would help
+/// @param text the finding and the recommended action
 public record Advice(String subject, String text) {}

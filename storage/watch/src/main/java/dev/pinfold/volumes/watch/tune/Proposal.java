@@ -7,12 +7,12 @@ import dev.pinfold.volumes.watch.rules.TuningRule;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// A change of one property that would fit better.
+/// A proposed change to one property.
 ///
-/// @param rule that says so
-/// @param from what it is, and where that is from
-/// @param to what it would be
-/// @param evidence the figures that the rule looked at
+/// @param rule the rule that proposes it
+/// @param from the current value and its source
+/// @param to the proposed value
+/// @param evidence the metrics that the rule evaluated
 public record Proposal(
     TuningRule rule, DatasetName dataset, Property from, String to, Map<Metric, Double> evidence) {
 

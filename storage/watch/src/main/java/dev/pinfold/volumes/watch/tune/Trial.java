@@ -7,14 +7,14 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// A change that was made, to be judged.
+/// An applied change whose effect has yet to be evaluated.
 ///
-/// @param rule its name
-/// @param property what changed
-/// @param from what it was, and where that was from
-/// @param to what it is
-/// @param before the figures before it
-/// @param at when it was made
+/// @param rule the rule name
+/// @param property the changed property
+/// @param from the previous value and its source
+/// @param to the new value
+/// @param before the metrics before the change
+/// @param at the time of the change
 public record Trial(
     String rule,
     DatasetName dataset,

@@ -25,8 +25,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalDouble;
 
-/// Finds what would fit better, makes plans of it, and judges what was done. It changes nothing: an
-/// [dev.pinfold.volumes.plan.Execution] does, when told.
+/// Proposes property changes, turns them into plans, and evaluates their effect. It changes nothing
+/// itself: an [dev.pinfold.volumes.plan.Execution] applies the plans.
 ///
 /// Safe for use by many threads.
 public final class Tuning {
@@ -132,8 +132,8 @@ public final class Tuning {
         proposal.rule().effect() == TuningRule.Effect.NEW_WRITES
             ? List.of(
                 proposal.rule().property()
-                    + " acts on what is written from then on; what is there stays as it is until"
-                    + " it is written again")
+                    + " applies to new writes only; existing data is unchanged until"
+                    + " it is rewritten")
             : List.of();
     return new Plan(root, zfs.poolGuid(root.pool()), steps, notes);
   }
@@ -205,12 +205,12 @@ public final class Tuning {
                       new Advice(
                           name,
                           vdev.name()
-                              + " is used in blocks of "
+                              + " uses blocks of "
                               + vdev.blockBytes()
-                              + " bytes and has sectors of "
+                              + " bytes but has sectors of "
                               + vdev.nativeBytes()
-                              + ": each small write reads first. ashift cannot be changed; replace"
-                              + " the vdev when the pool is made anew"));
+                              + ", so each small write requires a read. ashift cannot be changed; replace"
+                              + " the vdev when you recreate the pool"));
                 }
               }
             });
@@ -224,9 +224,9 @@ public final class Tuning {
               root.pool(),
               String.format(
                   Locale.ROOT,
-                  "the cache answers %.0f %% of reads. More memory helps most; then a special vdev"
-                      + " for metadata, which must be as redundant as the pool; then a cache"
-                      + " device, which takes memory for its index. None is added by itself",
+                  "the cache hit rate is %.0f %%. More memory helps most, followed by a special vdev"
+                      + " for metadata, which must be as redundant as the pool, and then a cache"
+                      + " device, whose index uses memory. Pinfold never adds these automatically",
                   100 * hits.getAsDouble())));
     }
     return advice;
@@ -250,8 +250,8 @@ public final class Tuning {
                 shard.name(),
                 String.format(
                     Locale.ROOT,
-                    "it had %.1f reads and %.1f writes a second, which fits the tier %s, not %s: set"
-                        + " it in the file of volumes, stop the server, and run pinfold zfs move %s",
+                    "%.1f reads and %.1f writes per second fit the tier %s, not %s: set"
+                        + " the tier in the volumes file, stop the server, and run pinfold zfs move %s",
                     reads,
                     writes,
                     fits.name().toLowerCase(Locale.ROOT),

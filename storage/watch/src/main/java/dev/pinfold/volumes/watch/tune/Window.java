@@ -13,10 +13,10 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 
-/// What happened between two measurements. The later one looked at the devices all the while.
+/// The activity between two measurements. The later one sampled device I/O for the whole interval.
 ///
-/// @param before at its beginning
-/// @param after at its end
+/// @param before the measurement at the start
+/// @param after the measurement at the end
 public record Window(Measurement before, Measurement after) {
 
   private static final long NEW_BYTES_MIN = 16 << 20;
@@ -25,7 +25,7 @@ public record Window(Measurement before, Measurement after) {
   /// @throws IllegalArgumentException if no time is between them
   public Window {
     if (!before.at().isBefore(after.at())) {
-      throw new IllegalArgumentException("a window has a beginning and an end");
+      throw new IllegalArgumentException("a window must end after it begins");
     }
   }
 

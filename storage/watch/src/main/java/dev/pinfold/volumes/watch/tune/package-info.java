@@ -1,5 +1,5 @@
-/// Properties that would fit better to what was measured: proposed, tried when told so, undone when
-/// they did not help.
+/// Proposes property changes from measurements, applies them on request, and reverts those that do
+/// not help.
 @NullMarked
 package dev.pinfold.volumes.watch.tune;
 

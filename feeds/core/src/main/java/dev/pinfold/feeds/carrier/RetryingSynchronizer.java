@@ -6,12 +6,12 @@ import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A carrier with its copy, which is opened again after each failure: for ever, with pauses that
-/// grow up to a heartbeat.
+/// Runs a synchronizer and reopens its copy after each failure. It retries indefinitely, with an
+/// exponential backoff capped at the heartbeat interval.
 ///
 /// Used by one thread.
-final class Retrying {
-  private static final System.Logger LOG = System.getLogger(Retrying.class.getName());
+final class RetryingSynchronizer {
+  private static final System.Logger LOG = System.getLogger(RetryingSynchronizer.class.getName());
   private static final Duration PAUSE_FIRST = Duration.ofMillis(100);
   private static final Duration PAUSE_MAX = Duration.ofSeconds(30);
 
@@ -22,23 +22,24 @@ final class Retrying {
   }
 
   private final FeedPlan plan;
-  private final Carrier carrier;
+  private final SinkSynchronizer carrier;
   private final Opener opener;
   private final Consumer<Exception> failures;
   private @Nullable Copy copy;
   private @Nullable Exception failure;
-  private Orders obeyed = Orders.NONE;
+  private FeedCommands obeyed = FeedCommands.NONE;
   private long pause;
   private long dueNanos = System.nanoTime();
 
-  Retrying(FeedPlan plan, Carrier carrier, Opener opener, Consumer<Exception> failures) {
+  RetryingSynchronizer(
+      FeedPlan plan, SinkSynchronizer carrier, Opener opener, Consumer<Exception> failures) {
     this.plan = plan;
     this.carrier = carrier;
     this.opener = opener;
     this.failures = failures;
   }
 
-  Carrier carrier() {
+  SinkSynchronizer carrier() {
     return carrier;
   }
 
@@ -55,7 +56,7 @@ final class Retrying {
   /// Does a step, if one is due or the orders are new.
   ///
   /// @return nanoseconds until the next
-  long step(Orders orders) {
+  long step(FeedCommands orders) {
     long wait = dueNanos - System.nanoTime();
     if (wait > 0 && orders.equals(obeyed)) {
       return wait;
@@ -101,8 +102,7 @@ final class Retrying {
       copy = null;
     } catch (IOException | RuntimeException e) {
       LOG.log(
-          System.Logger.Level.WARNING,
-          "the feed " + plan.name() + " could not close its sink: " + e);
+          System.Logger.Level.WARNING, "feed " + plan.name() + " could not close its sink: " + e);
     }
   }
 }

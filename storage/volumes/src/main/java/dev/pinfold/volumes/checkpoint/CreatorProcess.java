@@ -8,18 +8,18 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// A process that makes checkpoints or clones of them, so that it is known later whether what it
-/// left behind is still used. Its start is part of it, as process numbers are used again.
+/// Identifies the process that created a checkpoint or clone, so that abandoned ones can be
+/// detected. It includes the start time because process ids are reused.
 ///
-/// @param started in milliseconds
-record Maker(String host, long process, long started) {
+/// @param started the process start time, in milliseconds
+record CreatorProcess(String host, long process, long started) {
 
   private static final Pattern FORM = Pattern.compile("([^/]*)/(\\d{1,18})/(\\d{1,18})");
 
   /// This process.
-  static Maker here() {
+  static CreatorProcess here() {
     ProcessHandle self = ProcessHandle.current();
-    return new Maker(hostName(), self.pid(), started(self));
+    return new CreatorProcess(hostName(), self.pid(), started(self));
   }
 
   private static String hostName() {
@@ -35,10 +35,10 @@ record Maker(String host, long process, long started) {
   }
 
   /// Reads what [#toString] wrote; null if it is something else.
-  static @Nullable Maker parse(String text) {
+  static @Nullable CreatorProcess parse(String text) {
     Matcher matcher = FORM.matcher(text);
     return matcher.matches()
-        ? new Maker(
+        ? new CreatorProcess(
             matcher.group(1), Long.parseLong(matcher.group(2)), Long.parseLong(matcher.group(3)))
         : null;
   }

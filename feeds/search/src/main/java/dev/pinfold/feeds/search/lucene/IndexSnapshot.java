@@ -11,11 +11,11 @@ import java.util.Map;
 import org.apache.lucene.index.DirectoryReader;
 import org.jspecify.annotations.Nullable;
 
-/// The index as of a position of the feed, and the pins that have changed since. Together they are
-/// the present, so a list has what was acknowledged before it was asked for.
+/// The index at one feed position, plus the pins that have changed since. Together they give the
+/// current state, so a list includes every write acknowledged before the query.
 ///
 /// Safe for use by many threads.
-final class Moment {
+final class IndexSnapshot {
   /// Beyond this the index is too far behind to be of use.
   private static final long RECENT_BYTES_MAX = 16 << 20;
 
@@ -28,13 +28,13 @@ final class Moment {
   private long bytes;
   private @Nullable Map<Long, List<PinRequest>> recent = Map.of();
 
-  Moment(DirectoryReader reader, String history, long position) {
+  IndexSnapshot(DirectoryReader reader, String history, long position) {
     this.reader = reader;
     this.history = history;
     this.position = position;
   }
 
-  /// Closed when a later moment has come, and nobody holds a reference.
+  /// Returns the reader, which closes once a newer snapshot exists and all references are released.
   DirectoryReader reader() {
     return reader;
   }

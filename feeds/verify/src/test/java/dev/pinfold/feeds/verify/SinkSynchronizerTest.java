@@ -23,7 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /// The mechanism, with the embedded index as its sink.
-final class CarrierTest extends WithPins {
+final class SinkSynchronizerTest extends WithPins {
   private Flaky flaky() {
     return new Flaky(new LuceneSink(directory.resolve("index")));
   }

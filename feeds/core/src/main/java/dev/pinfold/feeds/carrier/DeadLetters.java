@@ -5,11 +5,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The rows that a sink has refused for good. Each is tried again when it changes, and by each
-/// check. Beyond a bound they are only counted, so that nobody can stop a feed with bad rows.
+/// The rows that a sink has permanently rejected. Each is retried when it changes and on every
+/// check. Beyond a limit they are only counted, so invalid rows cannot stop a feed.
 ///
 /// Used by one thread.
-final class SetAside {
+final class DeadLetters {
   private static final String KIND = "refusals";
   private static final int LISTED_MAX = 1_000;
   private static final int REASON_MAX = 300;
@@ -17,7 +17,7 @@ final class SetAside {
   /// @param reason the sink's
   record Entry(String key, String reason) {}
 
-  /// @param unlisted refusals without room, since the last walk began
+  /// @param unlisted the rejections beyond the limit since the last full scan began
   record Stored(List<Entry> entries, long unlisted) {}
 
   private final Notes notes;
@@ -26,13 +26,13 @@ final class SetAside {
   private boolean changed;
 
   /// One without rows, which replaces what is stored when it is saved.
-  SetAside(Notes notes) {
+  DeadLetters(Notes notes) {
     this.notes = notes;
     this.changed = notes.get(KIND) != null;
   }
 
-  static SetAside load(Notes notes) {
-    SetAside aside = new SetAside(notes);
+  static DeadLetters load(Notes notes) {
+    DeadLetters aside = new DeadLetters(notes);
     Stored stored = stored(notes);
     stored.entries().forEach(entry -> aside.listed.put(entry.key(), entry));
     aside.unlisted = stored.unlisted();

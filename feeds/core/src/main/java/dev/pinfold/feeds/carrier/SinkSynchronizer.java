@@ -17,15 +17,15 @@ import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps one open copy right, a step at a time. Changes come first; between them it walks all rows
-/// if the copy is new, of another time, or due for a check. So a long walk never falls out of the
-/// feed.
+/// Keeps one open copy in sync with the source, one step at a time. Changes have priority. Between
+/// them it runs a full scan if the copy is new, belongs to another history, or is due for a check.
+/// A long scan therefore never outlasts the store's change retention.
 ///
 /// Used by one thread.
-final class Carrier {
-  private static final System.Logger LOG = System.getLogger(Carrier.class.getName());
+final class SinkSynchronizer {
+  private static final System.Logger LOG = System.getLogger(SinkSynchronizer.class.getName());
 
-  /// Keys by which it is judged whether a copy would lose all that it has.
+  /// The number of keys sampled to detect that a resync would empty the sink.
   private static final int SAMPLE = 1_000;
 
   /// Rows that a heartbeat compares.
@@ -38,11 +38,11 @@ final class Carrier {
   private final Source source;
   private final Differences differences;
   private final Delivery delivery;
-  private final SetAside aside;
+  private final DeadLetters aside;
   private final Clock clock;
   private final long build;
 
-  /// Null while the copy has none that holds.
+  /// Null while the copy has no valid progress.
   private @Nullable Progress progress;
 
   private @Nullable Progress saved;
@@ -53,9 +53,9 @@ final class Carrier {
   private long walkNanos = followNanos;
   private long beatNanos = followNanos;
 
-  /// @param build the order to rebuild that the copy is for; 0 for the copy that people use
-  Carrier(
-      FeedPlan plan, Source source, SetAside aside, LongAdder carried, Clock clock, long build) {
+  /// @param build the id of the rebuild that the copy belongs to, or 0 for the live copy
+  SinkSynchronizer(
+      FeedPlan plan, Source source, DeadLetters aside, LongAdder carried, Clock clock, long build) {
     this.plan = plan;
     this.source = source;
     this.differences = new Differences(source);
@@ -69,7 +69,7 @@ final class Carrier {
     return progress;
   }
 
-  /// Whether it waits for a yes.
+  /// Returns whether the feed is waiting for the operator's confirmation.
   boolean isHeld() {
     return held;
   }
@@ -79,7 +79,7 @@ final class Carrier {
     return progress != null && progress.whole() && !behind;
   }
 
-  SetAside aside() {
+  DeadLetters aside() {
     return aside;
   }
 
@@ -108,7 +108,7 @@ final class Carrier {
   /// Does what is due.
   ///
   /// @return nanoseconds until more is
-  long step(Copy copy, Orders orders) throws IOException {
+  long step(Copy copy, FeedCommands orders) throws IOException {
     if (progress == null || !progress.history().equals(source.history())) {
       begin(copy, orders);
       return held ? plan.pace().heartbeat().toNanos() : 0;
@@ -135,7 +135,7 @@ final class Carrier {
     return Objects.requireNonNull(progress);
   }
 
-  private void advance(Copy copy, Orders orders) throws IOException {
+  private void advance(Copy copy, FeedCommands orders) throws IOException {
     if (behind || System.nanoTime() - followNanos >= 0) {
       follow(copy);
     }
@@ -160,7 +160,7 @@ final class Carrier {
         && Math.abs(clock.millis() - known().checked()) >= plan.checkEvery().toMillis();
   }
 
-  private void begin(Copy copy, Orders orders) throws IOException {
+  private void begin(Copy copy, FeedCommands orders) throws IOException {
     progress = null;
     String history = source.history();
     long position = source.last();
@@ -170,7 +170,7 @@ final class Carrier {
     if (held) {
       return;
     }
-    LOG.log(System.Logger.Level.INFO, "the feed " + plan.name() + " copies all rows");
+    LOG.log(System.Logger.Level.INFO, "feed " + plan.name() + " is starting a full copy");
     Progress.Purpose purpose =
         sample.isEmpty() && saved == null ? Progress.Purpose.FILL : Progress.Purpose.COPY;
     save(
@@ -180,7 +180,7 @@ final class Carrier {
     delivery.carry(copy, asOfNow(aside.recount()));
   }
 
-  private void beginCheck(Copy copy, Orders orders) throws IOException {
+  private void beginCheck(Copy copy, FeedCommands orders) throws IOException {
     copy.distrust();
     delivery.carry(copy, asOfNow(aside.recount()));
     progress = known().with(Progress.Walk.of(Progress.Purpose.CHECK, orders.check()));
@@ -249,14 +249,15 @@ final class Carrier {
     if (next.differences() > 0) {
       LOG.log(
           System.Logger.Level.WARNING,
-          "the feed " + plan.name() + " has mended " + next.differences() + " rows that differed");
+          "feed " + plan.name() + " repaired " + next.differences() + " rows that differed");
     }
   }
 
   /// Notices a sink that was emptied, restored or written by another, and saves the progress.
-  private void beat(Copy copy, Orders orders) throws IOException {
+  private void beat(Copy copy, FeedCommands orders) throws IOException {
     if (!Objects.equals(stored(copy), saved)) {
-      throw new IOException("the sink has lost its place, or another server writes to it");
+      throw new IOException(
+          "the progress in the sink changed unexpectedly: the sink lost data, or another server writes to it");
     }
     if (!copy.buffers() && !behind && known().walk() == null) {
       Page<Row> some = source.page(spot, SPOT);

@@ -17,12 +17,12 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// The copy that people use, and during a rebuild the one that replaces it. Each has a carrier and
-/// a position of its own, so a rebuild also replaces a copy that takes nothing any more.
+/// Manages the live copy and, during a rebuild, its replacement. Each has its own synchronizer and
+/// position, so a rebuild can replace a copy that no longer accepts writes.
 ///
 /// Used by one thread.
-final class Copies {
-  private static final System.Logger LOG = System.getLogger(Copies.class.getName());
+final class FeedCopies {
+  private static final System.Logger LOG = System.getLogger(FeedCopies.class.getName());
 
   private final FeedPlan plan;
   private final Source source;
@@ -31,11 +31,11 @@ final class Copies {
   private final Clock clock;
   private final LongAdder carried = new LongAdder();
   private final Seldom seldom = new Seldom();
-  private @Nullable Retrying live;
-  private @Nullable Retrying next;
+  private @Nullable RetryingSynchronizer live;
+  private @Nullable RetryingSynchronizer next;
   private long failures;
 
-  Copies(FeedPlan plan, Source source, Sink sink, Notes notes, Clock clock) {
+  FeedCopies(FeedPlan plan, Source source, Sink sink, Notes notes, Clock clock) {
     this.plan = plan;
     this.source = source;
     this.sink = sink;
@@ -47,11 +47,11 @@ final class Copies {
   ///
   /// @param fulfil strikes out an order
   /// @return nanoseconds until more is
-  long step(Orders orders, Consumer<UnaryOperator<Orders>> fulfil) throws IOException {
+  long step(FeedCommands orders, Consumer<UnaryOperator<FeedCommands>> fulfil) throws IOException {
     if (live == null) {
-      live = connect(SetAside.load(notes), 0, sink::open);
+      live = connect(DeadLetters.load(notes), 0, sink::open);
     }
-    Carrier carrier = live.carrier();
+    SinkSynchronizer carrier = live.carrier();
     long wait = live.step(orders);
     Progress progress = carrier.progress();
     if (orders.mayEmpty() && progress != null && live.failure() == null) {
@@ -73,12 +73,14 @@ final class Copies {
     return Math.min(wait, rebuild(live, twice, orders));
   }
 
-  private long rebuild(Retrying first, Sink.Rebuildable twice, Orders orders) throws IOException {
+  private long rebuild(RetryingSynchronizer first, Sink.Rebuildable twice, FeedCommands orders)
+      throws IOException {
     if (next == null) {
       next =
-          connect(new SetAside(notes), orders.rebuild(), () -> openNext(twice, orders.rebuild()));
+          connect(
+              new DeadLetters(notes), orders.rebuild(), () -> openNext(twice, orders.rebuild()));
     }
-    Retrying second = next;
+    RetryingSynchronizer second = next;
     long wait = second.step(orders);
     if (second.failure() != null || !second.carrier().isCurrent()) {
       return wait;
@@ -93,15 +95,15 @@ final class Copies {
     second.carrier().aside().save();
     abandon();
     twice.promote();
-    LOG.log(System.Logger.Level.INFO, "the feed " + plan.name() + " has switched to its new copy");
+    LOG.log(System.Logger.Level.INFO, "feed " + plan.name() + " switched to its rebuilt copy");
     return 0;
   }
 
-  /// Opens the second copy; anew if it is left of another rebuild.
+  /// Opens the second copy, first deleting one left over from another rebuild.
   private static Copy openNext(Sink.Rebuildable twice, long order) throws IOException {
     Progress found;
     try (Copy left = twice.openNext()) {
-      found = Carrier.stored(left);
+      found = SinkSynchronizer.stored(left);
     }
     if (found != null && found.build() != order) {
       twice.dropNext();
@@ -109,9 +111,13 @@ final class Copies {
     return twice.openNext();
   }
 
-  private Retrying connect(SetAside aside, long build, Retrying.Opener opener) {
-    return new Retrying(
-        plan, new Carrier(plan, source, aside, carried, clock, build), opener, this::failed);
+  private RetryingSynchronizer connect(
+      DeadLetters aside, long build, RetryingSynchronizer.Opener opener) {
+    return new RetryingSynchronizer(
+        plan,
+        new SinkSynchronizer(plan, source, aside, carried, clock, build),
+        opener,
+        this::failed);
   }
 
   /// Counts a failure, and logs one a minute.
@@ -126,7 +132,7 @@ final class Copies {
         more ->
             LOG.log(
                 System.Logger.Level.WARNING,
-                "the feed " + plan.name() + " fails, and tries again: " + reason(failure) + more,
+                "feed " + plan.name() + " failed and will retry: " + reason(failure) + more,
                 isDefect ? failure : null));
   }
 
@@ -137,12 +143,12 @@ final class Copies {
     return Objects.requireNonNullElse(failure.getMessage(), failure.toString());
   }
 
-  /// The status behind a step.
-  FeedStatus status(FeedStatus before, Orders orders) {
+  /// Returns the status after a step.
+  FeedStatus status(FeedStatus before, FeedCommands orders) {
     if (live == null) {
       return before;
     }
-    Carrier carrier = live.carrier();
+    SinkSynchronizer carrier = live.carrier();
     Exception failure = live.failure() != null || next == null ? live.failure() : next.failure();
     Progress progress =
         Objects.requireNonNullElse(carrier.progress(), new Progress("", 0, 0, 0, null, 0, 0, 0));
@@ -164,7 +170,7 @@ final class Copies {
         failure == null ? null : reason(failure));
   }
 
-  private static State state(Carrier carrier, Orders orders, FeedStatus before) {
+  private static State state(SinkSynchronizer carrier, FeedCommands orders, FeedStatus before) {
     Progress progress = carrier.progress();
     if (carrier.isHeld()) {
       return State.HELD;
@@ -181,7 +187,7 @@ final class Copies {
     return progress.walk() == null ? State.FOLLOWING : State.CHECKING;
   }
 
-  /// Whether the copy had all changes when it last looked, and nothing else is under way.
+  /// Returns whether the copy was current at the last poll and no rebuild is running.
   boolean isAtRest() {
     return live != null && next == null && live.carrier().isCurrent();
   }

@@ -9,15 +9,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongSupplier;
 
-/// What a server has heard of changes, and whether it can have missed any.
+/// Tracks the cache invalidations that a server has received, and detects missed ones.
 ///
-/// Redis gives each message a time that only grows. A value bears the time of the last message
-/// that its reader had heard before it read the store, and holds if no later message names its
-/// subject. Servers number their messages and send empty ones while nothing changes, so a lost
-/// message shows as a gap, and a server that cannot tell of its changes as silence.
+/// Redis gives each message an increasing timestamp. A cached value is tagged with the timestamp of
+/// the last message received before the store was read. It is valid until a later message names its
+/// subject. Servers number their messages and send empty heartbeats when idle. A lost message
+/// therefore shows as a gap, and a server that cannot publish shows as unresponsive.
 ///
 /// Safe for use by many threads.
-final class News {
+final class InvalidationLog {
   private static final Duration SILENCE = Duration.ofMillis(700);
   private static final Duration FORGOTTEN = Duration.ofMinutes(1);
 
@@ -35,7 +35,7 @@ final class News {
   /// No older value holds.
   private volatile long floor;
 
-  News(LongSupplier nanos) {
+  InvalidationLog(LongSupplier nanos) {
     this.nanos = nanos;
   }
 
@@ -43,7 +43,7 @@ final class News {
     return now;
   }
 
-  /// Notes who must be heard. One who has gone may have left a change untold.
+  /// Sets the expected servers. A server that left may not have published its last change.
   synchronized void expect(Set<String> present) {
     if (!present.equals(servers)) {
       floor = now + 1;
@@ -87,7 +87,7 @@ final class News {
     return (int) servers.stream().filter(server -> !hears(server)).count();
   }
 
-  /// Whether a value of that time holds, as long as nobody is silent.
+  /// Returns whether a value with this timestamp is valid, provided all servers are responsive.
   boolean holds(long time, String subject) {
     return time >= floor && time >= marks.get(Math.floorMod(subject.hashCode(), MARKS));
   }

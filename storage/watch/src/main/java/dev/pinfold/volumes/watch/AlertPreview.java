@@ -11,19 +11,18 @@ import dev.pinfold.volumes.watch.measure.Measurement;
 import java.util.List;
 import java.util.Map;
 
-/// One round that leaves nothing behind: nothing is written, nobody is told. It begins with what a
-/// [Watcher] remembers in the same directory, if there is one.
+/// Evaluates alerts once, without writing state or sending notifications. It starts from the state
+/// that a [Watcher] has saved in the same directory, if any.
 ///
-/// What a single look cannot know it leaves as the watcher noted it: how long requests usually
-/// take, and how far replicas are behind.
-public final class Look {
+/// One measurement cannot determine baseline latency or replication lag, so those alerts remain as
+/// the watcher recorded them.
+public final class AlertPreview {
 
-  private Look() {}
+  private AlertPreview() {}
 
-  /// Judges a measurement.
+  /// Evaluates a measurement.
   ///
-  /// @return with the alerts that are going on, those among them that have not lasted for long
-  ///     enough
+  /// @return the result, with both firing and pending alerts
   /// @throws dev.pinfold.base.ProblemException `invalid_alerts`
   public static Watcher.Found at(WatchSpec spec, Measurement measurement) {
     AlertFile file = new AlertFile(spec.state());

@@ -10,9 +10,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-final class NewsTest {
+final class InvalidationLogTest {
   private final AtomicLong nanos = new AtomicLong();
-  private final News news = new News(nanos::get);
+  private final InvalidationLog news = new InvalidationLog(nanos::get);
 
   @BeforeEach
   void hearBoth() {

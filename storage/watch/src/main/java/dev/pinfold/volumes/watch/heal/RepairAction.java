@@ -1,25 +1,25 @@
 package dev.pinfold.volumes.watch.heal;
 
-/// What helps against a failure.
-public sealed interface Cure {
+/// An action that repairs a failure.
+public sealed interface RepairAction {
 
   /// `zpool clear`, once the devices are there again.
-  record ClearPool() implements Cure {}
+  record ClearPool() implements RepairAction {}
 
   /// Send again, from where it stopped.
-  record ResumeSend() implements Cure {}
+  record ResumeSend() implements RepairAction {}
 
   /// Destroy the checkpoints that the retention gives up anyway.
-  record Prune() implements Cure {}
+  record Prune() implements RepairAction {}
 
   /// Take a file that cannot be read from a copy.
-  record ReplaceFiles() implements Cure {}
+  record ReplaceFiles() implements RepairAction {}
 
   /// The same again, later.
-  record Wait() implements Cure {}
+  record Wait() implements RepairAction {}
 
   /// What only a person can decide.
   ///
   /// @param text what to look at and to do
-  record Advise(String text) implements Cure {}
+  record Advise(String text) implements RepairAction {}
 }

@@ -25,7 +25,7 @@ import java.util.OptionalDouble;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class LookTest {
+class AlertPreviewTest {
 
   private static final Instant NOW = Instant.parse("2026-11-21T12:00:00Z");
 
@@ -79,7 +79,7 @@ class LookTest {
   @Test
   void leavesNothingBehind() {
     Path state = directory.resolve("state");
-    Watcher.Found found = Look.at(spec(state), almostFull());
+    Watcher.Found found = AlertPreview.at(spec(state), almostFull());
     assertEquals(
         Map.of("pool_full", Alert.Phase.FIRING, "pool_low", Alert.Phase.PENDING), phases(found));
     assertFalse(Files.exists(state));
@@ -107,7 +107,7 @@ class LookTest {
                 new AlertFile.Acknowledgement(
                     new Pattern("pool_low"), Pattern.ALL, NOW.minusSeconds(30)))),
         NOW);
-    Watcher.Found found = Look.at(spec(directory), almostFull());
+    Watcher.Found found = AlertPreview.at(spec(directory), almostFull());
     assertEquals(
         Map.of("pool_full", Alert.Phase.FIRING, "pool_low", Alert.Phase.FIRING), phases(found));
     Alert one =

@@ -18,15 +18,15 @@ import dev.pinfold.volumes.watch.heal.Healer;
 import java.nio.file.Path;
 import java.util.List;
 
-/// What healing asks others for, done here for all shards of the file of volumes.
-final class Cures implements Healer.Others {
+/// Performs the repairs that the healer delegates, for all shards in the volumes file.
+final class ShardRepairs implements Healer.Others {
 
   private final VolumesSpec spec;
   private final Zfs zfs;
   private final List<Path> copies;
   private final Grid grid;
 
-  Cures(VolumesSpec spec, Zfs zfs, List<Path> copies) {
+  ShardRepairs(VolumesSpec spec, Zfs zfs, List<Path> copies) {
     this.spec = spec;
     this.zfs = zfs;
     this.copies = List.copyOf(copies);
@@ -70,7 +70,7 @@ final class Cures implements Healer.Others {
       pruning.run(decision, grid, _ -> {});
       freed += decision.reclaimed();
     }
-    return SizeText.of(freed) + " are free";
+    return SizeText.of(freed) + " freed";
   }
 
   @Override

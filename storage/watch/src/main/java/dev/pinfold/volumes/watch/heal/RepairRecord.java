@@ -2,14 +2,15 @@ package dev.pinfold.volumes.watch.heal;
 
 import java.time.Instant;
 
-/// What was done, or was not.
+/// A record of a repair that was attempted, planned or recommended.
 ///
-/// @param at when
-/// @param subject of which pool or dataset
-/// @param what was tried, or is advised
-/// @param outcome what became of it
-/// @param detail what there is to say about it
-public record Deed(Instant at, String subject, String what, Outcome outcome, String detail) {
+/// @param at the time
+/// @param subject the pool or dataset
+/// @param what the action
+/// @param outcome the result
+/// @param detail further information
+public record RepairRecord(
+    Instant at, String subject, String what, Outcome outcome, String detail) {
 
   /// What became of it.
   public enum Outcome {
