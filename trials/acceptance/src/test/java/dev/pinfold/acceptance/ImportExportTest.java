@@ -413,7 +413,7 @@ class ImportExportTest {
       assertEquals(table.toString(), line.path("file").asText());
       assertEquals(3, line.path("line").asInt());
       assertEquals(cid("two").substring(1), line.path("cid").asText());
-      assertTrue(line.path("message").asText().startsWith("This is no CID: "), line::toString);
+      assertTrue(line.path("message").asText().startsWith("Invalid CID: "), line::toString);
     }
   }
 

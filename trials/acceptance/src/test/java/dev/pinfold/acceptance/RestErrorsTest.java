@@ -205,7 +205,7 @@ class RestErrorsTest {
             add(api),
             api.post("/pins/ipfs/" + CID + "/a/path"),
             api.post("/pins/ipns/example.org"))) {
-      assertError(501, "@textneeds an IPFS daemon@text", answer);
+      assertError(501, "@textno IPFS daemon is configured@text", answer);
     }
   }
 
@@ -250,7 +250,7 @@ class RestErrorsTest {
   /// IPFS Cluster has nothing there, and whoever opens it in a browser wonders.
   @Test
   void theRootTellsWhatItIs() throws Exception {
-    assertTrue(api.get("/").expect(200).body().startsWith("REST API of IPFS Cluster"));
+    assertTrue(api.get("/").expect(200).body().startsWith("IPFS Cluster REST API"));
   }
 
   @Test

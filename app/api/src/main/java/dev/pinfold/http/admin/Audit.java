@@ -5,11 +5,11 @@ import dev.pinfold.pins.service.AuditEvent;
 import dev.pinfold.pins.service.AuditLog;
 import org.jspecify.annotations.Nullable;
 
-/// Records who made a request that changed something.
+/// Writes audit events for the caller of a request.
 record Audit(AuditLog log) {
 
-  /// @param owner whose things were changed; null if nobody's
-  /// @param details what was changed, in words, without secrets
+  /// @param owner the affected owner; null if no owner is affected
+  /// @param details a description of the change, without secrets
   void note(Exchange exchange, AuditEvent.Kind kind, @Nullable String owner, String details) {
     log.add(kind, exchange.principal().owner(), exchange.requestId(), owner, details);
   }

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Tells how the backup is, has it verified, and lets peers unpin after a restore.
+/// Serves the backup routes: status, verification, and resuming unpins after a restore.
 record BackupResource(
     Supplier<@Nullable Backups> backups, RestoreMark mark, PinStore store, Audit audit) {
 
@@ -73,7 +73,7 @@ record BackupResource(
     if (there == null) {
       throw new ProblemException(
           Problem.of(
-              Problem.Kind.NOT_FOUND, "no_backup", "the server makes no backup; set backup.to"));
+              Problem.Kind.NOT_FOUND, "no_backup", "backups are not configured; set backup.to"));
     }
     long number = there.verify();
     exchange.answer(
@@ -87,7 +87,7 @@ record BackupResource(
     long waiting = unpins();
     boolean held = mark.releaseUnpins();
     if (held) {
-      audit.note(exchange, AuditEvent.Kind.UNPINS_RELEASED, null, waiting + " were waiting");
+      audit.note(exchange, AuditEvent.Kind.UNPINS_RELEASED, null, waiting + " pending unpins");
     }
     exchange.json(
         Json.document(

@@ -8,24 +8,22 @@ import org.jspecify.annotations.Nullable;
 /// The continuous backup of the server's database, if it has one.
 public interface Backups {
 
-  /// How it is. Asks nothing of the archive, and does not block.
+  /// Returns the backup status without blocking or contacting the archive.
   Status status();
 
-  /// Has it verified as soon as can be.
-  ///
-  /// @return the number that [Status#verifications] has when that has ended
+  /// Requests a verification as soon as possible.
+  /// @return the value of [Status#verifications] once that verification has finished
   /// @throws dev.pinfold.base.ProblemException `backup_not_ready`
   long verify();
 
-  /// How a backup is.
-  ///
-  /// @param to where it is
-  /// @param commit the last one that the archive has; 0 while this server is not its writer
-  /// @param lag for how long the archive may have lacked something
-  /// @param base the moment of the base that leads to that commit; null if none does
-  /// @param verified the last verification that passed; null if none has
-  /// @param verifications how many have ended since the start, passed or not
-  /// @param alerts what needs somebody, by names that are never changed
+  /// The status of the backup.
+  /// @param to the destination
+  /// @param commit the last archived commit; 0 while this server is not the archive's writer
+  /// @param lag an upper bound on the age of the oldest unarchived change
+  /// @param base the time of the base backup needed to restore that commit; null if it has no base
+  /// @param verified the last successful verification, or null
+  /// @param verifications the number of verifications finished since startup, successful or not
+  /// @param alerts the messages of firing alerts, by stable name
   record Status(
       String to,
       boolean encrypted,
@@ -36,9 +34,8 @@ public interface Backups {
       long verifications,
       Map<String, String> alerts) {}
 
-  /// A verification that passed.
-  ///
-  /// @param at when it ended
-  /// @param commit the last one that was restored and compared
+  /// A successful verification.
+  /// @param at its completion time
+  /// @param commit the last commit that was restored and compared
   record Verified(Instant at, long commit, long documents) {}
 }

@@ -30,23 +30,23 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Many pins in one request: one line for each, and a line of answer for each, in order.
-///
-/// A line that is refused leaves the others alone. Clients that send many must read while sending.
-///
-/// Credentials and owner are looked at for each batch: permissions may change during a long stream.
+/// Serves the bulk routes, which read one pin per line and respond with one line each, in order.
+/// A rejected line does not affect the others. Clients that send many lines must read while
+/// sending.
+/// Credentials and the owner are checked for each batch, because they may change during a long
+/// stream.
 final class BulkResource {
 
   private static final int LINE_BYTES_MAX = 128 << 10;
 
   private final PinService service;
   private final Owners owners;
-  private final WishJson wishes;
+  private final PinSpecJson wishes;
 
   BulkResource(PinService service, Owners owners, Clock clock) {
     this.service = service;
     this.owners = owners;
-    this.wishes = new WishJson(clock);
+    this.wishes = new PinSpecJson(clock);
   }
 
   void pin(Exchange exchange) {
@@ -56,7 +56,7 @@ final class BulkResource {
         new Step<Wish>() {
           @Override
           public Wish read(Members line, @Nullable Operation operation) {
-            Cid cid = WishJson.cid(line, "cid");
+            Cid cid = PinSpecJson.cid(line, "cid");
             return new Wish(
                 cid, wishes.read(line, "cid", "keyed"), line.bool("keyed", true), operation, null);
           }
@@ -76,7 +76,7 @@ final class BulkResource {
           @Override
           public Withdrawal read(Members line, @Nullable Operation operation) {
             line.only("cid");
-            return new Withdrawal(WishJson.cid(line, "cid"), null, operation, null);
+            return new Withdrawal(PinSpecJson.cid(line, "cid"), null, operation, null);
           }
 
           @Override
@@ -95,7 +95,7 @@ final class BulkResource {
           @Override
           public Cid read(Members line, @Nullable Operation operation) {
             line.only("cid");
-            return WishJson.cid(line, "cid");
+            return PinSpecJson.cid(line, "cid");
           }
 
           @Override
@@ -112,12 +112,12 @@ final class BulkResource {
         });
   }
 
-  /// One kind of line, and how a batch of it is answered.
+  /// Parses and executes the lines of one bulk route.
   private interface Step<T> {
 
     T read(Members line, @Nullable Operation operation);
 
-    /// The members of an answer for each, in their order.
+    /// Returns a writer of the response fields for each item, in order.
     List<Consumer<JsonWriter>> answers(Owner owner, List<T> asked);
   }
 

@@ -13,7 +13,7 @@ import dev.pinfold.pins.PinStore.PinChange;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Owners;
 
-/// The feed of changes, and counts.
+/// Serves the change feed and the pin statistics.
 final class ChangesResource {
 
   private static final int CHANGES = 100;
@@ -58,7 +58,7 @@ final class ChangesResource {
         });
   }
 
-  /// Waits while nothing has changed: the store's last number costs nothing.
+  /// Long-polls for changes. It polls the store's last change number, which is cheap to read.
   private Feed feed(long after, int max, long waitMillis) {
     long deadline = System.nanoTime() + waitMillis * 1_000_000;
     try {

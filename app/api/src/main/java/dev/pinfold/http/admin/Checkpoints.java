@@ -3,23 +3,21 @@ package dev.pinfold.http.admin;
 import java.time.Instant;
 import java.util.List;
 
-/// Checkpoints of the server's database, if it lies on a volume that has them.
+/// Checkpoints of the server's database, available if it is on a ZFS volume.
 public interface Checkpoints {
 
-  /// Makes a checkpoint.
-  ///
-  /// @throws dev.pinfold.base.ProblemException why there is none; the server continues
+  /// Creates a checkpoint.
+  /// @throws dev.pinfold.base.ProblemException if that fails; the server keeps running
   View make();
 
-  /// All checkpoints, the oldest first.
+  /// Returns all checkpoints, oldest first.
   List<View> list();
 
   /// A checkpoint.
-  ///
-  /// @param name to open and restore it by
-  /// @param sequence number of the last commit in it
-  /// @param state `made`, or else its fault
-  /// @param usedBytes bytes that no other checkpoint holds
-  /// @param holds number of its holds
+  /// @param name the name for opening or restoring it
+  /// @param sequence the number of its last commit
+  /// @param state `made`, or the reason why it is unusable
+  /// @param usedBytes the bytes used only by this checkpoint
+  /// @param holds the number of ZFS holds on it
   record View(String name, Instant time, long sequence, String state, long usedBytes, int holds) {}
 }

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Makes and lists checkpoints of the database.
+/// Serves the routes that create and list checkpoints.
 final class CheckpointsResource {
 
   private final Supplier<@Nullable Checkpoints> checkpoints;

@@ -8,7 +8,7 @@ import dev.pinfold.pins.service.AuditEvent;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Tells of the members of a replicated store, and changes them.
+/// Serves the routes that show and change the members of a replicated store.
 record ClusterResource(Supplier<@Nullable Membership> membership, Audit audit) {
 
   private static final int BODY_BYTES_MAX = 4_096;
@@ -21,7 +21,8 @@ record ClusterResource(Supplier<@Nullable Membership> membership, Audit audit) {
           Problem.of(
               Problem.Kind.NOT_FOUND,
               "not_replicated",
-              "the store of this server is not replicated: see docs/operations/high-availability.md"));
+              "this server's store is not replicated: see"
+                  + " docs/operations/high-availability.md"));
     }
     return there;
   }
@@ -52,13 +53,13 @@ record ClusterResource(Supplier<@Nullable Membership> membership, Audit audit) {
   void transfer(Exchange exchange) {
     String name = Parameters.of(exchange, "to").required("to");
     require().transfer(name);
-    done(exchange, "gave the lead to " + name);
+    done(exchange, "transferred leadership to " + name);
   }
 
   void compare(Exchange exchange) {
     Parameters.of(exchange);
     require().compare();
-    done(exchange, "began a comparison");
+    done(exchange, "started a consistency check");
   }
 
   private void done(Exchange exchange, String what) {

@@ -7,13 +7,12 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.Map;
 
-/// A change of some parts of a spec as JSON. An owner may ask for no more copies and no higher
-/// priority than through the Pinning Service API.
-///
-/// @param highest the priority above which owners may not ask for any
+/// Parses a partial update of a pin spec. As in the Pinning Service API, an owner may not set
+/// replication factors or exceed the highest allowed priority.
+/// @param highest the highest priority that owners may request
 record EditJson(Clock clock, Priority highest) {
 
-  /// Reads the member `change` of a body, which may be left out.
+  /// Reads the optional `change` field of a body.
   SpecEdit within(Members body, Scope scope) {
     JsonValue change = body.object().optional("change");
     return change == null ? SpecEdit.NONE : read(Members.of(change.asObject()), scope);
@@ -37,27 +36,28 @@ record EditJson(Clock clock, Priority highest) {
     if (replicates) {
       scope.requireOperator("replication");
     }
-    Priority priority = edit.has("priority") ? WishJson.priority(edit) : null;
+    Priority priority = edit.has("priority") ? PinSpecJson.priority(edit) : null;
     if (priority != null && priority.compareTo(highest) < 0) {
       scope.requireOperator("a priority above " + highest.word());
     }
     Instant end = edit.end("expire_at", "expire_in", clock);
     boolean keep = edit.bool("never_expire", false);
     if (keep && end != null) {
-      throw Members.invalid(edit.object().place(), "an expiry and never_expire", "one of them");
+      throw Members.invalid(
+          edit.object().place(), "an expiry and never_expire", "only one of them");
     }
     return new SpecEdit(
-        edit.has("name") ? edit.required("name", WishJson.NAME_CHARS_MAX) : null,
+        edit.has("name") ? edit.required("name", PinSpecJson.NAME_CHARS_MAX) : null,
         end,
         keep,
-        replicates ? WishJson.replication(edit) : null,
+        replicates ? PinSpecJson.replication(edit) : null,
         priority,
         edit.has("origins")
-            ? WishJson.texts(edit, "origins").stream().map(WishJson::origin).toList()
+            ? PinSpecJson.texts(edit, "origins").stream().map(PinSpecJson::origin).toList()
             : null,
-        WishJson.texts(edit, "add_tags"),
-        WishJson.texts(edit, "remove_tags"),
+        PinSpecJson.texts(edit, "add_tags"),
+        PinSpecJson.texts(edit, "remove_tags"),
         edit.has("metadata") ? edit.object().required("metadata").asTextMap() : Map.of(),
-        WishJson.texts(edit, "remove_metadata"));
+        PinSpecJson.texts(edit, "remove_metadata"));
   }
 }

@@ -10,7 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// Tells who changed what.
+/// Serves the audit log.
 final class EventsResource {
 
   private static final int PAGE = 100;
@@ -38,7 +38,7 @@ final class EventsResource {
     int limit = (int) parameters.number("limit", PAGE, 1, PAGE_MAX);
     String cursor = parameters.text("cursor");
     if (cursor != null && !CURSOR.matcher(cursor).matches()) {
-      throw Parameters.invalid("cursor", cursor, "the next of the page before");
+      throw Parameters.invalid("cursor", cursor, "the \"next\" value of the previous page");
     }
     AuditLog.Page page = log.list(query, limit, cursor);
     exchange.json(

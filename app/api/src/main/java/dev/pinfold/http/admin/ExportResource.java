@@ -8,7 +8,7 @@ import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.PinsetEntry;
 
-/// The whole pinset as a stream, as IPFS Cluster exports it, without unpinned content.
+/// Streams the whole pinset in IPFS Cluster's export format, without pins that are being removed.
 final class ExportResource {
 
   private static final int AT_ONCE_MAX = 4;
@@ -23,7 +23,7 @@ final class ExportResource {
 
   void export(Exchange exchange) {
     Parameters.of(exchange);
-    // Pins that are being removed count, but have no line.
+    // The count includes pins that are being removed, although they are not exported.
     exchange.setHeader("X-Pin-Count", Long.toString(store.pinCount()));
     exchange.hold(PinStreams.HELD_BYTES);
     exchange.stream(

@@ -4,11 +4,11 @@ import dev.pinfold.feeds.carrier.Feed;
 import dev.pinfold.pins.RequestIndex;
 import java.util.List;
 
-/// The feeds of a server.
+/// The change feeds of a server.
 public interface Feeds {
   List<Feed> all();
 
-  /// What answers searches; it may be some seconds behind the store.
+  /// Returns the search index, which may lag the store by a few seconds.
   default RequestIndex search() {
     return RequestIndex.NONE;
   }

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Tells how the feeds are, and takes orders for them.
+/// Serves the routes that show and control change feeds.
 record FeedsResource(Supplier<Feeds> feeds, Clock clock, Audit audit) {
   private static final int REFUSED = 100;
   private static final int REFUSED_MAX = 1_000;
@@ -44,7 +44,7 @@ record FeedsResource(Supplier<Feeds> feeds, Clock clock, Audit audit) {
         .findAny()
         .orElseThrow(
             () ->
-                Failure.of(404, "feed_not_found", "There is no feed of that name.")
+                Failure.of(404, "feed_not_found", "Feed not found.")
                     .with("feeds", all.stream().map(feed -> feed.plan().name()).toList())
                     .raise());
   }
@@ -101,7 +101,10 @@ record FeedsResource(Supplier<Feeds> feeds, Clock clock, Audit audit) {
 
   void resume(Exchange exchange) {
     boolean yes = Parameters.of(exchange, "yes").flag("yes");
-    order(exchange, yes ? "resume, and remove all if need be" : "resume", feed -> feed.resume(yes));
+    order(
+        exchange,
+        yes ? "resume, allowing deletion of all rows" : "resume",
+        feed -> feed.resume(yes));
   }
 
   void check(Exchange exchange) {

@@ -4,7 +4,7 @@ import dev.pinfold.http.Exchange;
 import dev.pinfold.http.json.Json;
 import java.util.List;
 
-/// Health for monitoring, without credentials.
+/// Serves the unauthenticated health and metrics routes.
 final class HealthResource {
 
   private final Readiness readiness;
@@ -15,7 +15,7 @@ final class HealthResource {
     this.metrics = metrics;
   }
 
-  /// Any answer shows that the server is alive.
+  /// Any response proves that the server is alive.
   void live(Exchange exchange) {
     exchange.json(Json.document(json -> json.beginObject().text("status", "live").endObject()));
   }

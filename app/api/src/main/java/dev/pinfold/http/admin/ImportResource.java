@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
-/// Imports lists of pins.
+/// Serves `POST /v1/import`, which imports pin lists.
 final class ImportResource {
 
   private static final int AT_ONCE_MAX = 2;
@@ -33,7 +33,7 @@ final class ImportResource {
   private final Audit audit;
   private final Semaphore running = new Semaphore(AT_ONCE_MAX);
 
-  /// @param defaultOwner owner of the pins if the query names none; null if it must
+  /// @param defaultOwner the owner to use if the query names no owner; null to require one
   ImportResource(
       PinService service, Owners owners, @Nullable String defaultOwner, Clock clock, Audit audit) {
     this.service = service;
@@ -71,7 +71,10 @@ final class ImportResource {
     checkEncoding(exchange);
     if (!running.tryAcquire()) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.BUSY, "too_many_imports", "Others are importing now.")
+          Problem.of(
+                  Problem.Kind.BUSY,
+                  "too_many_imports",
+                  "Too many imports are running. Retry when one has finished.")
               .with("allowed", AT_ONCE_MAX));
     }
     try {
@@ -82,7 +85,7 @@ final class ImportResource {
               service, () -> owner == null ? null : owners.require(owner.name()), dryRun, clock);
       ItemSource lines =
           sink ->
-              new Importing(step, skip, sink, told(exchange, owner, dryRun), exchange::principalNow)
+              new ImportRun(step, skip, sink, told(exchange, owner, dryRun), exchange::principalNow)
                   .run(lists);
       exchange.stream(
           Ndjson.CONTENT_TYPE,
@@ -93,14 +96,14 @@ final class ImportResource {
     }
   }
 
-  /// Who learns that pins are imported, and how many there were.
-  private Importing.Witness told(Exchange exchange, @Nullable Owner owner, boolean dryRun) {
+  /// Returns the listener that records the start and result of an import in the audit log.
+  private ImportRun.Witness told(Exchange exchange, @Nullable Owner owner, boolean dryRun) {
     return dryRun || owner == null
         ? (_, _) -> {}
         : (kind, details) -> audit.note(exchange, kind, owner.name(), details);
   }
 
-  /// Whose the pins become; null if that one is still to be made, which a dry run does not do.
+  /// Returns the owner of the imported pins. Null in a dry run if that owner does not exist yet.
   private @Nullable Owner owner(Parameters parameters, boolean dryRun) {
     String byDefault = defaultOwner;
     if (byDefault == null || parameters.text("owner") != null) {
@@ -109,11 +112,12 @@ final class ImportResource {
     return dryRun ? owners.find(byDefault) : owners.ensure(byDefault);
   }
 
-  /// Refuses encodings that are not read. Those that are tell themselves by their first bytes.
+  /// Rejects unsupported encodings. Supported ones are detected from the first bytes.
   private static void checkEncoding(Exchange exchange) {
     String encoding = exchange.header("Content-Encoding");
     if (encoding != null && !ENCODINGS.contains(encoding.toLowerCase(Locale.ROOT))) {
-      throw Failure.of(415, "unsupported_encoding", "The body has an unknown encoding.")
+      throw Failure.of(
+              415, "unsupported_encoding", "The request body has an unsupported content encoding.")
           .with("header", "Content-Encoding")
           .with("found", encoding)
           .with("allowed", "gzip or identity")

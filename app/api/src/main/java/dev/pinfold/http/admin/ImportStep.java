@@ -22,9 +22,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Does what entries of an import say, a batch at a time.
-///
-/// Safe for use by many threads.
+/// Applies the entries of an import to the store, one batch at a time.
+/// Thread-safe.
 final class ImportStep {
 
   private static final int ATTEMPTS_MAX = 5;
@@ -35,8 +34,9 @@ final class ImportStep {
   private final boolean dryRun;
   private final Clock clock;
 
-  /// @param owner whose the pins become, as it is now; null in a dry run if there is none yet
-  /// @param dryRun whether nothing is changed
+  /// @param owner supplies the current state of the owner; null in a dry run if it does not exist
+  ///     yet
+  /// @param dryRun whether to leave the store unchanged
   ImportStep(PinService service, Supplier<@Nullable Owner> owner, boolean dryRun, Clock clock) {
     this.service = service;
     this.owner = owner;
@@ -44,19 +44,19 @@ final class ImportStep {
     this.clock = clock;
   }
 
-  /// What became of an entry.
+  /// The effect of one entry.
   enum Effect {
     IMPORTED,
     REMOVED,
-    /// It was so already.
+    /// The store already matched.
     UNCHANGED,
-    /// It was changed here, and is left as it is.
+    /// The pin was changed locally and is left as it is.
     DIFFERENT,
-    /// It was removed here, and is left so.
+    /// The pin was removed locally and stays removed.
     MISSING
   }
 
-  /// @param refusal null if it was done
+  /// @param refusal null if the entry succeeded
   record Result(Effect effect, @Nullable Outcome refusal) {
 
     static Result of(Effect effect) {
@@ -64,7 +64,7 @@ final class ImportStep {
     }
   }
 
-  /// The CID that an entry is about, so that two of one CID are done in order.
+  /// Returns an entry's CID, which is used to apply entries for the same CID in order.
   static Cid cid(Listed entry) {
     return switch (entry) {
       case Wish wish -> wish.pin().cid();
@@ -74,7 +74,7 @@ final class ImportStep {
     };
   }
 
-  /// The number of the owner's requests.
+  /// Returns the number of the owner's requests.
   long requests() {
     Owner whose = owner.get();
     return whose == null
@@ -84,9 +84,8 @@ final class ImportStep {
             .sum();
   }
 
-  /// Does what wishes and changes say.
-  ///
-  /// @return a result for each, in their order
+  /// Applies pin and change entries.
+  /// @return one result per entry, in order
   List<Result> apply(List<Listed> entries) throws InterruptedException {
     Result[] results = new Result[entries.size()];
     List<Integer> restored = new ArrayList<>();
@@ -150,7 +149,8 @@ final class ImportStep {
     };
   }
 
-  /// A request on condition that there is none: the list knows less than one that is there.
+  /// Returns a request that applies only if no request exists, because the list has less
+  /// information than an existing request.
   private static dev.pinfold.pins.service.Wish wish(Listed entry) {
     Imported pin = pin(entry);
     return new dev.pinfold.pins.service.Wish(pin.cid(), pin.spec(), true, null, 0L);
@@ -160,7 +160,7 @@ final class ImportStep {
     return new Withdrawal(cid, null, null, present == null ? null : present.version());
   }
 
-  /// Runs commands; those that were refused because of contention are tried again.
+  /// Runs commands and retries those rejected because of contention.
   private static void run(
       List<Integer> places,
       Effect effect,
@@ -203,7 +203,8 @@ final class ImportStep {
 
   // ---- changes
 
-  /// The owner's request on the CID of each entry; null where there is none, or nobody asks.
+  /// Returns the owner's existing request for each entry, or null where it has no request. All are
+  /// null if the lookup is not needed.
   private List<@Nullable PinRequest> present(@Nullable Owner whose, List<Listed> entries) {
     boolean isAsked = dryRun || entries.stream().anyMatch(Change.class::isInstance);
     if (whose == null || !isAsked) {

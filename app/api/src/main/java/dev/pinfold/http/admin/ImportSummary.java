@@ -11,8 +11,9 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The answer of an import for a client that cannot read while it sends, as browsers and some
-/// proxies: the first refusals and the last line, when the whole body is there.
+/// Buffers an import's response for clients that cannot read while sending, such as browsers and
+/// some proxies. After the whole body has arrived, it sends the first rejections and the final
+/// line.
 record ImportSummary(ItemSource lines, InputStream body) implements ItemSource {
 
   private static final int REFUSALS_MAX = 100;

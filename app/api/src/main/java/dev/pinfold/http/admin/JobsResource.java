@@ -15,7 +15,7 @@ import dev.pinfold.pins.service.Owners;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Begins, shows and stops jobs. An owner has those that she began.
+/// Serves the routes that start, show and stop jobs. An owner sees only its own jobs.
 record JobsResource(Jobs jobs, Owners owners, EditJson edits, Audit audit) {
 
   private static final int BODY_BYTES_MAX = 2 << 20;
@@ -88,7 +88,7 @@ record JobsResource(Jobs jobs, Owners owners, EditJson edits, Audit audit) {
     return visible(exchange)
         .filter(job -> job.id().equals(exchange.path("id")))
         .findAny()
-        .orElseThrow(() -> Failure.of(404, "job_not_found", "There is no job of that id.").raise());
+        .orElseThrow(() -> Failure.of(404, "job_not_found", "Job not found.").raise());
   }
 
   private void note(Exchange exchange, AuditEvent.Kind kind, Job job) {

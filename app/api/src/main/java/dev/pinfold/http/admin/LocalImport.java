@@ -8,19 +8,17 @@ import dev.pinfold.pins.service.Services;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
-/// What `POST /v1/import` does, for a process that has the store itself.
-///
-/// @param nameFrom column of a table that has the names; null for the one that is called so
+/// Runs the import of `POST /v1/import` directly on a local store.
+/// @param nameFrom the table column with the pin names; null to detect it from the header
 public record LocalImport(
     Services services, Owner owner, ClusterLine.Overrides overrides, @Nullable String nameFrom) {
 
   /// Imports a list of pins.
-  ///
-  /// @param skip number of lines to leave out
-  /// @param permission is asked before each batch, and throws to end the import there
-  /// @param answer receives the lines that the route answers with
+  /// @param skip the number of lines to skip
+  /// @param permission runs before each batch and throws to stop the import
+  /// @param answer receives the lines that the route would send
   public void run(InputStream in, long skip, Runnable permission, ItemSink answer) {
-    new Importing(
+    new ImportRun(
             new ImportStep(services.pins(), () -> owner, false, services.clock()),
             skip,
             answer,

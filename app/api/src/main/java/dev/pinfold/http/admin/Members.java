@@ -16,7 +16,7 @@ import java.time.Instant;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The members of a JSON object from a client, checked: an error names the place, and the allowed
+/// Validating access to the fields of a client's JSON object. Errors name the field and its allowed
 /// values.
 final class Members {
 
@@ -30,7 +30,7 @@ final class Members {
     return new Members(object);
   }
 
-  /// The body, which must be an object.
+  /// Parses the request body, which must be an object.
   static Members body(Exchange exchange, int bytesMax) {
     JsonLimits usual = JsonLimits.DEFAULT;
     JsonLimits limits =
@@ -40,13 +40,13 @@ final class Members {
     return new Members(Json.parse(exchange.bytes(bytesMax), limits).asObject());
   }
 
-  /// The body, or an empty object if there is none.
+  /// Parses a body, treating an empty one as an empty object.
   static Members optionalBody(byte[] body) {
     return new Members(
         body.length == 0 ? new JsonObject("$", Map.of()) : Json.parse(body).asObject());
   }
 
-  /// Refuses members with other names.
+  /// Rejects any field that is not listed.
   Members only(String... names) {
     object.only(names);
     return this;
@@ -56,9 +56,9 @@ final class Members {
     return object;
   }
 
-  /// The failure for a value that is not allowed.
+  /// Returns the failure for an invalid value.
   static FailureException invalid(String place, Object found, String allowed) {
-    return Failure.of(400, "invalid_json_member", "A member of the JSON document is not valid.")
+    return Failure.of(400, "invalid_json_member", "A JSON field has an invalid value.")
         .with("place", place)
         .with("found", found)
         .with("allowed", allowed)
@@ -86,7 +86,7 @@ final class Members {
     return value == null ? otherwise : value.asBool();
   }
 
-  /// A required text.
+  /// Returns a required string.
   String required(String name, int charsMax) {
     return bounded(object.required(name), charsMax);
   }
@@ -104,14 +104,13 @@ final class Members {
     return text;
   }
 
-  /// Time of an expiry: `expire_at` is the time itself, `expire_in` the duration until then.
-  ///
-  /// @return null for never
+  /// Reads an expiry, given either as a time (`at`) or as a duration from now (`in`).
+  /// @return null for no expiry
   @Nullable Instant end(String at, String in, Clock clock) {
     JsonValue time = object.optional(at);
     JsonValue duration = object.optional(in);
     if (time != null && duration != null) {
-      throw invalid(duration.place(), "both " + at + " and " + in, "one of them");
+      throw invalid(duration.place(), "both " + at + " and " + in, "only one of them");
     }
     Instant now = clock.instant();
     if (duration != null) {
@@ -126,7 +125,7 @@ final class Members {
     }
     Instant end = time(time);
     if (!end.isAfter(now)) {
-      throw invalid(time.place(), time.asText(), "a time to come");
+      throw invalid(time.place(), time.asText(), "a time in the future");
     }
     return end;
   }
@@ -144,7 +143,7 @@ final class Members {
       return Rfc3339.parse(value.asText());
     } catch (ProblemException _) {
       throw invalid(
-          value.place(), value.asText(), "a time as RFC 3339 has it, such as 2026-01-31T08:00:00Z");
+          value.place(), value.asText(), "an RFC 3339 time, such as 2026-01-31T08:00:00Z");
     }
   }
 }

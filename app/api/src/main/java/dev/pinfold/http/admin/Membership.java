@@ -3,22 +3,22 @@ package dev.pinfold.http.admin;
 import dev.pinfold.http.json.JsonWriter;
 import java.util.Map;
 
-/// The members of a replicated store. Changes are asked of its leader, and throw problems.
+/// The membership of a replicated store. Changes run on the leader and throw problems on failure.
 public interface Membership {
 
-  /// Writes how they are, as this one sees it.
+  /// Writes the cluster status as this member sees it.
   void status(JsonWriter json);
 
-  /// What needs somebody, by names that are never changed.
+  /// Returns the messages of firing alerts, by stable name.
   Map<String, String> alerts();
 
   void add(String name, String address);
 
   void remove(String name);
 
-  /// Returns only on the member of that name, when it leads.
+  /// Transfers leadership. Returns normally only on the named member, once it is the leader.
   void transfer(String name);
 
-  /// Begins a comparison of their databases.
+  /// Starts a consistency check of the members' databases.
   void compare();
 }

@@ -6,9 +6,8 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface Metrics {
 
-  /// The present metrics.
-  ///
-  /// @param accept formats that the client can read, from its header; null if there is none
+  /// Collects the current metrics.
+  /// @param accept the client's `Accept` header, or null
   Scrape scrape(@Nullable String accept);
 
   /// Metrics in a text format.

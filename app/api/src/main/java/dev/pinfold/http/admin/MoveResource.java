@@ -13,7 +13,7 @@ import dev.pinfold.pins.move.Mover;
 import dev.pinfold.pins.service.AuditEvent;
 import java.util.function.Consumer;
 
-/// Moves all pins from the store that serves to another one, step by step.
+/// Serves the routes that migrate all pins from the active store to another one.
 final class MoveResource {
 
   private static final int BODY_BYTES_MAX = 4 << 10;
@@ -33,7 +33,7 @@ final class MoveResource {
     MoveStatus status = mover.status();
     if (status == null) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.NOT_FOUND, "no_move", "no pins have been moved")
+          Problem.of(Problem.Kind.NOT_FOUND, "no_move", "no store migration has been started")
               .with("serving", mover.serving().name()));
     }
     answer(exchange, 200, status);
@@ -62,7 +62,7 @@ final class MoveResource {
     }
   }
 
-  /// Limits the speed.
+  /// Sets the rate limit of the migration.
   void limit(Exchange exchange) {
     Members body = Members.body(exchange, BODY_BYTES_MAX).only("rate");
     body.object().required("rate");

@@ -12,17 +12,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/// Lines of JSON objects: reads them as a whole, and formats their errors.
+/// Reads newline-delimited JSON bodies and formats per-line errors.
 final class Ndjson {
 
   static final String CONTENT_TYPE = "application/x-ndjson";
 
   private Ndjson() {}
 
-  /// All lines of a body. If one cannot be read, the request is refused as a whole.
-  ///
-  /// @throws FailureException 400 with the number of the line that cannot be read, 413 if there are
-  ///     too many
+  /// Reads all lines of a body. One invalid line rejects the whole request.
+  /// @throws FailureException 400 with the number of the invalid line, or 413 if there are too many
+  ///     lines
   static <T> List<T> all(
       Exchange exchange, int linesMax, int lineBytesMax, Function<JsonObject, T> reader) {
     Lines lines = exchange.lines(lineBytesMax);
@@ -30,7 +29,7 @@ final class Ndjson {
     while (lines.hasNext()) {
       byte[] line = lines.next();
       if (read.size() == linesMax) {
-        throw Failure.of(413, "too_many_lines", "The body has more lines than are allowed.")
+        throw Failure.of(413, "too_many_lines", "The request body has too many lines.")
             .with("allowed", linesMax)
             .raise();
       }
@@ -44,7 +43,7 @@ final class Ndjson {
     return read;
   }
 
-  /// The failure of a refusal, whichever exception it came as; other exceptions are thrown on.
+  /// Converts an expected exception to a failure, and rethrows any other.
   static Failure failure(RuntimeException refusal) {
     return switch (refusal) {
       case FailureException e -> e.failure();
@@ -53,7 +52,7 @@ final class Ndjson {
     };
   }
 
-  /// Writes the members of an error.
+  /// Writes the fields of an error.
   static JsonWriter error(Failure failure, JsonWriter json) {
     json.text("code", failure.code()).text("message", failure.message());
     if (!failure.details().isEmpty()) {

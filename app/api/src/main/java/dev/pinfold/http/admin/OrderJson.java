@@ -12,7 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Reads what a job is to do.
+/// Parses the specification of a job.
 record OrderJson(Members body, Scope scope, EditJson edits) {
 
   static final int FILTER_CHARS_MAX = 16 << 10;
@@ -31,7 +31,9 @@ record OrderJson(Members body, Scope scope, EditJson edits) {
     SpecEdit edit = edits.within(body, scope);
     if (action != Action.ADD && edit.equals(SpecEdit.NONE) == (action == Action.CHANGE)) {
       throw Members.invalid(
-          "$.change", word, "something to change with change; nothing with retry and remove");
+          "$.change",
+          word,
+          "a non-empty change for the action change, and no change for retry and remove");
     }
     return new Order(action, selection, edit);
   }
@@ -48,7 +50,7 @@ record OrderJson(Members body, Scope scope, EditJson edits) {
     }
     if (action == Action.RETRY && body.bool("failing", false)) {
       beside("failing", "peer");
-      scope.requireOperator("the failures of all");
+      scope.requireOperator("retrying the failed pins of all owners");
       return new Order.Failing(
           body.has("peer")
               ? PeerIdRule.check("peer", body.required("peer", WORD_CHARS_MAX))
@@ -61,11 +63,10 @@ record OrderJson(Members body, Scope scope, EditJson edits) {
     beside("filter", "as_of");
     Query filter = Query.parse(body.required("filter", FILTER_CHARS_MAX));
     for (String name : filter.names()) {
-      // A list takes it for no condition; here it would be a script's empty variable that removes
-      // all.
+      // Lists ignore empty values, but here an unset script variable could remove every pin.
       if (!name.startsWith("meta.")
           && filter.all(name).stream().anyMatch(value -> value.matches(",*"))) {
-        throw Parameters.invalid(name, "", "a value, or no such parameter");
+        throw Parameters.invalid(name, "", "a non-empty value, or omitting the parameter");
       }
     }
     return new Order.Matching(
@@ -75,7 +76,7 @@ record OrderJson(Members body, Scope scope, EditJson edits) {
             : edits.clock().instant());
   }
 
-  /// Refuses members of other selections: who names one thinks that it narrows the job.
+  /// Rejects fields of other selection types, which the caller might expect to narrow the job.
   private void beside(String... names) {
     body.only(
         Stream.concat(Stream.of("action", "change", "dry_run"), Stream.of(names))
@@ -92,12 +93,13 @@ record OrderJson(Members body, Scope scope, EditJson edits) {
 
   private static Order.Named named(JsonValue value) {
     Members pin = Members.of(value.asObject()).only("cid", "name");
-    return new Order.Named(WishJson.cid(pin, "cid"), pin.text("name", "", WishJson.NAME_CHARS_MAX));
+    return new Order.Named(
+        PinSpecJson.cid(pin, "cid"), pin.text("name", "", PinSpecJson.NAME_CHARS_MAX));
   }
 
   private RequestId id(JsonValue value) {
     return RequestId.parse(value.asText())
         .filter(id -> scope.has(id.owner()))
-        .orElseThrow(() -> Members.invalid(value.place(), value.asText(), "the id of a request"));
+        .orElseThrow(() -> Members.invalid(value.place(), value.asText(), "a pin request ID"));
   }
 }

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/// The figures of the whole, now and lately. All come from counts that are kept.
+/// Serves the current and historical totals, all from maintained counters.
 record OverviewResource(Services services) {
 
   void counts(Exchange exchange) {

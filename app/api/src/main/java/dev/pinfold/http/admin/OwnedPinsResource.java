@@ -23,10 +23,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// One owner's request on one CID, under its version.
-///
-/// `If-Match` makes a change conditional: if the request has another version, nothing happens and
-/// the answer is 412 with both versions. Version 0 stands for no request.
+/// Serves one owner's versioned request for one CID.
+/// `If-Match` makes a change conditional. If the request has another version, nothing changes and
+/// the response is 412 with both versions. Version 0 means that no request exists.
 final class OwnedPinsResource {
 
   private static final int BODY_BYTES_MAX = 256 << 10;
@@ -34,13 +33,13 @@ final class OwnedPinsResource {
 
   private final PinService service;
   private final Owners owners;
-  private final WishJson wishes;
+  private final PinSpecJson wishes;
   private final PinJson pins;
 
   OwnedPinsResource(PinService service, Owners owners, Clock clock) {
     this.service = service;
     this.owners = owners;
-    this.wishes = new WishJson(clock);
+    this.wishes = new PinSpecJson(clock);
     this.pins = new PinJson(service, owners);
   }
 
@@ -108,10 +107,10 @@ final class OwnedPinsResource {
     }
     Matcher version = VERSION.matcher(text.strip());
     if (!version.matches()) {
-      throw Failure.of(400, "invalid_if_match", "The version to match is not valid.")
+      throw Failure.of(400, "invalid_if_match", "The If-Match header is not a valid version.")
           .with("header", "If-Match")
           .with("found", text)
-          .with("allowed", "one version, such as \"12\"; 0 for none")
+          .with("allowed", "one version, such as \"12\"; 0 if the request must not exist")
           .raise();
     }
     return Long.valueOf(version.group(1));
@@ -125,7 +124,7 @@ final class OwnedPinsResource {
     Outcome.Done done = outcome.orThrow();
     PinRequest request = done.request();
     if (request == null) {
-      throw new IllegalStateException("A change of a request without the request");
+      throw new IllegalStateException("The outcome of a change has no request");
     }
     if (done.repeated()) {
       exchange.setHeader("Idempotency-Replayed", "true");

@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// Owners and their quotas.
+/// Serves the routes for owners and their quotas.
 final class OwnersResource {
 
   private static final int BODY_BYTES_MAX = 16 << 10;
@@ -103,7 +103,7 @@ final class OwnersResource {
     exchange.json(Json.document(json -> whole(changed, json)));
   }
 
-  /// One at a time: a change keeps the values that it does not name.
+  /// Synchronized because a change reads and keeps the values that it does not set.
   private synchronized Owner change(Exchange exchange, Members body) {
     Owner owner = owners.require(exchange.path("name"));
     Owner changed =
@@ -117,7 +117,7 @@ final class OwnersResource {
     return changed;
   }
 
-  /// What is otherwise than it was, such as `pins_max 0 to 100`.
+  /// Describes what changed, such as `pins_max 0 to 100`.
   private static String changes(Quota quota, boolean suspended, Owner now) {
     List<String> changes = new ArrayList<>();
     if (quota.pinsMax() != now.quota().pinsMax()) {
@@ -163,7 +163,7 @@ final class OwnersResource {
     exchange.answer(202, "application/json", Json.document(json -> whole(owner, json)));
   }
 
-  // ---- answers
+  // ---- responses
 
   private void whole(Owner owner, JsonWriter json) {
     print(owner, json.beginObject()).name("requests");

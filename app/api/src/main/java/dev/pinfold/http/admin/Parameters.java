@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The parameters of a query, checked: an error names the parameter, and the allowed values.
+/// Validating access to query parameters. Errors name the parameter and its allowed values.
 final class Parameters {
 
   private static final int TEXT_CHARS_MAX = 4_096;
@@ -23,8 +23,8 @@ final class Parameters {
     this.query = query;
   }
 
-  /// @param known all names of the route; one that ends in a point is a prefix
-  /// @throws FailureException 400 if the query has others
+  /// @param known the route's parameter names; a name that ends in a dot is a prefix
+  /// @throws FailureException 400 if the query has any other parameter
   static Parameters of(Exchange exchange, String... known) {
     return of(exchange.query(), known);
   }
@@ -36,7 +36,7 @@ final class Parameters {
           allowed.contains(name)
               || allowed.stream().anyMatch(k -> k.endsWith(".") && name.startsWith(k));
       if (!isKnown) {
-        throw Failure.of(400, "unknown_parameter", "The query has a parameter of an unknown name.")
+        throw Failure.of(400, "unknown_parameter", "Unknown query parameter.")
             .with("parameter", name)
             .with("allowed", allowed)
             .raise();
@@ -45,9 +45,9 @@ final class Parameters {
     return new Parameters(query);
   }
 
-  /// The failure for a value that is not allowed.
+  /// Returns the failure for an invalid value.
   static FailureException invalid(String name, String found, String allowed) {
-    return Failure.of(400, "invalid_parameter", "A parameter of the query is not valid.")
+    return Failure.of(400, "invalid_parameter", "A query parameter has an invalid value.")
         .with("parameter", name)
         .with("found", found.length() > 200 ? found.substring(0, 200) + "..." : found)
         .with("allowed", allowed)
@@ -62,7 +62,7 @@ final class Parameters {
     return values.isEmpty() ? null : values.getFirst();
   }
 
-  /// A text, or null if there is none.
+  /// Returns a string, or null if the parameter is absent.
   @Nullable String text(String name) {
     String text = single(name);
     if (text != null && text.length() > TEXT_CHARS_MAX) {
@@ -71,11 +71,11 @@ final class Parameters {
     return text;
   }
 
-  /// A required text.
+  /// Returns a required string.
   String required(String name) {
     String text = text(name);
     if (text == null || text.isEmpty()) {
-      throw Failure.of(400, "missing_parameter", "The query lacks a required parameter.")
+      throw Failure.of(400, "missing_parameter", "A required query parameter is missing.")
           .with("parameter", name)
           .raise();
     }
@@ -94,12 +94,12 @@ final class Parameters {
         return number;
       }
     } catch (NumberFormatException _) {
-      // Refused as out of bounds.
+      // Reported below, like an out-of-range value.
     }
     throw invalid(name, text, "a whole number from " + min + " to " + max);
   }
 
-  /// Whether a parameter is `true`; false if there is none.
+  /// Returns a boolean, or false if the parameter is absent.
   boolean flag(String name) {
     String text = single(name);
     if (text != null && !text.equals("true") && !text.equals("false")) {
@@ -108,7 +108,7 @@ final class Parameters {
     return "true".equals(text);
   }
 
-  /// A time, or null if there is none.
+  /// Returns a time, or null if the parameter is absent.
   @Nullable Instant time(String name) {
     String text = single(name);
     if (text == null) {
@@ -117,11 +117,11 @@ final class Parameters {
     try {
       return Rfc3339.parse(text);
     } catch (ProblemException _) {
-      throw invalid(name, text, "a time as RFC 3339 has it, such as 2026-01-31T08:00:00Z");
+      throw invalid(name, text, "an RFC 3339 time, such as 2026-01-31T08:00:00Z");
     }
   }
 
-  /// The elements of a list: separated by commas, or each a parameter of its own.
+  /// Returns a list given as comma-separated values or as repeated parameters.
   List<String> list(String name, int max) {
     List<String> parts = new ArrayList<>();
     for (String value : query.all(name)) {
@@ -137,7 +137,7 @@ final class Parameters {
     return parts;
   }
 
-  /// The values of a parameter that may be given several times, as they are.
+  /// Returns the values of a repeatable parameter, without splitting them.
   List<String> texts(String name, int max) {
     List<String> values = query.all(name);
     if (values.size() > max) {
@@ -146,7 +146,7 @@ final class Parameters {
     return values;
   }
 
-  /// Parameters with this prefix, without it.
+  /// Returns the parameters with this prefix, keyed by the rest of their names.
   Map<String, String> withPrefix(String prefix) {
     for (String name : query.names()) {
       if (name.startsWith(prefix)) {

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// The IPFS peers: their state, and their removal.
+/// Serves the routes that show and remove IPFS peers.
 final class PeersResource {
 
   private final Peers peers;
@@ -47,9 +47,7 @@ final class PeersResource {
   }
 
   private static RuntimeException notFound(String id) {
-    return Failure.of(404, "peer_not_found", "There is no peer of that id.")
-        .with("peer", id)
-        .raise();
+    return Failure.of(404, "peer_not_found", "Peer not found.").with("peer", id).raise();
   }
 
   void list(Exchange exchange) {
@@ -80,8 +78,8 @@ final class PeersResource {
     exchange.json(Json.document(json -> print(peer, json)));
   }
 
-  /// Removes a peer; its pins go to others. Peers that only pins name, as after an import, can be
-  /// removed, too; so can one whose removal was interrupted.
+  /// Removes a peer and reallocates its pins. This also works for a peer known only from its
+  /// placements, as after an import or an interrupted removal.
   void remove(Exchange exchange) {
     Parameters.of(exchange);
     String id = id(exchange);

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Pins, requests and events in the JSON of this API.
+/// Writes pins, requests and events in the admin API's JSON format.
 final class PinJson {
 
   private final PinService service;
@@ -34,7 +34,7 @@ final class PinJson {
     this.owners = owners;
   }
 
-  /// Writes a request with all members.
+  /// Writes a request with all fields.
   void request(PinRequest request, JsonWriter json) {
     requests(List.of(request), Map.of(), json);
   }
@@ -73,7 +73,7 @@ final class PinJson {
         .collect(Collectors.toMap(Pin::cid, pin -> pin));
   }
 
-  /// @param error why a peer has failed at its pin; empty to leave that out
+  /// @param error a peer's error for the pin; empty to omit it
   private void request(PinRequest request, String error, JsonWriter json) {
     json.beginObject()
         .text("id", request.id().toString())
@@ -135,7 +135,7 @@ final class PinJson {
     json.endArray().endObject();
   }
 
-  /// Writes a pin with one of its placements, and how many are like it.
+  /// Writes a pin with its first matching placement and the number of matching placements.
   void unsettled(Pin pin, List<Map.Entry<String, Placement>> matching, JsonWriter json) {
     json.beginObject()
         .text("cid", pin.cid().toString())

@@ -32,14 +32,14 @@ import java.util.function.Predicate;
 import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
-/// Shows pins and the requests on them, and recovers them.
+/// Serves the routes that list, show and recover pins.
 final class PinsResource {
 
   private static final int PAGE = 100;
   private static final int PAGE_MAX = 1_000;
   private static final int COUNT_MAX = 100_000;
 
-  /// The most requests that are shown with their pin.
+  /// The maximum number of requests shown with a pin.
   private static final int REQUESTS_TOLD = 100;
 
   private final PinService service;
@@ -90,7 +90,7 @@ final class PinsResource {
     return new RequestPage(page.requests(), page.next() == null ? null : page.next().toString());
   }
 
-  /// An error of a peer for each request that is not pinned, and has one.
+  /// Returns one peer error for each unpinned request that has a failed placement.
   private Map<Cid, String> errors(List<PinRequest> requests) {
     Map<Cid, String> errors = new HashMap<>();
     requests.stream()
@@ -107,7 +107,7 @@ final class PinsResource {
     return errors;
   }
 
-  /// Lists pins at which peers have work left.
+  /// Lists the pins that have unfinished placements.
   void unsettled(Exchange exchange) {
     Parameters parameters = Parameters.of(exchange, "status", "peer", "limit", "cursor");
     Set<PlacementStatus> statuses = unsettled(parameters);

@@ -2,10 +2,10 @@ package dev.pinfold.http.admin;
 
 import java.util.List;
 
-/// Checks whether the server can do its work.
+/// Reports whether the server is ready for requests.
 @FunctionalInterface
 public interface Readiness {
 
-  /// Reasons why it cannot, a sentence each; empty if it can.
+  /// Returns the reasons why it is not ready. Empty if it is ready.
   List<String> reasons();
 }

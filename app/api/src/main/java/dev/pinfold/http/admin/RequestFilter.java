@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Filter of requests, from the parameters of a query.
+/// Parses a filter on pin requests from query parameters.
 final class RequestFilter {
 
   /// The parameters of a filter.
@@ -41,7 +41,7 @@ final class RequestFilter {
 
   private RequestFilter() {}
 
-  /// The parameters of a route: those of a filter, and some more.
+  /// Returns the filter's parameter names together with a route's additional ones.
   static String[] parameters(String... more) {
     List<String> names = new ArrayList<>(PARAMETERS);
     names.addAll(List.of(more));
@@ -73,7 +73,7 @@ final class RequestFilter {
               .orElseThrow(
                   () ->
                       Parameters.invalid(
-                          "status", word, "queued, pinning, pinned, failed, or some of them")));
+                          "status", word, "one or more of queued, pinning, pinned and failed")));
     }
     return statuses;
   }
@@ -86,7 +86,7 @@ final class RequestFilter {
               .orElseThrow(
                   () ->
                       Parameters.invalid(
-                          "priority", word, "critical, high, normal, low, or some of them")));
+                          "priority", word, "one or more of critical, high, normal and low")));
     }
     return priorities;
   }
@@ -142,11 +142,14 @@ final class RequestFilter {
     return conditions;
   }
 
-  /// The id that a cursor over several owners is.
+  /// Parses the cursor of a list across owners, which is a request ID.
   static @Nullable RequestId behind(@Nullable String cursor) {
     return cursor == null
         ? null
         : RequestId.parse(cursor)
-            .orElseThrow(() -> Parameters.invalid("cursor", cursor, "the next of the page before"));
+            .orElseThrow(
+                () ->
+                    Parameters.invalid(
+                        "cursor", cursor, "the \"next\" value of the previous page"));
   }
 }

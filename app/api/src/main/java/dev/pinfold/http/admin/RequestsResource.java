@@ -16,22 +16,22 @@ import dev.pinfold.pins.service.Withdrawal;
 import java.util.List;
 import java.util.Objects;
 
-/// Single requests by their ids, through whichever API they came.
+/// Serves individual pin requests by ID, whichever API created them.
 record RequestsResource(Services services, EditJson edits) {
 
   private static final int BODY_BYTES_MAX = 256 << 10;
 
-  /// Makes the owner's keyed request, unless there is one.
+  /// Creates the owner's keyed request, unless it already exists.
   void add(Exchange exchange) {
     Scope scope = scope(exchange);
     Members body = Members.body(exchange, BODY_BYTES_MAX).only("owner", "cid", "change");
     Owner owner = scope.owner(body.required("owner", OwnersResource.NAME_CHARS_MAX));
     PinSpec spec = edits.within(body, scope).apply(PinSpec.DEFAULT);
-    Wish wish = new Wish(WishJson.cid(body, "cid"), spec, true, null, 0L);
+    Wish wish = new Wish(PinSpecJson.cid(body, "cid"), spec, true, null, 0L);
     Outcome outcome = services.pins().want(owner, List.of(wish)).getFirst();
     if (outcome instanceof Outcome.Refused(Problem problem)
         && problem.code().equals("version_conflict")) {
-      throw Failure.of(409, "pinned_already", "The owner has pinned this CID already.").raise();
+      throw Failure.of(409, "pinned_already", "The owner has already pinned this CID.").raise();
     }
     answer(exchange, outcome);
   }
@@ -60,8 +60,7 @@ record RequestsResource(Services services, EditJson edits) {
     return RequestId.parse(exchange.path("id"))
         .filter(id -> scope.has(id.owner()))
         .map(services.store()::request)
-        .orElseThrow(
-            () -> Failure.of(404, "request_not_found", "There is no request of that id.").raise());
+        .orElseThrow(() -> Failure.of(404, "request_not_found", "Pin request not found.").raise());
   }
 
   private void answer(Exchange exchange, Outcome outcome) {

@@ -17,9 +17,8 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Whose things a caller has: an operator has everybody's, an owner her own.
-///
-/// @param only the owner who asks; null for an operator
+/// The data that a caller may access: all owners' for an operator, and only its own for an owner.
+/// @param only the calling owner; null for an operator
 record Scope(Owners owners, @Nullable Owner only) {
 
   static Scope of(Exchange exchange, Owners owners) {
@@ -27,15 +26,15 @@ record Scope(Owners owners, @Nullable Owner only) {
     return new Scope(owners, caller.confined() ? owners.require(caller.owner()) : null);
   }
 
-  /// The owner of a name. An owner is not told which other names there are.
+  /// Returns the named owner. An owner cannot learn which other names exist.
   Owner owner(String name) {
     if (only != null && !only.name().equals(name)) {
-      throw refusal("what others have");
+      throw refusal("another owner's data");
     }
     return owners.require(name);
   }
 
-  /// The number of an owner for a query; `*` stands for all that the caller has.
+  /// Returns an owner's number for a query. `*` selects all owners that the caller may access.
   int number(String name) {
     if (!name.equals("*")) {
       return owner(name).number();
@@ -47,7 +46,7 @@ record Scope(Owners owners, @Nullable Owner only) {
     return only == null || only.number() == owner;
   }
 
-  /// Refuses an owner what is an operator's to say.
+  /// Rejects the request unless the caller is an operator.
   void requireOperator(String what) {
     if (only != null) {
       throw refusal(what);
@@ -55,14 +54,13 @@ record Scope(Owners owners, @Nullable Owner only) {
   }
 
   private static FailureException refusal(String what) {
-    return Failure.of(403, "not_for_owners", "An owner may not ask for this.")
+    return Failure.of(403, "not_for_owners", "This request is not allowed with an owner's token.")
         .with("asked", what)
         .raise();
   }
 
-  /// A pin as if it had no requests but the caller's.
-  ///
-  /// @throws FailureException 404 if nothing of it is left
+  /// Returns a pin with only the caller's requests.
+  /// @throws FailureException 404 if the caller has no request on it
   Pin view(Cid cid, @Nullable Pin pin) {
     if (pin != null && only == null) {
       return pin;
@@ -75,7 +73,8 @@ record Scope(Owners owners, @Nullable Owner only) {
         hers, PinSpec.DEFAULT, Instant.ofEpochMilli(hers.getFirst().id().millis()));
   }
 
-  /// The caller's events of a pin, and those of peers while she has a request on it.
+  /// Returns the caller's events of a pin, and peer events only while the caller has a request on
+  /// it.
   List<PinEvent> view(List<PinEvent> events, Supplier<@Nullable Pin> pin) {
     boolean withPeers = only == null || !requests(pin.get()).isEmpty();
     return events.stream()

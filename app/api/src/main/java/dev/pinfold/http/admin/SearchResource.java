@@ -15,14 +15,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 
-/// Finds requests by words of their names, among those of all owners that the caller has.
+/// Searches pin requests by the words in their names, across the owners that the caller may access.
 record SearchResource(Services services, Supplier<Feeds> feeds) {
   private static final int PAGE = 20;
   private static final int PAGE_MAX = 1_000;
   private static final int WORDS_MAX = 32;
   private static final int TEXT_MAX = 1_024;
 
-  /// Shorter words are names, even where they can be read as a CID.
+  /// Shorter queries are treated as names even if they parse as a CID.
   private static final int CID_CHARS_MIN = 40;
 
   void search(Exchange exchange) {

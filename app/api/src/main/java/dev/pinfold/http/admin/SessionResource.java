@@ -10,7 +10,7 @@ import dev.pinfold.pins.service.Sessions;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// Tells who asks, and gives a browser a session in the place of a token.
+/// Serves the caller's identity, and exchanges a token for a browser session.
 record SessionResource(Sessions sessions) {
 
   void get(Exchange exchange) {
@@ -21,9 +21,13 @@ record SessionResource(Sessions sessions) {
   void begin(Exchange exchange) {
     Parameters.of(exchange);
     String token = TokenAuthenticator.bearer(exchange.header("Authorization"));
-    // A session that could begin another would never end.
+    // If a session could start another session, it would never expire.
     if (token == null || SessionCookie.read(exchange::headers) != null) {
-      throw Failure.of(400, "token_needed", "A session begins with a bearer token alone.").raise();
+      throw Failure.of(
+              400,
+              "token_needed",
+              "Starting a session requires a bearer token and no existing session.")
+          .raise();
     }
     SessionCookie cookie = SessionCookie.of(sessions.begin(TokenAuthenticator.sha256(token)));
     set(exchange, cookie, Sessions.LENGTH);
@@ -40,7 +44,7 @@ record SessionResource(Sessions sessions) {
     exchange.empty(204);
   }
 
-  /// The origin tells of TLS also where a proxy ends it.
+  /// Uses the origin's scheme to detect TLS, which also works behind a TLS-terminating proxy.
   private static void set(Exchange exchange, SessionCookie cookie, Duration length) {
     String origin = exchange.header("Origin");
     exchange.setHeader(

@@ -5,24 +5,22 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The shards of documents that this server is a node of. All but [#alerts] asks their directory,
-/// and throws problems; what is returned writes the answer.
+/// The sharded document cluster that this server belongs to. All methods except [#alerts] call the
+/// directory and may throw problems. The returned consumers write the response.
 public interface Shards {
-  /// All nodes, and shards from an id on.
+  /// Returns all nodes and a page of shards, starting at an ID.
   Consumer<JsonWriter> status(int from, int limit);
 
-  /// What should be moved, split and merged now.
-  ///
-  /// @param begin whether its steps are begun too
+  /// Returns the moves, splits and merges that are currently needed.
+  /// @param begin whether to also start them
   Consumer<JsonWriter> plan(boolean begin);
 
-  /// Begins to split a shard.
-  ///
-  /// @param tier of the new shard; null for the same
+  /// Starts splitting a shard.
+  /// @param tier the new shard's tier; null to keep the current one
   Consumer<JsonWriter> split(int shard, @Nullable String tier);
 
   void drain(String node, boolean draining);
 
-  /// What needs somebody, by names that are never changed.
+  /// Returns the messages of firing alerts, by stable name.
   Map<String, String> alerts();
 }

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Tells of the shards of documents, and changes them.
+/// Serves the routes that show and rebalance shards.
 record ShardsResource(Supplier<@Nullable Shards> shards, Audit audit) {
   private static final int PAGE = 100;
   private static final int PAGE_MAX = 10_000;
@@ -23,7 +23,7 @@ record ShardsResource(Supplier<@Nullable Shards> shards, Audit audit) {
           Problem.of(
               Problem.Kind.NOT_FOUND,
               "no_shards",
-              "this server is no node of shards: see docs/operations/sharding.md"));
+              "this server is not a shard node: see docs/operations/sharding.md"));
     }
     return there;
   }
@@ -49,14 +49,14 @@ record ShardsResource(Supplier<@Nullable Shards> shards, Audit audit) {
 
   void apply(Exchange exchange) {
     Parameters.of(exchange);
-    done(exchange, require().plan(true), "applied the plan of shards");
+    done(exchange, require().plan(true), "applied the shard rebalancing plan");
   }
 
   void split(Exchange exchange) {
     String tier = Parameters.of(exchange, "tier").text("tier");
     String shard = exchange.path("shard");
     if (!shard.matches("\\d{1,9}")) {
-      throw Parameters.invalid("shard", shard, "the number of a shard");
+      throw Parameters.invalid("shard", shard, "a shard number");
     }
     if (tier != null && !List.of("hot", "warm", "cold").contains(tier)) {
       throw Parameters.invalid("tier", tier, "hot, warm or cold");
@@ -78,7 +78,7 @@ record ShardsResource(Supplier<@Nullable Shards> shards, Audit audit) {
     done(
         exchange,
         require().status(0, 0),
-        (draining ? "began" : "ended") + " to drain " + exchange.path("name"));
+        (draining ? "started" : "stopped") + " draining " + exchange.path("name"));
   }
 
   private void done(Exchange exchange, Consumer<JsonWriter> answer, String what) {

@@ -7,7 +7,7 @@ import dev.pinfold.pins.move.Serving;
 import dev.pinfold.pins.state.StateExport;
 import java.time.Clock;
 
-/// Everything that is kept, as a stream, to be restored elsewhere.
+/// Streams the store's complete state, for restoring it elsewhere.
 final class StateResource {
 
   private final Serving serving;

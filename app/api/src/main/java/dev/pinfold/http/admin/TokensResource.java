@@ -17,7 +17,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Tokens of owners, and of this API. The text of one is shown once, when it is issued.
+/// Serves the routes for owner tokens and admin API tokens. A token's secret is shown only when it
+/// is created.
 final class TokensResource {
 
   private static final int BODY_BYTES_MAX = 16 << 10;
@@ -107,14 +108,14 @@ final class TokensResource {
     Parameters.of(exchange);
     String id = exchange.path("id");
     if (!ID.matcher(id).matches()) {
-      throw Parameters.invalid("id", id, "6 to 64 hexadecimal digits in lower case");
+      throw Parameters.invalid("id", id, "6 to 64 lower-case hexadecimal digits");
     }
     Token revoked = tokens.revoke(id);
     audit.note(exchange, AuditEvent.Kind.TOKEN_REVOKED, revoked.owner(), named(revoked));
     exchange.empty(204);
   }
 
-  /// The id, what the token is for, and what may be done with it.
+  /// Describes a token by its ID, label and permission.
   private static String named(Token token) {
     return Stream.of(token.id(), token.label(), token.right())
         .filter(word -> word != null && !word.isEmpty())

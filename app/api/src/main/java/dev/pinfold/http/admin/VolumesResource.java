@@ -7,7 +7,7 @@ import dev.pinfold.http.json.Json;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Tells of the volumes.
+/// Serves the status of the ZFS volumes.
 record VolumesResource(Supplier<@Nullable Volumes> volumes) {
 
   void status(Exchange exchange) {
@@ -15,15 +15,14 @@ record VolumesResource(Supplier<@Nullable Volumes> volumes) {
     exchange.json(Json.document(require(volumes.get())::status));
   }
 
-  /// Returns what only a server on ZFS has.
+  /// Returns a component that exists only with ZFS, or fails with `no_volume`.
   static <T> T require(@Nullable T part) {
     if (part == null) {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.NOT_FOUND,
               "no_volume",
-              "the server's database lies in a plain directory; set volumes.file and volumes.shard"
-                  + " for one on ZFS"));
+              "ZFS is not configured for this server; set volumes.file and volumes.shard"));
     }
     return part;
   }

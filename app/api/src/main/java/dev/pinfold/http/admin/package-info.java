@@ -1,8 +1,7 @@
-/// Pinfold's own API: owners and their tokens, peers and their agents, pins one by one and in bulk,
-/// import and export, health and metrics. `admin-openapi.yaml` describes it.
-///
-/// One class per resource; each reads its input, and refuses what it does not know. This package
-/// does not decide what becomes of a pin, nor who may ask.
+/// The admin API: owners and tokens, peers and agents, single and bulk pin operations, import and
+/// export, health and metrics. `admin-openapi.yaml` describes it.
+/// Each resource has one class, which validates its input and rejects unknown fields. Pin rules and
+/// authentication are implemented elsewhere.
 @NullMarked
 package dev.pinfold.http.admin;
 

@@ -41,33 +41,29 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Pins through IPFS Cluster's REST API.
-///
-/// It shows the pinset of all owners, and changes the requests of the client's owner. A request is
-/// answered when its effect is durable and visible to every later one. A wrong option changes
-/// nothing, and `mode=direct` is obeyed on every path.
-///
-/// `local=true` means the whole cluster: the server is no peer itself.
-///
+/// The routes of the IPFS Cluster REST API.
+/// Reads show the pinset of all owners, and writes change the caller's own requests. A response is
+/// sent once its effect is durable and visible to all later requests. An invalid option changes
+/// nothing, and `mode=direct` is honoured on every route.
+/// `local=true` applies to the whole cluster, because the server is not a peer itself.
 /// `cluster-openapi.yaml`, served at `/openapi.yaml`, describes each route.
 public final class ClusterApi {
 
   private static final String JSON = "application/json";
   private static final int PAGE = 500;
 
-  /// How often a user may read the whole pinset at once.
+  /// The maximum number of concurrent full pinset streams per user.
   private static final int STREAMS_MAX = 16;
 
   private static final Greeting GREETING =
       new Greeting(
-          "REST API of IPFS Cluster",
-          "Programs that speak to an IPFS Cluster speak to this address, ipfs-cluster-ctl among"
-              + " them.",
+          "IPFS Cluster REST API",
+          "IPFS Cluster clients, such as ipfs-cluster-ctl, connect to this address.",
           "pinfold pin add --name photos CID",
           List.of(
-              "/pins has the status of all pins",
-              "/peers has the IPFS peers",
-              "/openapi.yaml describes all that can be asked"));
+              "/pins lists the status of all pins",
+              "/peers lists the IPFS peers",
+              "/openapi.yaml describes the API"));
 
   private final PinService service;
   private final PinStreams streams;
@@ -78,9 +74,8 @@ public final class ClusterApi {
   private final ClusterPeers clusterPeers;
   private final Adding adding;
 
-  /// An API over a service.
-  ///
-  /// @param uploads null without an IPFS daemon: routes that need one are answered with 501 then
+  /// Creates the API.
+  /// @param uploads null without an IPFS daemon; routes that need one then return 501
   public ClusterApi(
       PinService service,
       Owners owners,
@@ -101,9 +96,8 @@ public final class ClusterApi {
     this.adding = new Adding(service, uploads, clock);
   }
 
-  /// Its routes; `POST /token` is the authenticator's.
-  ///
-  /// @param console that `GET /` links to; null for none
+  /// Returns the routes, except `POST /token`, which the caller adds.
+  /// @param console the console URL that `GET /` links to; null for no link
   public Router.Builder routes(@Nullable URI console) {
     return Router.builder(RouteRights.CLUSTER)
         .openGet("/", GREETING.linking(console))
@@ -139,7 +133,7 @@ public final class ClusterApi {
             changing(exchange -> unpin(exchange, resolve(exchange))));
   }
 
-  /// A handler of a change: who is suspended may only read.
+  /// Wraps a handler that writes, so that suspended owners are rejected.
   private Handler changing(Handler handler) {
     return translatingErrors(
         exchange -> {
@@ -163,7 +157,7 @@ public final class ClusterApi {
   /// The CID that a path resolves to. A bare CID needs no daemon.
   private Cid resolve(Exchange exchange) {
     String keyType = exchange.path("keyType");
-    // Clients that are made from a description of the API encode the slashes in it.
+    // Clients generated from the OpenAPI document percent-encode the slashes.
     String rest = String.join("/", exchange.pathRest("path"));
     String path = "/" + keyType + "/" + rest;
     if (!keyType.equals("ipns")) {
@@ -189,9 +183,7 @@ public final class ClusterApi {
       throw Failure.of(
               501,
               "no_ipfs_daemon",
-              "resolving "
-                  + path
-                  + " needs an IPFS daemon, and the server knows none (ipfs.add-api)")
+              "cannot resolve " + path + ": no IPFS daemon is configured (set ipfs.add-api)")
           .raise();
     }
     return known.resolve(path);
@@ -216,9 +208,8 @@ public final class ClusterApi {
         sink -> streams.writeEntries(exchange.principal().owner(), line, sink));
   }
 
-  /// Streams a line for each pin with such labels.
-  ///
-  /// @param all goes through all pins, if many match
+  /// Streams one line for each pin that matches the labels.
+  /// @param all scans all pins; used when the filter is not selective
   private void list(Exchange exchange, LabelFilter labels, Line line, Consumer<ItemSink> all) {
     exchange.hold(PinStreams.HELD_BYTES);
     exchange.stream(
@@ -332,7 +323,7 @@ public final class ClusterApi {
         });
   }
 
-  /// Pins with unfinished work: reads their queues, not all pins.
+  /// Lists pins with unfinished work from the work queues, without a full scan.
   private void unsettled(
       Exchange exchange, PinInfo info, LabelFilter labels, Set<PlacementStatus> statuses) {
     exchange.hold(PinStreams.HELD_BYTES);
@@ -364,7 +355,7 @@ public final class ClusterApi {
     Operation operation = IdempotencyKey.relayed(exchange, owner.number(), 0);
     Pin pin = service.want(owner, PinOptions.wish(cid, spec).as(operation)).pin();
     if (pin == null) {
-      throw new IllegalStateException("a pin that was made is not there");
+      throw new IllegalStateException("the outcome of a pin has no pin");
     }
     exchange.json(ClusterJson.madePin(pin));
   }
@@ -379,7 +370,7 @@ public final class ClusterApi {
             .orThrow()
             .pin();
     if (pin == null) {
-      throw new IllegalStateException("a pin that was released had not been there");
+      throw new IllegalStateException("the outcome of an unpin has no pin");
     }
     exchange.json(ClusterJson.pin(pin));
   }

@@ -8,13 +8,13 @@ import dev.pinfold.http.Handler;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PeerId;
 
-/// Translates problems into the cluster's messages and status codes: its clients show the message
-/// as it is, and some compare it.
+/// Translates problems into IPFS Cluster's messages and status codes. Its clients display the
+/// message unchanged, and some match on it.
 final class ClusterFailures {
 
   private ClusterFailures() {}
 
-  /// A handler that answers problems as the cluster does.
+  /// Wraps a handler so that its problems are reported as IPFS Cluster reports them.
   static Handler translatingErrors(Handler handler) {
     return exchange -> {
       try {
@@ -28,7 +28,7 @@ final class ClusterFailures {
   private static RuntimeException of(ProblemException e) {
     Problem problem = e.problem();
     return switch (problem.code()) {
-      // The cluster finds these only behind its API, where they are errors of the server.
+      // IPFS Cluster detects these after its API layer and reports them as server errors.
       case "expired_already", "invalid_replication", "pinned_recursively", "not_enough_peers" ->
           Failure.of(500, problem.code(), problem.message()).raise();
       case "not_pinned" -> Failure.of(404, problem.code(), problem.message()).raise();

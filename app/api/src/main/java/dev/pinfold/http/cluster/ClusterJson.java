@@ -10,19 +10,19 @@ import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.PinsetEntry;
 import java.time.Instant;
 
-/// Pins as IPFS Cluster prints them: the same members in the same order.
+/// Writes pins as IPFS Cluster does, with the same fields in the same order.
 public final class ClusterJson {
 
   private static final String NEVER = Rfc3339.format(Rfc3339.ZERO);
 
   private ClusterJson() {}
 
-  /// Writes a pin of the pinset, as in a line of an export and in most answers.
+  /// Writes a pin in the format of exports and of most responses.
   public static void pin(PinsetEntry pin, JsonWriter json) {
     pin(pin, false, json);
   }
 
-  /// The same of a whole pin.
+  /// Writes a full [Pin] in the same format.
   public static void pin(Pin pin, JsonWriter json) {
     pin(PinsetEntry.of(pin), json);
   }
@@ -31,7 +31,7 @@ public final class ClusterJson {
     return Json.document(json -> pin(pin, json));
   }
 
-  /// A pin that was just made: its empty members print differently.
+  /// Formats a newly created pin, whose empty fields IPFS Cluster prints differently.
   static byte[] madePin(Pin pin) {
     return Json.document(json -> pin(PinsetEntry.of(pin), true, json));
   }
@@ -89,7 +89,7 @@ public final class ClusterJson {
     }
   }
 
-  /// Writes tags and priority, which IPFS Cluster does not know, if there are any.
+  /// Writes tags and priority, which are Pinfold extensions, unless they have default values.
   static void labels(PinSpec spec, JsonWriter json) {
     if (!spec.tags().isEmpty()) {
       json.texts("tags", spec.tags());

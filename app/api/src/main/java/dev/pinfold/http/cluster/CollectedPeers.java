@@ -8,14 +8,14 @@ import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.pins.service.GarbageCollections.Outcome;
 
-/// Writes what a garbage collection freed as IPFS Cluster does: one object, a peer at a time.
+/// Streams garbage collection results in IPFS Cluster's format: one object, written peer by peer.
 final class CollectedPeers implements Collecting.Listener {
 
   private static final String HEAD = "{\"peer_map\":{";
 
   private final ItemSink sink;
 
-  /// What the next peer has before it.
+  /// The text that precedes the next peer.
   private String before = HEAD;
 
   CollectedPeers(ItemSink sink) {
@@ -24,7 +24,7 @@ final class CollectedPeers implements Collecting.Listener {
 
   @Override
   public void ended(Freed freed) {
-    // No id of a peer has anything to escape.
+    // Peer IDs never need escaping.
     write(before + '"' + freed.peer() + "\":");
     before = ",";
     sink.item(Json.document(json -> print(freed, json)));
@@ -44,7 +44,7 @@ final class CollectedPeers implements Collecting.Listener {
     json.endObject();
   }
 
-  /// White space, which shows that the client is still there, and it that it is worked on.
+  /// Writes whitespace as a keep-alive, which also detects a disconnected client.
   @Override
   public void waiting() {
     if (before.equals(HEAD)) {

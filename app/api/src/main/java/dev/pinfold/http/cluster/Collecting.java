@@ -14,13 +14,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// Has the IPFS daemons of a cluster free what nothing pins, all at once, and tells of each when it
-/// has ended.
-///
-/// Agents do it for their peers. The server's own daemon is asked directly, unless it is beside an
-/// agent, which has to know: pins and unpins wait meanwhile.
-///
-/// Safe for use by many threads.
+/// Runs garbage collection on all IPFS daemons of the cluster in parallel, and reports each result
+/// as it arrives.
+/// Agents run it for their peers. The server's own daemon is called directly unless an agent
+/// manages it, because that agent must know that pins and unpins are blocked meanwhile.
+/// Thread-safe.
 public final class Collecting {
 
   private static final Duration LOOK_FIRST = Duration.ofMillis(50);
@@ -32,7 +30,7 @@ public final class Collecting {
   private final ServerIdentity identity;
   private final @Nullable IpfsDaemon daemon;
 
-  /// @param daemon the server's own, or null
+  /// @param daemon the server's own daemon, or null
   public Collecting(
       Peers peers,
       GarbageCollections collections,
@@ -44,32 +42,30 @@ public final class Collecting {
     this.daemon = daemon;
   }
 
-  /// What became of it at one daemon.
-  ///
-  /// @param peer its peer's id, or the server's
+  /// The result for one daemon.
+  /// @param peer the ID of its peer, or of the server
   public record Freed(String peer, String name, Outcome outcome) {}
 
-  /// Whoever waits.
+  /// Receives the results.
   public interface Listener {
 
-    /// A daemon has ended.
+    /// Called when a daemon has finished.
     void ended(Freed freed);
 
-    /// Some time has passed. What it throws ends the waiting.
+    /// Called periodically while waiting. An exception stops the wait.
     void waiting();
   }
 
-  /// Collects at the server's own daemon.
-  ///
-  /// @throws dev.pinfold.http.FailureException 501 if there is none
-  /// @throws ProblemException why it failed
+  /// Collects garbage on the server's own daemon.
+  /// @throws dev.pinfold.http.FailureException 501 if no daemon is configured
+  /// @throws ProblemException if the collection fails
   public Freed here() {
     IpfsDaemon known = daemon;
     if (known == null) {
       throw Failure.of(
               501,
               "no_ipfs_daemon",
-              "collecting garbage needs an IPFS daemon, and the server knows none (ipfs.add-api)")
+              "cannot collect garbage: no IPFS daemon is configured (set ipfs.add-api)")
           .raise();
     }
     return here(known);
@@ -80,10 +76,9 @@ public final class Collecting {
     return new Freed(identity.id(), identity.name(), new Outcome(freed.size(), freed, ""));
   }
 
-  /// Collects everywhere. Returns when all have ended; what was begun goes on if the caller is
-  /// interrupted, or the listener throws.
-  ///
-  /// @throws dev.pinfold.http.FailureException 501 if there is neither a peer nor an own daemon
+  /// Collects garbage on all daemons and waits for them. Started collections continue if the caller
+  /// is interrupted or the listener throws.
+  /// @throws dev.pinfold.http.FailureException 501 if the server has neither peers nor a daemon
   public void everywhere(Listener listener) {
     List<Peer> all = peers.all();
     if (daemon == null && all.isEmpty()) {
@@ -108,7 +103,8 @@ public final class Collecting {
     }
   }
 
-  /// Begins at the own daemon; null if there is none, or an agent does it.
+  /// Starts collecting on the server's own daemon. Returns null if it has no daemon or an agent
+  /// manages it.
   private @Nullable CompletableFuture<Freed> beginHere(List<Peer> all) {
     IpfsDaemon known = daemon;
     if (known == null || isBesideAnAgent(known, all)) {
@@ -130,7 +126,7 @@ public final class Collecting {
       String id = known.id();
       return all.stream().anyMatch(peer -> peers.isAlive(peer) && peer.ipfsId().equals(id));
     } catch (ProblemException _) {
-      // It will say why it cannot collect, either.
+      // The collection itself will then fail and report the reason.
       return false;
     }
   }
@@ -172,7 +168,7 @@ public final class Collecting {
     }
   }
 
-  /// Null while the peer is at it. One that falls silent is not waited for.
+  /// Returns a peer's result, or null while it is still collecting. An unresponsive peer fails.
   private @Nullable Outcome outcome(Peer peer, String id) {
     Outcome outcome = collections.outcome(peer.id(), id);
     if (outcome != null) {

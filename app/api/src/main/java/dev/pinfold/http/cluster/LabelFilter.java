@@ -8,19 +8,18 @@ import dev.pinfold.pins.RequestQuery;
 import java.util.EnumSet;
 import java.util.Set;
 
-/// Chooses pins by their tags and priority, which are those of the leading request.
-///
-/// @param tags each of these
-/// @param priorities any of these; empty for all
+/// Filters pins by the tags and priority of their leading request.
+/// @param tags the tags that must all be present
+/// @param priorities the accepted priorities; empty for all
 record LabelFilter(Set<String> tags, Set<Priority> priorities) {
 
   private static final int TAGS_MAX = 16;
 
-  /// @throws dev.pinfold.http.FailureException 400 that names the parameter
+  /// @throws dev.pinfold.http.FailureException 400, naming the invalid parameter
   static LabelFilter read(Query query) {
     Set<String> tags = Set.copyOf(query.all("tag"));
     if (tags.size() > TAGS_MAX) {
-      throw Failure.of(400, "invalid_parameter", "parameter tag is there too often").raise();
+      throw Failure.of(400, "invalid_parameter", "too many tag parameters").raise();
     }
     Set<Priority> priorities = EnumSet.noneOf(Priority.class);
     for (String words : query.all("priority")) {
@@ -41,12 +40,12 @@ record LabelFilter(Set<String> tags, Set<Priority> priorities) {
         && (priorities.isEmpty() || priorities.contains(spec.priority()));
   }
 
-  /// Whether few pins match, so that lists of requests find them sooner than a walk over all pins.
+  /// Returns whether the filter is selective enough for request lists to beat a full scan.
   boolean isNarrow() {
     return !tags.isEmpty() || !(priorities.isEmpty() || priorities.contains(Priority.NORMAL));
   }
 
-  /// The requests of an owner that match.
+  /// Returns the query for an owner's matching requests.
   RequestQuery of(int owner) {
     return RequestQuery.of(owner).withTags(tags).withPriorities(priorities);
   }

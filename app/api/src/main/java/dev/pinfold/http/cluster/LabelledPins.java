@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Finds pins by tags and priority through the lists of their requests: that costs what is found,
-/// and a look for each owner. Each pin is as it is when it is read.
+/// Finds pins by tags and priority through the owners' request lists. The cost is one lookup per
+/// owner plus the matches. The result is not a snapshot: each pin is current when it is read.
 record LabelledPins(PinStore store, Owners owners) {
 
   private static final int PAGE = 500;
@@ -39,7 +39,7 @@ record LabelledPins(PinStore store, Owners owners) {
     List<@Nullable Pin> pins = store.pins(requests.stream().map(PinRequest::cid).toList());
     for (int i = 0; i < requests.size(); i++) {
       Pin pin = pins.get(i);
-      // A pin is listed for the request that it shows.
+      // List each pin once, for its leading request.
       if (pin != null && requests.get(i).id().equals(pin.lead()) && filter.matches(pin.spec())) {
         each.accept(pin);
       }

@@ -25,11 +25,10 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Prints the status of pins on each peer, as IPFS Cluster does, with the peers as they were when
-/// it was made. With a filter it prints the peers that match, and a pin matches if any of them
-/// does.
-///
-/// Safe for use by many threads.
+/// Writes the per-peer status of pins in IPFS Cluster's format, using the peers known at
+/// construction. With a filter, only matching peers are written, and a pin matches if any of its
+/// peers does.
+/// Thread-safe.
 final class PinInfo {
 
   private static final int PRIORITY_ATTEMPTS_MAX = 5;
@@ -52,7 +51,7 @@ final class PinInfo {
 
   // ---- the filter
 
-  /// Whether a pin is in a list.
+  /// Returns whether a pin matches the filter.
   boolean matches(Pin pin) {
     if (wanted.isEmpty()) {
       return !pin.isReleased();
@@ -68,8 +67,8 @@ final class PinInfo {
         && !placements.keySet().containsAll(peers.keySet());
   }
 
-  /// Statuses of placements of which each pin that matches has one. If they are all unsettled, the
-  /// queues have these pins; null if only a walk over all pins finds them.
+  /// Returns the placement statuses under which the work queues contain every matching pin, or null
+  /// if a full scan is needed.
   @Nullable Set<PlacementStatus> queued(PinStore store) {
     Set<PlacementStatus> statuses = TrackerStatus.placements(wanted);
     if (wanted.contains(TrackerStatus.CLUSTER_ERROR)) {
@@ -82,10 +81,10 @@ final class PinInfo {
     return inQueues ? statuses : null;
   }
 
-  /// Statuses of the placements on peers that do not answer, from the counts of each peer.
+  /// Returns the statuses of placements on unavailable peers, from the per-peer counts.
   private Set<PlacementStatus> unanswered(PinStore store) {
     Set<PlacementStatus> found = EnumSet.noneOf(PlacementStatus.class);
-    // What remains of all is on peers that are not known.
+    // The remainder of the totals belongs to unknown peers.
     Map<PlacementStatus, Long> others = new EnumMap<>(store.placementCounts(null));
     for (String id : peers.keySet()) {
       store
@@ -173,7 +172,7 @@ final class PinInfo {
 
   private String error(String id, TrackerStatus status, @Nullable Placement placement) {
     if (status == TrackerStatus.CLUSTER_ERROR) {
-      return Objects.requireNonNullElse(outages.reason(id), "the peer is not known");
+      return Objects.requireNonNullElse(outages.reason(id), "unknown peer");
     }
     return placement == null ? "" : placement.error();
   }

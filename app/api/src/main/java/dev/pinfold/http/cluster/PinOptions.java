@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Pin options in a query. Unknown parameters are ignored, as in the cluster.
+/// Parses pin options from a query. Unknown parameters are ignored, as in IPFS Cluster.
 final class PinOptions {
 
   private static final Duration EXPIRE_IN_MIN = Duration.ofSeconds(1);
@@ -38,7 +38,8 @@ final class PinOptions {
     return new PinOptions(query, clock).spec();
   }
 
-  /// The wish for a pin with these options. An update of a CID to itself is none.
+  /// Returns the request for a pin with these options. An update from a CID to itself is a plain
+  /// pin.
   static Wish wish(Cid cid, PinSpec spec) {
     Cid from = spec.pinUpdate();
     boolean itself = from != null && from.equals(cid);
@@ -89,7 +90,7 @@ final class PinOptions {
         return size;
       }
     } catch (NumberFormatException _) {
-      // Refused as a negative one.
+      // Reported below, like a negative size.
     }
     throw bad("invalid_parameter", "parameter shard_size is invalid");
   }

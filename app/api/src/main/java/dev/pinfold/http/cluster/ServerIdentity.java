@@ -2,11 +2,10 @@ package dev.pinfold.http.cluster;
 
 import java.util.List;
 
-/// The server as a peer.
-///
-/// @param id peer id of its own, the same after every start
-/// @param name to be shown
-/// @param addresses multiaddresses at which it can be reached; may be empty
+/// The server's identity as an IPFS Cluster peer.
+/// @param id its peer ID, which is stable across restarts
+/// @param name its display name
+/// @param addresses its multiaddresses; may be empty
 public record ServerIdentity(String id, String name, List<String> addresses) {
 
   /// Version of IPFS Cluster that this API follows.

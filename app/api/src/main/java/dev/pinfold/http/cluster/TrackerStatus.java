@@ -32,7 +32,7 @@ enum TrackerStatus {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /// The status on a peer that answers.
+  /// Returns the status on an available peer.
   static TrackerStatus of(@Nullable Pin pin, @Nullable Placement placement) {
     if (placement != null) {
       return of(placement.status());
@@ -80,7 +80,7 @@ enum TrackerStatus {
     return statuses.isEmpty() ? null : statuses;
   }
 
-  /// The statuses of placements that these stand for.
+  /// Returns the placement statuses that correspond to these statuses.
   static Set<PlacementStatus> placements(Set<TrackerStatus> statuses) {
     Set<PlacementStatus> placements = EnumSet.noneOf(PlacementStatus.class);
     for (PlacementStatus status : PlacementStatus.values()) {

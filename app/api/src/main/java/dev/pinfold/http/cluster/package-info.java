@@ -1,7 +1,6 @@
-/// IPFS Cluster's REST API, compatible with its clients: paths, JSON, status codes and error
-/// messages of version 1.1.6.
-///
-/// This package does not decide what becomes of a pin.
+/// The IPFS Cluster REST API, with the paths, JSON, status codes and error messages of version
+/// 1.1.6.
+/// Pin rules are implemented elsewhere.
 @NullMarked
 package dev.pinfold.http.cluster;
 

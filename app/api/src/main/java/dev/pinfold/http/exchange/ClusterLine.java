@@ -22,26 +22,24 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Reads pins as IPFS Cluster exports them, of version 1 and before: there, CIDs are objects and
-/// types are numbers. Missing members have the cluster's defaults. Values that the cluster would
-/// accept without being able to use them are refused.
-///
-/// @param overrides values that replace those of the lines
-/// @param undated gives a pin without a time that of its reading: a page of a list reads all
-///     requests of a millisecond, so a whole file must not share one
+/// Parses pins in IPFS Cluster's export format, including that of versions before 1, where CIDs are
+/// objects and types are numbers. Missing fields take IPFS Cluster's defaults. Values that IPFS
+/// Cluster would accept but could not use are rejected.
+/// @param overrides values that replace those in the input
+/// @param undated supplies a creation time for each pin that has no timestamp. A whole file must
+///     not share one millisecond, because a list page reads all requests of a millisecond
 public record ClusterLine(Overrides overrides, InstantSource undated) {
 
   private static final int REPLICATION_MAX = 10_000;
   private static final int ALLOCATIONS_MAX = 1_000;
 
-  /// 1970 is what the cluster stores for "never", 0001 what it prints.
+  /// IPFS Cluster stores "never" as 1970 and prints it as 0001.
   private static final Set<Instant> NEVER = Set.of(Rfc3339.ZERO, Instant.EPOCH);
 
-  /// Values of an operator that replace those of the lines.
-  ///
-  /// @param replicationMin 0 to keep those of the lines
-  /// @param replicationMax 0 to keep those of the lines
-  /// @param allocations empty to keep those of the lines
+  /// Operator-supplied values that replace those in the input.
+  /// @param replicationMin 0 to keep the input's value
+  /// @param replicationMax 0 to keep the input's value
+  /// @param allocations empty to keep the input's value
   public record Overrides(int replicationMin, int replicationMax, List<String> allocations) {
 
     public static final Overrides NONE = new Overrides(0, 0, List.of());
@@ -54,16 +52,14 @@ public record ClusterLine(Overrides overrides, InstantSource undated) {
     }
   }
 
-  /// The pin in a line.
-  ///
-  /// @throws ProblemException the error, and its place
+  /// Parses one line.
+  /// @throws ProblemException if it is invalid, with the position of the error
   public Imported parse(byte[] line) {
     return parse(Json.parse(line).asObject());
   }
 
-  /// The pin in a document.
-  ///
-  /// @throws ProblemException the error, and its place
+  /// Parses one JSON object.
+  /// @throws ProblemException if it is invalid, with the position of the error
   Imported parse(JsonObject pin) {
     Cid cid = cid(pin, "cid");
     if (cid == null) {
@@ -95,8 +91,8 @@ public record ClusterLine(Overrides overrides, InstantSource undated) {
     return new Imported(cid, spec.build(), made(pin), allocations);
   }
 
-  /// A pin of another system, which knows no peers and no factors: 0 stands for the server's, if
-  /// the operator names no peers.
+  /// Builds a pin from a source without peers or replication factors. Unless the operator overrides
+  /// them, the server's defaults apply.
   Imported pin(Cid cid, PinSpec.Builder spec) {
     if (overrides.allocations().isEmpty()) {
       int min = overrides.replicationMin();
@@ -107,10 +103,9 @@ public record ClusterLine(Overrides overrides, InstantSource undated) {
     return pin(cid, spec, null, 0, 0, List.of());
   }
 
-  /// A pin whose parts are known.
-  ///
-  /// @param made null if it is not known
-  /// @param min 0 for what the peers say
+  /// Builds a pin from parsed parts.
+  /// @param made the creation time; null if unknown
+  /// @param min 0 to derive the factor from the allocations
   Imported pin(
       Cid cid,
       PinSpec.Builder spec,
@@ -137,7 +132,7 @@ public record ClusterLine(Overrides overrides, InstantSource undated) {
     }
   }
 
-  /// Depth decides, as it does in the cluster, which keeps no mode.
+  /// The depth determines the mode, because IPFS Cluster stores only the depth.
   private static void depth(JsonObject pin, PinSpec.Builder spec) {
     if (pin.optional("max_depth") == null) {
       spec.mode(mode(pin));
@@ -187,7 +182,7 @@ public record ClusterLine(Overrides overrides, InstantSource undated) {
         spec);
   }
 
-  /// Sets the factors of the operator, or these; 0 stands for none.
+  /// Sets the replication factors. Overrides take precedence, and 0 means unspecified.
   private void replication(
       int listedMin, int listedMax, List<String> allocations, PinSpec.Builder spec) {
     int min = overrides.replicationMin() == 0 ? listedMin : overrides.replicationMin();
@@ -203,10 +198,10 @@ public record ClusterLine(Overrides overrides, InstantSource undated) {
           Problem.of(
                   Problem.Kind.INVALID,
                   "invalid_replication",
-                  "The replication factors do not go together.")
+                  "The replication factors are inconsistent.")
               .with("replication_factor_min", min)
               .with("replication_factor_max", max)
-              .with("allowed", "-1 twice, or a minimum that is not above the maximum"));
+              .with("allowed", "-1 for both, or a minimum that does not exceed the maximum"));
     }
     spec.replication(min, max);
   }
@@ -217,7 +212,7 @@ public record ClusterLine(Overrides overrides, InstantSource undated) {
           Problem.of(
                   Problem.Kind.INVALID,
                   "invalid_replication",
-                  "A replication factor is out of bounds.")
+                  "A replication factor is out of range.")
               .with("field", field)
               .with("found", factor)
               .with("allowed", "-1 for all peers, or 1 to " + REPLICATION_MAX));
@@ -227,7 +222,7 @@ public record ClusterLine(Overrides overrides, InstantSource undated) {
   private static List<String> peers(String field, List<String> ids) {
     if (ids.size() > ALLOCATIONS_MAX) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.INVALID, "invalid_allocations", "There are too many peers.")
+          Problem.of(Problem.Kind.INVALID, "invalid_allocations", "The pin lists too many peers.")
               .with("field", field)
               .with("found", ids.size())
               .with("allowed", ALLOCATIONS_MAX));
@@ -256,9 +251,9 @@ public record ClusterLine(Overrides overrides, InstantSource undated) {
     return time == null || time.equals(Rfc3339.ZERO) ? undated.instant() : time;
   }
 
-  // ---- members that may be missing
+  // ---- optional fields
 
-  /// A CID as text, or as the link that it was before version 1.
+  /// Reads a CID given as a string or, before version 1, as a link object.
   private static @Nullable Cid cid(JsonObject pin, String name) {
     JsonValue value = pin.optional(name);
     if (value instanceof JsonObject link) {
@@ -297,7 +292,10 @@ public record ClusterLine(Overrides overrides, InstantSource undated) {
 
   private static ProblemException invalid(JsonValue value, String allowed) {
     return new ProblemException(
-        Problem.of(Problem.Kind.INVALID, "invalid_json_member", "A member of the pin is not valid.")
+        Problem.of(
+                Problem.Kind.INVALID,
+                "invalid_json_member",
+                "A field of the pin has an invalid value.")
             .with("place", value.place())
             .with("allowed", allowed));
   }

@@ -1,6 +1,6 @@
 package dev.pinfold.http.exchange;
 
-/// Forms that lists of pins have.
+/// The supported formats of pin lists.
 public enum Form {
   CLUSTER("IPFS Cluster"),
   CLUSTER_TEXT("ipfs-cluster-ctl pin ls, text"),
@@ -18,12 +18,12 @@ public enum Form {
     this.words = words;
   }
 
-  /// Whether it tells the peers that have a pin.
+  /// Returns whether the format lists the peers of each pin.
   public boolean knowsPeers() {
     return this == CLUSTER || this == CLUSTER_TEXT;
   }
 
-  /// The name, for people.
+  /// Returns the display name.
   public String words() {
     return words;
   }

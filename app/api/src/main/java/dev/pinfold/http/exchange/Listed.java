@@ -5,35 +5,32 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.pins.service.PinService.Imported;
 import org.jspecify.annotations.Nullable;
 
-/// An entry of a list of pins.
+/// One entry of a pin list.
 public sealed interface Listed {
 
-  /// The line where it begins, counted from 1.
+  /// Returns the 1-based line on which the entry starts.
   long line();
 
-  /// A wish for a pin.
-  ///
-  /// @param lacksMetadata whether it had metadata that the list does not tell
+  /// A pin to import.
+  /// @param lacksMetadata whether the source had metadata that the list omits
   record Wish(long line, Form form, Imported pin, boolean lacksMetadata) implements Listed {}
 
-  /// A change of a pin elsewhere, to be done here if the pin is here as it was there.
-  ///
-  /// @param before null if there was none
-  /// @param after null if there is none
+  /// A change made in another system. It is applied only if the local pin still matches `before`.
+  /// @param before null if the pin was created
+  /// @param after null if the pin was removed
   record Change(long line, Cid cid, @Nullable Imported before, @Nullable Imported after)
       implements Listed {}
 
-  /// An entry that is no wish, and why.
+  /// An entry that is skipped, with the reason.
   record LeftOut(long line, Reason reason) implements Listed {}
 
-  /// An entry that cannot be used.
-  ///
-  /// @param cid as it stands there; empty if there is none
+  /// An invalid entry.
+  /// @param cid the CID as written; empty if missing
   record Unusable(long line, String cid, Problem problem) implements Listed {}
 
-  /// Why an entry is no wish.
+  /// The reason for skipping an entry.
   enum Reason {
-    /// A block below a pinned one.
+    /// A block that is pinned only as a descendant of another.
     INDIRECT("indirect"),
     /// A pin that a service no longer has.
     UNPINNED("unpinned");
@@ -44,7 +41,7 @@ public sealed interface Listed {
       this.word = word;
     }
 
-    /// The name in answers.
+    /// Returns the name used in responses.
     public String word() {
       return word;
     }

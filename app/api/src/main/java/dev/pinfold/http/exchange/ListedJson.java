@@ -20,16 +20,14 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Reads pins that other programs than IPFS Cluster list as JSON.
-///
-/// @param cluster reads those of IPFS Cluster
+/// Parses the JSON pin lists of programs other than IPFS Cluster.
+/// @param cluster parses IPFS Cluster's own format
 record ListedJson(ClusterLine cluster) {
 
   private static final List<String> PREFIXES = List.of("ipfs://", "/ipfs/");
 
-  /// Members of a pin, by path, as one program calls them.
-  ///
-  /// @param sign the member that only this program has
+  /// The field paths that one program uses for a pin.
+  /// @param sign a field that identifies the program
   private record Shape(Form form, String sign, String cid, String name, String metadata) {}
 
   private static final List<Shape> SHAPES =
@@ -44,9 +42,8 @@ record ListedJson(ClusterLine cluster) {
           new Shape(Form.STORACHA, "dagSize", "cid", "name", ""),
           new Shape(Form.STORACHA, "root", "root", "", ""));
 
-  /// The pin in an object.
-  ///
-  /// @param member its name in the object around it, which is the CID in answers of IPFS daemons
+  /// Parses one pin object.
+  /// @param member its key in the enclosing object, which is the CID in Kubo's output
   Listed read(long line, JsonObject pin, @Nullable String member) {
     if (member != null) {
       return ipfs(line, pin, member, text(pin, "Name"));
@@ -68,11 +65,14 @@ record ListedJson(ClusterLine cluster) {
     Imported either = after == null ? before : after;
     if (either == null) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.INVALID, "missing_json_member", "This has no CID."));
+          Problem.of(Problem.Kind.INVALID, "missing_json_member", "The entry has no CID."));
     }
     if (before != null && !before.cid().equals(either.cid())) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.INVALID, "invalid_change", "The change is of two CIDs.")
+          Problem.of(
+                  Problem.Kind.INVALID,
+                  "invalid_change",
+                  "The before and after pins of the change have different CIDs.")
               .with("before", before.cid())
               .with("after", either.cid()));
     }
@@ -101,12 +101,12 @@ record ListedJson(ClusterLine cluster) {
     return new Wish(line, shape.form(), cluster.pin(parse(cid), spec), false);
   }
 
-  /// A pin of which no more than its name is known.
+  /// Returns a pin that has only a CID and a name.
   Wish plain(long line, Form form, String cid, String name) {
     return new Wish(line, form, cluster.pin(parse(cid), new PinSpec.Builder().name(name)), false);
   }
 
-  /// A CID, perhaps as the path that IPFS has for it.
+  /// Parses a CID, which may be written as an IPFS path or URL.
   static Cid parse(String text) {
     String cid = text;
     for (String prefix : PREFIXES) {
@@ -114,7 +114,7 @@ record ListedJson(ClusterLine cluster) {
     }
     if (cid.isEmpty()) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.INVALID, "missing_json_member", "This has no CID."));
+          Problem.of(Problem.Kind.INVALID, "missing_json_member", "The entry has no CID."));
     }
     return Cid.parse(cid.endsWith("/") ? cid.substring(0, cid.length() - 1) : cid);
   }
@@ -123,9 +123,9 @@ record ListedJson(ClusterLine cluster) {
     return ofDaemon(line, cid, text(pin, "Type"), name);
   }
 
-  /// A pin of an IPFS daemon.
-  ///
-  /// @param type `recursive`, `direct` or `indirect`, perhaps with the pin that it is below
+  /// Returns the entry for a pin listed by an IPFS daemon.
+  /// @param type `recursive`, `direct` or `indirect`, the last optionally followed by the parent
+  ///     pin
   Listed ofDaemon(long line, String cid, String type, String name) {
     Cid parsed = parse(cid);
     if (type.startsWith("indirect")) {
@@ -144,7 +144,7 @@ record ListedJson(ClusterLine cluster) {
     return value;
   }
 
-  /// A text, or the CID in a link.
+  /// Reads a string, or the CID in a link object.
   private static String text(JsonObject pin, String path) {
     JsonValue value = at(pin, path);
     if (value instanceof JsonObject link) {
@@ -153,7 +153,7 @@ record ListedJson(ClusterLine cluster) {
     return value == null ? "" : value.asText();
   }
 
-  /// Metadata, whose values may be numbers elsewhere.
+  /// Reads metadata, converting numbers and booleans to strings.
   private static Map<String, String> texts(@Nullable JsonValue object) {
     Map<String, String> texts = new LinkedHashMap<>();
     if (object != null) {

@@ -4,19 +4,18 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.pins.service.Peer;
 
-/// Refuses what cannot be the id of a peer, and names the field.
+/// Validates peer IDs and names the offending field.
 public final class PeerIdRule {
 
   private PeerIdRule() {}
 
   /// Returns `id` if it is valid.
-  ///
-  /// @param field name of the place where it stands
+  /// @param field the field name for the error
   /// @throws ProblemException `invalid_peer`
   public static String check(String field, String id) {
     if (!Peer.isId(id)) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.INVALID, "invalid_peer", "This is no id that a peer can have.")
+          Problem.of(Problem.Kind.INVALID, "invalid_peer", "Invalid peer ID.")
               .with("field", field)
               .with("found", id.length() > 200 ? id.substring(0, 200) + "..." : id)
               .with("allowed", Peer.IDS));

@@ -18,24 +18,23 @@ import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Reads lists of pins in every [Form], JSON and text, entry by entry.
-///
-/// Used by one thread, which only splits JSON: any thread can read an [Entry].
+/// Reads a pin list in any [Form], JSON or text, one entry at a time.
+/// Not thread-safe. It only splits JSON, so that other threads can parse each [Entry].
 public final class PinLists {
 
   private static final int FOUND_CHARS_MAX = 200;
 
-  /// What is wrong with an entry, where the parser speaks of requests.
+  /// Replacements for parser messages that refer to HTTP requests.
   private static final Map<String, String> MESSAGES =
       Map.of(
-          "malformed_json", "This is not well-formed JSON.",
-          "unexpected_json_value", "A value is of another type than expected.",
-          "missing_json_member", "This has no CID.");
+          "malformed_json", "The entry is not well-formed JSON.",
+          "unexpected_json_value", "A value has the wrong type.",
+          "missing_json_member", "The entry has no CID.");
 
-  /// The most bytes of a pin.
+  /// The maximum size of one pin.
   public static final int PIN_BYTES_MAX = 1 << 20;
 
-  /// Answers that list pins.
+  /// The wrapper fields under which API responses list pins.
   public static final JsonDocuments.Wrapping ANSWERS =
       new JsonDocuments.Wrapping(
           Set.of("results", "rows", "files", "items", "uploads", "value", "Pins"),
@@ -49,16 +48,15 @@ public final class PinLists {
   private final boolean needsTable;
   private final Deque<Listed> ready = new ArrayDeque<>();
 
-  /// JSON that stands behind all that is ready.
+  /// A JSON document to return after the entries in `ready`.
   private @Nullable Document unread;
 
   private boolean hasJson;
   private boolean ended;
 
-  /// Reads `in`; the caller closes it.
-  ///
-  /// @param cluster reads pins of IPFS Cluster, and says what holds for all pins
-  /// @param nameFrom column of a table that has the names; null for the one that is called so
+  /// Reads from `in`, which the caller closes.
+  /// @param cluster parses IPFS Cluster pins and applies the overrides to all pins
+  /// @param nameFrom the table column with the pin names; null to detect it from the header
   public PinLists(InputStream in, ClusterLine cluster, @Nullable String nameFrom) {
     this.documents = documents(new PlainInput(in, "pinfold import -"));
     this.json = new ListedJson(cluster);
@@ -76,15 +74,14 @@ public final class PinLists {
     return documents.lines();
   }
 
-  /// The line where the newest entry begins: all that begin on earlier lines have been returned.
+  /// Returns the line on which the latest entry starts. All earlier entries have been returned.
   public long entryLine() {
     return text.openLine() == 0 ? documents.documentLine() : text.openLine();
   }
 
-  /// An entry that has been found, and may not have been read.
-  ///
-  /// @param line where it begins
-  /// @param length about the bytes that it takes
+  /// An entry that has been located but possibly not yet parsed.
+  /// @param line the line on which it starts
+  /// @param length its approximate size in bytes
   public record Entry(long line, int length, Supplier<Listed> reading) {
     private static Entry of(Listed read) {
       int length = read instanceof Listed.Wish wish ? wish.pin().spec().textLength() : 0;
@@ -105,7 +102,7 @@ public final class PinLists {
           Problem.of(
                   Problem.Kind.INVALID,
                   "no_columns",
-                  "Only a table has columns to take names from.")
+                  "A name column was specified, but the input is not a table.")
               .with("found", wish.form().words()));
     }
     return next;
@@ -164,7 +161,7 @@ public final class PinLists {
     }
   }
 
-  /// The CID as it stands there.
+  /// Returns the CID as written.
   private static String cid(JsonObject pin) {
     for (String name : new String[] {"cid", "Cid", "ipfs_pin_hash"}) {
       if (pin.optional(name) instanceof JsonText text) {
@@ -179,11 +176,11 @@ public final class PinLists {
     return "";
   }
 
-  /// An entry with a problem, in words for people who have a file, not a request.
+  /// Returns an invalid entry, with a message that refers to the file and not to a request.
   static Unusable unusable(long line, String cid, Problem problem) {
     String message = MESSAGES.getOrDefault(problem.code(), problem.message());
     if (problem.code().equals("invalid_cid")) {
-      message = "This is no CID: " + message;
+      message = "Invalid CID: " + message;
     }
     return new Unusable(
         line,

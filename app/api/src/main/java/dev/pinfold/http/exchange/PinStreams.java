@@ -18,49 +18,46 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Streams the pinset: a line for each pin, all of one moment, in no particular order.
-///
-/// Platform threads read the store and write the lines, a part of the pinset each. Virtual threads
-/// would seldom wait, and keep a carrier from all other requests; so the number of concurrent
-/// streams is bounded. Lines that nobody has taken yet are bounded, too: memory does not grow with
-/// the pinset, and readers wait for a slow client.
-///
-/// Safe for use by many threads.
+/// Streams a consistent snapshot of the pinset, one line per pin, in no particular order.
+/// Platform threads each scan a part of the store and format the lines. Virtual threads would
+/// rarely block and would starve other requests. The number of concurrent streams is therefore
+/// limited. Unsent lines are limited too, so memory use is constant and a slow client slows the
+/// scan.
+/// Thread-safe.
 public final class PinStreams {
 
-  /// What an answer with pins holds of them at a time: a page, or the lines that wait.
+  /// The memory reserved for a response with pins: one page, or the unsent lines.
   public static final long HELD_BYTES = 2L * PinStore.PAGE_BYTES;
 
-  /// What a stream of changes holds: lines, the pins and requests that they change, and what
-  /// becomes of these in the store.
-  /// It bounds how many changes of one caller those of others wait for, too.
+  /// The memory reserved for a stream of writes: its lines, the affected pins and requests, and
+  /// their updates. It also limits how many of one caller's writes can delay those of others.
   public static final long CHANGING_BYTES = 4 * HELD_BYTES;
 
-  /// How many pins are looked up at a time: each may have much metadata.
+  /// The number of pins per lookup, kept small because each may have large metadata.
   public static final int PINS = 32;
 
-  /// More would not help: all lines leave through one thread.
+  /// More scan threads would not help, because one thread sends all lines.
   private static final int PARTS = 2;
 
-  /// Each chunk wakes three threads on its way.
+  /// Chunks are large because each one wakes three threads.
   private static final int CHUNK_BYTES = 128 << 10;
 
-  /// The most pins that are looked at in a turn.
+  /// The maximum number of pins scanned per CPU slot.
   private static final int TURN_PINS = 500;
 
-  /// The most chunks that wait to be taken.
+  /// The maximum number of unsent chunks.
   private static final int WAITING_MAX = 4 * PARTS;
 
   private final PinStore store;
   private final int max;
   private final FairShareLimiter streams;
 
-  /// All streams together compute no more than one does alone: others need processors, too.
+  /// All streams together use no more processors than a single one.
   private final Semaphore turns = new Semaphore(PARTS, true);
 
-  /// Streams of a store.
-  ///
-  /// @param max the most that one caller has at once; all together have fewer than twice as many
+  /// Creates the streams of a store.
+  /// @param max the concurrent streams per caller; all callers together get fewer than twice as
+  ///     many
   public PinStreams(PinStore store, int max) {
     this.store = store;
     this.max = max;
@@ -75,7 +72,7 @@ public final class PinStreams {
     void write(Pin pin, JsonWriter to);
   }
 
-  /// A chunk of lines, or the reason for the end.
+  /// A chunk of lines, or the end of a scan.
   private sealed interface Read {
 
     record Chunk(byte[] lines) implements Read {}
@@ -85,14 +82,13 @@ public final class PinStreams {
     record Failed(RuntimeException cause) implements Read {}
   }
 
-  /// Writes a line for each pin to `sink`, several of them as one item.
-  ///
+  /// Writes one line per pin to `sink`, with several lines per item.
   /// @throws ProblemException `too_many_streams` before the first item, if the limit is reached
   public void write(String caller, Line line, ItemSink sink) {
     write(caller, new Lines<>(PinScan::next, line::write), sink);
   }
 
-  /// The same, and faster, for lines that need no more of a pin than the pinset shows.
+  /// A faster variant of [#write] for lines that need only a [PinsetEntry].
   public void writeEntries(String caller, BiConsumer<PinsetEntry, JsonWriter> line, ItemSink sink) {
     write(caller, new Lines<>(PinScan::nextEntry, line), sink);
   }
@@ -103,7 +99,8 @@ public final class PinStreams {
           Problem.of(
                   Problem.Kind.BUSY,
                   "too_many_streams",
-                  "The whole pinset is being read too often now; ask again when that is done.")
+                  "Too many full listings of the pinset are running. Retry when one has"
+                      + " finished.")
               .with("allowed", max));
     }
     try {
@@ -148,10 +145,11 @@ public final class PinStreams {
     }
   }
 
-  /// Work of one reader. It owns the scan, and closes it.
+  /// Runs one scan thread, which owns and closes the scan.
   private void read(PinScan scan, Lines<?> lines, BlockingQueue<Read> queue) {
-    // Somebody always waits for the last chunk, unless it was them who interrupted.
-    Read last = new Read.Failed(new IllegalStateException("A reader of the pinset has died."));
+    // The consumer always waits for a final item, unless it interrupted this thread.
+    Read last =
+        new Read.Failed(new IllegalStateException("A pinset scan thread terminated unexpectedly."));
     boolean isAwaited = true;
     try {
       try (scan) {
@@ -160,7 +158,8 @@ public final class PinStreams {
       } catch (RuntimeException e) {
         last = new Read.Failed(e);
       } catch (OutOfMemoryError e) {
-        last = new Read.Failed(new IllegalStateException("The memory was too small for a pin.", e));
+        last =
+            new Read.Failed(new IllegalStateException("Out of memory while formatting a pin.", e));
       } catch (InterruptedException _) {
         isAwaited = false;
       } finally {
@@ -169,7 +168,7 @@ public final class PinStreams {
         }
       }
     } catch (InterruptedException _) {
-      // Nobody takes chunks any more.
+      // The consumer has stopped.
     }
   }
 

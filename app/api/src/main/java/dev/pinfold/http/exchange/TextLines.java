@@ -23,17 +23,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Reads pins in lines of text: what commands print, plain CIDs, and tables.
-///
-/// Lines before the first CID are kept until it is known whether they are titles and a header.
-///
-/// Used by one thread.
+/// Parses pins from text: command output, plain CIDs and tables.
+/// Lines before the first CID are buffered until it is clear whether they are titles or a header.
+/// Not thread-safe.
 final class TextLines {
 
-  /// The most lines above the first CID.
+  /// The maximum number of lines before the first CID.
   private static final int TITLES_MAX = 20;
 
-  /// The most lines of a cell.
+  /// The maximum number of lines in a quoted cell.
   private static final int CELL_LINES_MAX = 50;
 
   /// `ipfs pin ls`
@@ -54,7 +52,7 @@ final class TextLines {
               + "(?: \\| Exp: (.*?))?(?: \\| Added: (.*))?",
           Pattern.DOTALL);
 
-  /// A text that was meant to be a CID.
+  /// Matches strings that look like a CID.
   private static final Pattern LIKE_CID =
       Pattern.compile("(?:/ipfs/|ipfs://)?(?:[A-Za-z0-9_-]{40,}|bafkq[a-z2-7]+)/?");
 
@@ -65,7 +63,7 @@ final class TextLines {
   private static final Pattern SEPARATOR_LINE = Pattern.compile("(?i)sep=(.)");
   private static final char[] SEPARATORS = {'\t', ';', ',', '|'};
 
-  /// What the column of CIDs is called, in letters and digits; the surest first.
+  /// Normalized header names of the CID column, most specific first.
   private static final List<String> CID_NAMES =
       List.of(
           "cid",
@@ -84,7 +82,7 @@ final class TextLines {
   private final ListedJson pins;
   private final @Nullable String nameFrom;
 
-  /// Lines that were read in search of the end of a cell, and are lines of their own.
+  /// Lines that were read ahead to find a closing quote and must be parsed again.
   private final Deque<Document> again = new ArrayDeque<>();
 
   /// Lines before the first CID.
@@ -100,14 +98,14 @@ final class TextLines {
 
   private record Row(long line, String text) {}
 
-  /// Columns, counted from 0; that of the names is -1 if there is none.
+  /// The 0-based CID and name columns. The name column is -1 if absent.
   private record Table(char separator, int cid, int name) {}
 
   @Nullable Document next() {
     return again.isEmpty() ? documents.next() : again.remove();
   }
 
-  /// The first line that has been read and not been decided on; 0 if there is none.
+  /// Returns the first buffered line that is not classified yet, or 0.
   long openLine() {
     if (!above.isEmpty()) {
       return above.getFirst().line();
@@ -115,13 +113,13 @@ final class TextLines {
     return again.isEmpty() ? 0 : again.getFirst().line();
   }
 
-  /// Decides on the lines that wait for a CID: none comes.
+  /// Rejects the buffered lines, because no CID follows them.
   void settle(Deque<Listed> to) {
     above.forEach(row -> to.add(noCid(row)));
     above.clear();
   }
 
-  /// @param amongJson whether the file has JSON, so that this is no title
+  /// @param amongJson whether the file contains JSON, in which case this line cannot be a title
   void take(Document document, boolean amongJson, Deque<Listed> to) {
     Row row;
     try {
@@ -132,7 +130,8 @@ final class TextLines {
           Problem.of(
               Problem.Kind.INVALID,
               "not_utf8",
-              "This is not in UTF-8: save the file in UTF-8, in a spreadsheet as \"CSV UTF-8\".");
+              "The line is not valid UTF-8. Save the file as UTF-8 (in a spreadsheet, as"
+                  + " \"CSV UTF-8\").");
       to.add(PinLists.unusable(document.line(), "", problem));
       return;
     }
@@ -157,7 +156,7 @@ final class TextLines {
       table = found;
       List<Row> rows = List.copyOf(above);
       above.clear();
-      // A row with a CID is no header, nor is one that was meant to have one.
+      // A row that has a CID, or something like one, is not a header.
       boolean isHeader = cidColumn(split(row.text(), found.separator())) < 0;
       rows.subList(0, rows.size() - 1).stream()
           .filter(TextLines::isMeantAsPin)
@@ -172,7 +171,7 @@ final class TextLines {
 
   // ---- lines
 
-  /// The text of a line, with the lines that a quoted cell goes on in.
+  /// Returns a logical row, including the continuation lines of a quoted cell.
   private Row row(Document document) throws CharacterCodingException {
     String text = text(document);
     if (!isOpen(text)) {
@@ -190,7 +189,7 @@ final class TextLines {
       String more = text(next);
       if (HAS_CID.matcher(more).find()) {
         if (hasCid) {
-          // The next row: a row has one CID.
+          // A second CID starts the next row.
           break;
         }
         hasCid = true;
@@ -200,7 +199,7 @@ final class TextLines {
         return new Row(document.line(), whole.toString());
       }
     }
-    // The quote is a mistake of its line only.
+    // An unclosed quote affects only its own line.
     further.reversed().stream().filter(line -> line.bytes().length > 0).forEach(again::addFirst);
     return new Row(document.line(), text);
   }
@@ -217,7 +216,7 @@ final class TextLines {
         && OPEN_CELL.matcher(text).find();
   }
 
-  /// A pin in a line that needs no header; null if there is none.
+  /// Parses a line in a format that needs no header. Returns null if it matches no such format.
   private @Nullable Listed line(Row row) {
     String text = row.text().strip();
     if (LIKE_CID.matcher(text).matches()) {
@@ -274,7 +273,7 @@ final class TextLines {
         "yes".equals(pin.group(10)));
   }
 
-  /// A time as the cluster prints it; null for none.
+  /// Parses a time as IPFS Cluster prints it. Returns null for an absent time.
   private static @Nullable Instant time(@Nullable String text) {
     return text == null || text.equals("∞") || text.equals("unknown")
         ? null
@@ -301,7 +300,7 @@ final class TextLines {
             .with("found", row.text().length() > 80 ? row.text().substring(0, 80) : row.text()));
   }
 
-  /// Drops a heading and comments above CIDs; what else stands there is told.
+  /// Drops a heading and comments before the first CID, and rejects any other lines there.
   private void belowTitles(Deque<Listed> to) {
     above.removeIf(row -> row.text().startsWith("#") || isNamed(row.text(), CID_NAMES));
     settle(to);
@@ -327,7 +326,7 @@ final class TextLines {
     return tried(row, cid, () -> pins.plain(row.line(), Form.TABLE, cid, name));
   }
 
-  /// The table that has this line as its header or first row; null if it is neither.
+  /// Detects a table from its header or first row. Returns null if this line is neither.
   private @Nullable Table table(Row row) {
     Matcher separatorLine = SEPARATOR_LINE.matcher(row.text());
     if (separatorLine.matches()) {
@@ -358,7 +357,7 @@ final class TextLines {
     return -1;
   }
 
-  /// Whether it is one: digests of files look alike.
+  /// Parses the cell to be sure, because file digests look like CIDs.
   private static boolean isCid(String cell) {
     if (!LIKE_CID.matcher(cell).matches()) {
       return false;
@@ -371,7 +370,8 @@ final class TextLines {
     }
   }
 
-  /// The cells of the line above, if it has as many as a header must; empty otherwise.
+  /// Returns the cells of the previous line if it has enough to be a header, otherwise an empty
+  /// list.
   private List<String> headerAbove(char separator, int cid) {
     if (above.size() < 2) {
       return List.of();
@@ -395,7 +395,7 @@ final class TextLines {
       return Integer.parseInt(wanted) - 1;
     }
     throw new ProblemException(
-        Problem.of(Problem.Kind.INVALID, "unknown_column", "The table has no such column.")
+        Problem.of(Problem.Kind.INVALID, "unknown_column", "Column not found in the table.")
             .with("column", wanted)
             .with("columns", header));
   }
@@ -408,7 +408,7 @@ final class TextLines {
     if (named >= 0 || first.size() != 2) {
       return named;
     }
-    // Beside a CID alone stands its name, unless it is a size or a date.
+    // In a two-column table the other column is the name, unless it is a size or a date.
     return NUMBER.matcher(first.get(1 - cid)).matches() && !first.get(1 - cid).isEmpty()
         ? -1
         : 1 - cid;
@@ -422,7 +422,7 @@ final class TextLines {
     return cell.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "");
   }
 
-  /// The column that is called by the first of these names that there is; -1 if there is none.
+  /// Returns the column with the earliest of these names that occurs, or -1.
   private static int column(List<String> header, List<String> names) {
     List<String> plain = header.stream().map(TextLines::plain).toList();
     return names.stream().mapToInt(plain::indexOf).filter(at -> at >= 0).findFirst().orElse(-1);

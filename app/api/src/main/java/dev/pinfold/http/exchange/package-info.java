@@ -1,6 +1,5 @@
-/// Import and export of pins in the format of IPFS Cluster.
-///
-/// This package knows no requests, so it works without a server, too.
+/// Import and export of pin lists, in IPFS Cluster's format and others.
+/// This package does not depend on HTTP requests, so it also works without a server.
 @NullMarked
 package dev.pinfold.http.exchange;
 

@@ -10,13 +10,13 @@ import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The header `Idempotency-Key`: makes a request an operation, which is done once. A repetition
-/// must have the same content.
+/// The `Idempotency-Key` header, which makes a request apply at most once. A retry must have the
+/// same content.
 public final class IdempotencyKey {
 
   public static final String HEADER = "Idempotency-Key";
 
-  /// The 255 characters of an operation's id, less the number of a line.
+  /// An operation ID has at most 255 characters, and must leave space for a line number.
   private static final int CHARS_MAX = 235;
 
   private final String text;
@@ -25,9 +25,8 @@ public final class IdempotencyKey {
     this.text = text;
   }
 
-  /// The key of a request, else that which a member of a cluster gave it; null if it has none.
-  ///
-  /// @throws FailureException 400 if it is invalid
+  /// Returns the request's key, or else the one that a cluster member assigned, or else null.
+  /// @throws FailureException 400 if the key is invalid
   public static @Nullable IdempotencyKey of(Exchange exchange) {
     List<String> values = exchange.headers(HEADER);
     if (values.isEmpty()) {
@@ -45,10 +44,9 @@ public final class IdempotencyKey {
     return new IdempotencyKey(text);
   }
 
-  /// The operation that a member of a cluster has made of a request, on routes that take no key of
-  /// a client; null if none has.
-  ///
-  /// @param part tells the changes of one request apart
+  /// Returns the operation that a cluster member assigned to a request, or null. For routes that
+  /// accept no client key.
+  /// @param part distinguishes the changes within one request
   public static @Nullable Operation relayed(Exchange exchange, int owner, int part) {
     String id = exchange.operationId();
     return id == null
@@ -56,11 +54,10 @@ public final class IdempotencyKey {
         : new Operation(owner, Operation.RELAYED + id + "/" + part, new byte[0]);
   }
 
-  /// The operation of a request with this key.
-  ///
-  /// @param owner number of the owner
-  /// @param path compared with the path of a repetition
-  /// @param content compared with the content of a repetition
+  /// Returns the operation for a request with this key.
+  /// @param owner the owner's number
+  /// @param path must be the same in a retry
+  /// @param content must be the same in a retry
   public Operation operation(int owner, String method, String path, byte[] content) {
     return new Operation(
         owner,
@@ -68,9 +65,8 @@ public final class IdempotencyKey {
         text.startsWith(Operation.RELAYED) ? new byte[0] : hash(method, path, content));
   }
 
-  /// The operation of one line of a request with this key.
-  ///
-  /// @param line its number
+  /// Returns the operation for one line of a request with this key.
+  /// @param line the line number
   public Operation operation(int owner, String method, String path, byte[] content, long line) {
     return new Operation(owner, text + "/" + line, hash(method, path, content));
   }

@@ -1,4 +1,5 @@
-/// Requests that may be repeated and are done once. The pin store keeps the operations.
+/// Idempotency keys, which let a retried request apply only once. The pin store records the
+/// operations.
 @NullMarked
 package dev.pinfold.http.idempotency;
 

@@ -12,7 +12,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Answers to the lines of a batch, by their places in it. Used by one thread.
+/// Collects the response lines of a batch by position. Not thread-safe.
 final class BulkAnswers {
 
   private static final Logger LOG = LoggerFactory.getLogger(BulkAnswers.class);
@@ -23,7 +23,7 @@ final class BulkAnswers {
   private final List<PinRequest> pins = new ArrayList<>();
   private final List<Integer> places = new ArrayList<>();
 
-  /// @param requestId id of the bulk request in the log
+  /// @param requestId the bulk request's ID in the log
   BulkAnswers(List<Line> batch, String requestId) {
     this.batch = batch;
     this.requestId = requestId;
@@ -47,7 +47,7 @@ final class BulkAnswers {
                     .endObject());
   }
 
-  /// `{"line":n,"error":{...}}`: the error that a single request would get, and the number.
+  /// `{"line":n,"error":{...}}`, with the error that a single request would get.
   void refuse(int place, Problem problem) {
     long line = batch.get(place).number();
     if (problem.kind().isDefect()) {
@@ -56,7 +56,7 @@ final class BulkAnswers {
           .addKeyValue("line", line)
           .addKeyValue("code", problem.code())
           .addKeyValue("details", problem.details())
-          .log("A line of a bulk request failed by a defect; request_id={}", requestId);
+          .log("A bulk request line failed with an internal error; request_id={}", requestId);
     }
     byte[] error = Refusals.SHAPE.body(Refusals.of(problem), requestId);
     byte[] begin = ("{\"line\":" + line + ",").getBytes(StandardCharsets.US_ASCII);
@@ -65,7 +65,7 @@ final class BulkAnswers {
     documents[place] = document;
   }
 
-  /// All of them; every line has been answered.
+  /// Returns all response lines. Every line must have a result.
   List<byte[]> documents(PinStatusJson json) {
     List<Long> numbers = places.stream().map(place -> batch.get(place).number()).toList();
     List<byte[]> written = json.lines(pins, numbers);

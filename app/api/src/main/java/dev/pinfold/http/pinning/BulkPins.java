@@ -22,16 +22,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 
-/// Many pins in one request: a JSON document per line, and a line of answer for each, in order,
-/// while the client still sends. An error in a line is its answer, and does not touch the others.
-///
-/// A line is done when it is answered. If the request breaks off, the whole lines that have arrived
-/// are done.
-///
+/// Serves the bulk routes. They read one JSON document per line and respond with one line each, in
+/// order, while the client is still sending. An error affects only its own line.
+/// A line has taken effect once its response is sent. If the request is interrupted, the complete
+/// lines that arrived are still applied.
 /// The owner is looked up for each batch, because its permissions may change during a long stream.
 final class BulkPins {
 
-  /// The most bytes of a line.
+  /// The maximum size of a line.
   static final int LINE_BYTES_MAX = 64 << 10;
 
   static final String CONTENT_TYPE = "application/x-ndjson";
@@ -41,7 +39,7 @@ final class BulkPins {
   private final PinStatusJson json;
   private final Priority highest;
 
-  /// @param highest the priority above which none may be asked for
+  /// @param highest the highest priority that may be requested
   BulkPins(PinService service, OwnRequests requests, PinStatusJson json, Priority highest) {
     this.service = service;
     this.requests = requests;
@@ -49,7 +47,7 @@ final class BulkPins {
     this.highest = highest;
   }
 
-  /// Makes requests out of lines that are `Pin` objects.
+  /// Creates a pin request for each line, which is a `Pin` object.
   void pin(Exchange exchange, Supplier<Owner> owner) {
     IdempotencyKey key = IdempotencyKey.of(exchange);
     change(
@@ -103,7 +101,7 @@ final class BulkPins {
         });
   }
 
-  /// Answers with the requests that the lines name, or with the newest on a CID.
+  /// Returns the request that each line identifies, or the newest request for its CID.
   void tell(Exchange exchange, Supplier<Owner> owner) {
     run(
         exchange,
@@ -134,16 +132,16 @@ final class BulkPins {
 
   // ---- batches
 
-  /// Answers the lines of a batch.
+  /// Processes the lines of a batch.
   private interface BatchWork {
     void run(List<Line> batch, BulkAnswers answers);
   }
 
-  /// Changes by lines: read one by one, done in one commit.
+  /// A write whose lines are parsed individually and applied in one commit.
   private interface Change<T> {
     T read(Owner owner, Line line);
 
-    /// An outcome for each, in their order.
+    /// Returns one outcome per item, in order.
     List<Outcome> apply(Owner owner, List<T> asked);
 
     void answer(BulkAnswers answers, int place, Outcome.Done done);
@@ -183,7 +181,7 @@ final class BulkPins {
     }
   }
 
-  /// @param tells whether the answers are longer than the lines
+  /// @param tells whether this is a read, whose responses are much larger than its lines
   private List<byte[]> answers(Exchange exchange, boolean tells, BatchWork work, List<Line> batch) {
     BulkAnswers answers = new BulkAnswers(batch, exchange.requestId());
     if (tells) {

@@ -23,21 +23,18 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Addresses for clients to connect to, so that content arrives sooner: those that the operator
-/// names, else those of the live IPFS peers that a pin is assigned to.
-///
-/// Public addresses come first; private ones are told only of peers that have no other.
-///
-/// Every address ends in a peer id, because clients refuse an answer with another one. There is
-/// always an address, because the specification requires one.
-///
-/// Safe for use by many threads.
+/// Chooses the `delegates` that clients should connect to so that content transfers sooner: the
+/// configured addresses, or else those of the live peers allocated to the pin.
+/// Public addresses come first. Private ones are returned only for peers without a public address.
+/// Every address ends in a peer ID, because clients reject a response otherwise. The list is never
+/// empty, because the specification requires at least one address.
+/// Thread-safe.
 final class Delegates {
 
   static final int DELEGATES_MAX = 20;
 
-  /// Placeholder if there is nothing to connect to: a name that never resolves, and an id that is
-  /// the hash of a sentence, not of a key.
+  /// The placeholder when no peer is available. Its name never resolves, and its ID is the hash of
+  /// a sentence, not of a key.
   static final String NOBODY =
       "/dns4/no-peer-yet.invalid/tcp/4001/p2p/QmX2hVdRhq8v6BiNHXVHdGn1DLtYT4oU9at1TmciAkAqwD";
 
@@ -49,35 +46,34 @@ final class Delegates {
   private Live known = new Live(Collections.emptySortedMap(), List.of(NOBODY));
   private Instant freshUntil = Instant.MIN;
 
-  /// @param named addresses of the operator; empty for those of the peers
-  /// @throws IllegalArgumentException if there are too many, or one does not name a peer
+  /// @param named the configured addresses; empty to use those of the peers
+  /// @throws IllegalArgumentException if there are too many, or one lacks a peer ID
   /// @throws ProblemException `invalid_multiaddr`
   Delegates(List<String> named, Peers peers, Clock clock) {
     Set<String> canonical = new LinkedHashSet<>();
     for (String text : named) {
       Multiaddr address = Multiaddr.parse(text);
       if (!address.hasPeerId()) {
-        throw new IllegalArgumentException("A delegate's address names its peer: " + text);
+        throw new IllegalArgumentException("A delegate address must contain a peer ID: " + text);
       }
       canonical.add(address.toString());
     }
     if (canonical.size() > DELEGATES_MAX) {
-      throw new IllegalArgumentException("There are at most " + DELEGATES_MAX + " delegates");
+      throw new IllegalArgumentException("At most " + DELEGATES_MAX + " delegates are allowed");
     }
     this.named = List.copyOf(canonical);
     this.peers = peers;
     this.clock = clock;
   }
 
-  /// Whether the addresses for a request are known without its pin: the operator names them, or all
-  /// peers are to hold the content.
+  /// Returns whether a request's delegates do not depend on its pin, because they are configured or
+  /// because all peers store the content.
   boolean areForAll(PinRequest request) {
     return !named.isEmpty() || request.spec().replicationMax() < 0;
   }
 
-  /// Addresses for a request.
-  ///
-  /// @param pin the pin that it is on; not looked at if [#areForAll]
+  /// Returns the delegates of a request.
+  /// @param pin the request's pin; ignored if [#areForAll]
   List<String> of(PinRequest request, @Nullable Pin pin) {
     if (!named.isEmpty()) {
       return named;
@@ -114,10 +110,9 @@ final class Delegates {
             .toList();
   }
 
-  /// Live peers.
-  ///
-  /// @param addresses by the peers' ids; none is without any
-  /// @param told what clients are told of all of them
+  /// A snapshot of the live peers.
+  /// @param addresses the non-empty address list of each peer, by ID
+  /// @param told the delegates for a pin on all peers
   private record Live(SortedMap<String, List<String>> addresses, List<String> told) {}
 
   private synchronized Live live() {
@@ -136,7 +131,7 @@ final class Delegates {
     return known;
   }
 
-  /// Addresses at which others can reach a peer; if it has none, its id, which can be looked up.
+  /// Returns a peer's reachable addresses, or else its bare ID, which clients can look up.
   private static List<String> addresses(Peer peer) {
     Map<Reach, List<String>> addresses = new EnumMap<>(Reach.class);
     for (String text : peer.ipfsAddresses()) {
@@ -153,8 +148,8 @@ final class Delegates {
     return id == null ? List.of() : List.of(id);
   }
 
-  /// The address with the id of its peer, or null if it is invalid: a peer may listen on something
-  /// that is newer than this server.
+  /// Returns the address with its peer ID, or null if it cannot be parsed. A peer may use a
+  /// protocol that is newer than this server.
   private static @Nullable String canonical(String text, String peer) {
     try {
       Multiaddr address = Multiaddr.parse(text);

@@ -24,9 +24,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// The parameters of `GET /pins`.
-///
-/// @param limit the most results
-/// @param behind last request of the page before, from the cursor; null to begin
+/// @param limit the maximum number of results
+/// @param behind the last request of the previous page, from the cursor; null for the first page
 record ListParameters(RequestQuery query, int limit, @Nullable RequestId behind) {
 
   private static final int CIDS_MAX = 10;
@@ -34,10 +33,9 @@ record ListParameters(RequestQuery query, int limit, @Nullable RequestId behind)
   private static final int LIMIT_MAX = 1_000;
   private static final int LIMIT_DEFAULT = 10;
 
-  /// Reads a query. Unknown parameters are ignored, except those that begin with `meta`.
-  ///
-  /// @param owner number of the client's owner
-  /// @throws dev.pinfold.http.FailureException 400 that names the parameter
+  /// Parses a query. Unknown parameters are ignored unless they start with `meta`.
+  /// @param owner the number of the calling owner
+  /// @throws dev.pinfold.http.FailureException 400, naming the invalid parameter
   static ListParameters read(Query parameters, int owner) {
     Reading reading = new Reading(parameters);
     RequestQuery query =
@@ -151,7 +149,7 @@ record ListParameters(RequestQuery query, int limit, @Nullable RequestId behind)
           };
       String text = single("name");
       if (text == null || (text.isEmpty() && kind != NameMatch.Kind.WHOLE)) {
-        // Every name, also an empty one, contains the empty text.
+        // Every name, even an empty one, contains the empty string.
         return null;
       }
       int length = text.codePointCount(0, text.length());
@@ -169,7 +167,7 @@ record ListParameters(RequestQuery query, int limit, @Nullable RequestId behind)
       try {
         return Rfc3339.parse(text);
       } catch (ProblemException e) {
-        throw Refusals.parameter(name, text, "a time of RFC 3339, such as 2026-01-31T09:30:00.123Z")
+        throw Refusals.parameter(name, text, "an RFC 3339 time, such as 2026-01-31T09:30:00.123Z")
             .with("reason", e.problem().message())
             .raise();
       }
@@ -189,10 +187,9 @@ record ListParameters(RequestQuery query, int limit, @Nullable RequestId behind)
       return limit;
     }
 
-    /// The conditions on the metadata: a JSON object, as the specification has it, or a parameter
-    /// `meta[KEY]` for each, as its JavaScript client writes them. Another parameter that begins
-    /// with `meta` is refused: who thinks that it chooses would take all requests for the chosen
-    /// ones.
+    /// Reads the metadata filter: a JSON object as specified, or `meta[KEY]` parameters as the
+    /// official JavaScript client sends them. Any other parameter starting with `meta` is rejected,
+    /// because ignoring it would return all requests to a caller who expects a filtered list.
     Map<String, String> meta() {
       Map<String, String> conditions = new LinkedHashMap<>(metaObject());
       for (String name : parameters.names()) {
@@ -205,7 +202,7 @@ record ListParameters(RequestQuery query, int limit, @Nullable RequestId behind)
         }
         String before = conditions.put(name.substring(5, name.length() - 1), value);
         if (before != null && !before.equals(value)) {
-          throw Refusals.parameter(name, value, "one value of a key").raise();
+          throw Refusals.parameter(name, value, "one value per key").raise();
         }
       }
       return conditions;
@@ -235,7 +232,9 @@ record ListParameters(RequestQuery query, int limit, @Nullable RequestId behind)
       return RequestId.parse(text)
           .filter(id -> id.owner() == owner)
           .orElseThrow(
-              () -> Refusals.parameter("cursor", text, "what X-Next-Cursor said before").raise());
+              () ->
+                  Refusals.parameter("cursor", text, "the X-Next-Cursor value of the previous page")
+                      .raise());
     }
   }
 }

@@ -15,20 +15,17 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// One page of an owner's requests.
-///
-/// Clients page in two ways: with `before` and the time of the last result, and with a cursor,
-/// which is the id of the last result. For the first, a page does not end between requests of one
-/// millisecond, unless these alone are more than a page.
-///
-/// A page may have more text than should be in memory at a time. So of what does not come with the
-/// store's first page only the ids are kept, and it is read again when it is written.
+/// Clients paginate either with `before` and the time of the last result, or with a cursor, which
+/// is the last result's ID. To support `before`, a page never splits the requests of one
+/// millisecond unless they alone exceed the page size.
+/// A page may be too large to keep in memory. Beyond the store's first page, only IDs are kept, and
+/// the requests are read again while the response is written.
 final class Listing {
 
   private static final int READ_MAX = 1_000;
 
-  /// A page of the store.
-  ///
-  /// @param from place of its first request among the ids
+  /// One page read from the store.
+  /// @param from the index of its first request in `ids`
   private record Part(int from, int max, @Nullable String token) {}
 
   private final PinStore store;
@@ -36,7 +33,7 @@ final class Listing {
   private final List<PinRequest> first = new ArrayList<>();
   private final List<Part> others = new ArrayList<>();
 
-  /// All that were found: one more than fit, if there are so many.
+  /// The IDs found, including one beyond the limit if more exist.
   private final List<RequestId> ids = new ArrayList<>();
 
   private int end;
@@ -49,7 +46,7 @@ final class Listing {
     this.query = behind == null ? wanted.query() : upTo(behind, wanted.query());
   }
 
-  /// @param turn taken as soon as it is clear that the page is a long one
+  /// @param turn acquires a CPU slot once the page turns out to be large
   static Listing read(PinStore store, PageCounts counts, ListParameters wanted, Runnable turn) {
     Listing page = new Listing(store, wanted);
     page.find(wanted.behind(), wanted.limit(), turn);
@@ -63,12 +60,12 @@ final class Listing {
     return count;
   }
 
-  /// The cursor of the next page; null if there is none.
+  /// Returns the cursor of the next page, or null on the last page.
   @Nullable RequestId next() {
     return next;
   }
 
-  /// Gives the requests in their order, some at a time. Those that have gone meanwhile are missing.
+  /// Passes the requests in order, in chunks. Requests deleted in the meantime are omitted.
   void forEach(Consumer<List<PinRequest>> some) {
     some.accept(first.subList(0, Math.min(end, first.size())));
     for (int i = 0; i < others.size() && others.get(i).from() < end; i++) {
@@ -127,14 +124,15 @@ final class Listing {
     next = last;
   }
 
-  /// The query from the millisecond of the cursor on, of which the last page may have had a part.
+  /// Restricts the query to start at the cursor's millisecond, which the previous page may have
+  /// split.
   private static RequestQuery upTo(RequestId behind, RequestQuery query) {
     Instant end = Instant.ofEpochMilli(behind.millis() + 1);
     Instant before = query.before();
     return query.withTimes(query.after(), before == null || end.isBefore(before) ? end : before);
   }
 
-  /// End of the page: at `limit`, or before the millisecond that would be split there.
+  /// Returns the end of the page: `limit`, or earlier if that would split a millisecond.
   private int end(int limit) {
     long split = ids.get(limit).millis();
     int last = limit;

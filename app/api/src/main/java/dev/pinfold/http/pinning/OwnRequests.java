@@ -17,8 +17,7 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Finds requests of the client's owner. Requests of others are not found, as if they did not
-/// exist.
+/// Finds the calling owner's requests. Other owners' requests are treated as nonexistent.
 final class OwnRequests {
 
   private final PinService service;
@@ -27,16 +26,14 @@ final class OwnRequests {
     this.service = service;
   }
 
-  /// Parses an id.
-  ///
-  /// @throws ProblemException `request_not_found` if it is invalid: ids are opaque to clients, so
-  ///     an unknown text is not malformed
+  /// Parses a request ID.
+  /// @throws ProblemException `request_not_found` if it is invalid, because IDs are opaque to
+  ///     clients
   static RequestId id(String text) {
     return RequestId.parse(text).orElseThrow(() -> Refusals.unknownRequest(text));
   }
 
-  /// The request of that id.
-  ///
+  /// Returns the request with this ID.
   /// @throws ProblemException `request_not_found`
   PinRequest find(Owner owner, String text) {
     return find(owner, text, service.store()::request);
@@ -51,7 +48,7 @@ final class OwnRequests {
     return request;
   }
 
-  /// The request that an operation made: as it was then, or, for a repetition, as it is now if it
+  /// Returns the request that an operation created. For a retry, returns its current state if it
   /// still exists.
   PinRequest made(Outcome.Done done) {
     PinRequest made = Objects.requireNonNull(done.request(), "request");
@@ -63,8 +60,7 @@ final class OwnRequests {
     return operation != null && service.store().outcomeOf(operation) != null;
   }
 
-  /// Removes the request of that id, unless this very operation has.
-  ///
+  /// Removes a request, unless this operation has already removed it.
   /// @throws ProblemException `request_not_found`, `owner_suspended`
   void release(Owner owner, String text, @Nullable Operation operation) {
     if (!isDone(operation)) {
@@ -73,8 +69,7 @@ final class OwnRequests {
   }
 
   /// Removes requests.
-  ///
-  /// @return an outcome for each, in their order; one that was removed meanwhile is refused as
+  /// @return one outcome per request, in order; a concurrently removed one yields
   ///     `request_not_found`
   /// @throws ProblemException `owner_suspended`
   List<Outcome> release(Owner owner, List<PinRequest> requests) {

@@ -9,27 +9,26 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Counts results, and remembers the count for the next page: a client that pages through a list
-/// has it counted once, not on every page.
-///
-/// A count is exact up to [#EXACT]. Beyond, it may be a lower bound, which is greater than that.
-///
-/// Safe for use by many threads.
+/// Counts list results and caches the count for the next page, so that a paginated list is counted
+/// only once.
+/// A count is exact up to [#EXACT]. Above that it may be a lower bound, which still exceeds
+/// [#EXACT].
+/// Thread-safe.
 final class PageCounts {
 
   static final int EXACT = 10_000;
 
-  /// Limit of counting where no count is maintained. What is above [#EXACT] lasts for some pages.
+  /// The scan limit for queries without a maintained count. The margin above [#EXACT] lasts for
+  /// several pages.
   private static final int COUNT_MAX = EXACT + 2_000;
 
   private static final int KNOWN_MAX = 1_000;
 
-  /// A page that a client may ask for next.
-  ///
-  /// @param behind its cursor; null if it is asked for by time
+  /// A page that a client may request next.
+  /// @param behind its cursor; null if it is requested by time
   record Place(RequestQuery query, @Nullable RequestId behind) {}
 
-  /// A count, and how many requests the owner had by status: it holds until these change.
+  /// A cached count, valid while the owner's request counts by status are unchanged.
   private record Known(Tally tally, Map<PinStatus, Long> owned) {}
 
   private final PinStore store;
@@ -45,7 +44,7 @@ final class PageCounts {
     this.store = store;
   }
 
-  /// A count for a page, and what remains to be told on the page behind it.
+  /// The count for one page, which can be cached for the following page.
   final class Count {
     private final Tally tally;
     private final Map<PinStatus, Long> owned;
@@ -59,9 +58,8 @@ final class PageCounts {
       return tally.count();
     }
 
-    /// Remembers it for another page.
-    ///
-    /// @param less how many of the results the query of that page leaves out
+    /// Caches the count for another page.
+    /// @param less the number of results that the other page's query excludes
     void keepFor(Place next, int less) {
       Known remaining = new Known(new Tally(tally.count() - less, tally.exact()), owned);
       synchronized (known) {
@@ -72,7 +70,7 @@ final class PageCounts {
 
   /// Counts the results of a page's query.
   Count count(Place page) {
-    // Before the count: a change meanwhile makes the count old at once.
+    // Read these first, so that a concurrent change invalidates the cached count.
     Map<PinStatus, Long> owned = store.requestCounts(page.query().owner());
     Known told;
     synchronized (known) {

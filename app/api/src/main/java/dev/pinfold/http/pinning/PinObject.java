@@ -19,22 +19,20 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The specification's `Pin`.
-///
-/// @param spec with the members of a `Pin`; the others have the server's defaults
+/// The specification's `Pin` object.
+/// @param spec the fields of the `Pin`, with the server's defaults for all others
 record PinObject(Cid cid, PinSpec spec) {
 
-  /// The most characters of a name, counted as JSON Schema counts them.
+  /// The maximum name length in code points, as JSON Schema counts it.
   static final int NAME_CHARS_MAX = 255;
 
   private static final int ORIGINS_MAX = 20;
   private static final int ORIGINS_READ_MAX = 1_000;
   private static final int META_MAX = 1_000;
 
-  /// Reads a `Pin`. Unknown members are ignored, as the specification requires.
-  ///
-  /// @param highest the priority above which none may be asked for: others' pins would wait
-  /// @throws ProblemException the error, and its place
+  /// Parses a `Pin`. Unknown fields are ignored, as the specification requires.
+  /// @param highest the highest priority that may be requested
+  /// @throws ProblemException if it is invalid, with the position of the error
   static PinObject read(JsonValue document, Priority highest) {
     JsonObject pin = document.asObject();
     PinSpec.Builder spec = new PinSpec.Builder();
@@ -95,8 +93,8 @@ record PinObject(Cid cid, PinSpec spec) {
     return text;
   }
 
-  /// Origins that can be tried. They are hints, and clients send all addresses that they have: what
-  /// cannot be read is left out, and of many the ones that are reached from farthest are kept.
+  /// Returns the usable origins. They are only hints and clients send all their addresses, so
+  /// invalid ones are dropped, and the most widely reachable are kept if there are too many.
   private static List<String> origins(JsonValue value) {
     if (!(value instanceof JsonArray array)) {
       return List.of();
@@ -125,19 +123,19 @@ record PinObject(Cid cid, PinSpec spec) {
   private static Map<String, String> meta(JsonValue value) {
     int entries = value.asObject().members().size();
     if (entries > META_MAX) {
-      throw Refusals.value(value, entries + " members", "at most 1000 members");
+      throw Refusals.value(value, entries + " entries", "at most 1000 entries");
     }
     return value.asTextMap();
   }
 
-  /// Writes the members of a `Pin`, without empty ones.
+  /// Writes the non-empty fields of a `Pin`.
   static void write(Cid cid, PinSpec spec, JsonWriter json) {
     json.text("cid", cid.toString());
     if (!spec.name().isEmpty()) {
       json.text("name", spec.name());
     }
     if (!spec.origins().isEmpty()) {
-      // The cluster API takes more.
+      // A pin created through the cluster API may have more origins.
       json.texts("origins", spec.origins().stream().limit(ORIGINS_MAX).toList());
     }
     if (!spec.metadata().isEmpty()) {
@@ -151,7 +149,7 @@ record PinObject(Cid cid, PinSpec spec) {
     }
   }
 
-  /// Canonical bytes: the same for the same `Pin`, however it was written.
+  /// Returns a canonical encoding, which is equal for equal `Pin` objects.
   byte[] canonical() {
     return Json.document(
         json -> {

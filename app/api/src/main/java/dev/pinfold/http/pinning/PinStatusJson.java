@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Requests as the specification's `PinStatus` and `PinResults`.
+/// Writes requests as the specification's `PinStatus` and `PinResults`.
 final class PinStatusJson {
 
   private static final int ERRORS_MAX = 3;
@@ -62,9 +62,8 @@ final class PinStatusJson {
     json.endArray().endObject();
   }
 
-  /// The answers to lines of a bulk request, in the order of the requests.
-  ///
-  /// @param lines number of the line for each request
+  /// Returns the response lines of a bulk request, in the order of the requests.
+  /// @param lines the line number of each request
   List<byte[]> lines(List<PinRequest> requests, List<Long> lines) {
     Map<Cid, Pin> pins = pins(requests);
     byte[][] documents = new byte[requests.size()][];
@@ -104,8 +103,8 @@ final class PinStatusJson {
     json.endObject();
   }
 
-  /// Creation time from the id, by which lists are sorted, with three digits for its milliseconds:
-  /// clients send it back to page, and some keep no more of it.
+  /// Returns the creation time from the ID, which is the sort key of lists. It always has three
+  /// fractional digits, because clients send it back to paginate and some keep no more.
   static String created(PinRequest request) {
     String text = Rfc3339.format(Instant.ofEpochMilli(request.id().millis()));
     String upToSecond = text.substring(0, 19);
@@ -113,7 +112,7 @@ final class PinStatusJson {
     return upToSecond + fraction + "0".repeat(4 - fraction.length()) + "Z";
   }
 
-  /// The pins that requests are on, which know their peers and errors, as far as these are told.
+  /// Loads the pins of those requests whose response needs peers or errors.
   private Map<Cid, Pin> pins(List<PinRequest> requests) {
     boolean outage = !service.outages().isEmpty();
     List<Cid> cids =

@@ -29,10 +29,9 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The IPFS Pinning Service API.
-///
-/// An owner sees nothing of any other: requests of others are not found. The description at
-/// `/openapi.yaml` has each route, parameter and error, and marks additions to the specification.
+/// The routes of the IPFS Pinning Service API.
+/// Owners are isolated: other owners' requests are not found. `/openapi.yaml` describes each route,
+/// parameter and error, and marks the extensions to the specification.
 public final class PinningApi {
 
   private static final String JSON = "application/json";
@@ -40,9 +39,9 @@ public final class PinningApi {
   private static final Greeting GREETING =
       new Greeting(
           "IPFS Pinning Service API",
-          "Give this address and a token to the program that shall pin here.",
+          "Configure your pinning client with this address and a token.",
           "ipfs pin remote service add pinfold THIS-ADDRESS TOKEN",
-          List.of("/openapi.yaml describes all that can be asked"));
+          List.of("/openapi.yaml describes the API"));
 
   /// A route.
   ///
@@ -57,10 +56,10 @@ public final class PinningApi {
   private final PageCounts counts;
   private final Priority highest;
 
-  /// @param delegates multiaddresses that end in a peer id, at most 20; empty for those of the live
+  /// @param delegates up to 20 multiaddresses that end in a peer ID; empty to use those of the live
   ///     peers
-  /// @param highest the priority above which owners may not ask for any
-  /// @throws IllegalArgumentException if there are too many delegates, or one names no peer
+  /// @param highest the highest priority that owners may request
+  /// @throws IllegalArgumentException if there are too many delegates, or one lacks a peer ID
   /// @throws ProblemException `invalid_multiaddr`
   public PinningApi(
       PinService service,
@@ -95,10 +94,9 @@ public final class PinningApi {
         new Route("GET", "/openapi.yaml", true, ApiDescription.of("pinning")));
   }
 
-  /// The routes of this API, for [dev.pinfold.http.Api] with
+  /// Returns the routes, for an [dev.pinfold.http.Api] with
   /// [dev.pinfold.http.ErrorShape#pinningService].
-  ///
-  /// @param console that `GET /` links to; null for none
+  /// @param console the console URL that `GET /` links to; null for no link
   public Router router(@Nullable URI console) {
     Router.Builder router = Router.builder(RouteRights.PINNING);
     for (Route route : routes(console)) {
@@ -113,7 +111,7 @@ public final class PinningApi {
         }
         case "POST" -> router.post(route.pattern(), handler);
         case "DELETE" -> router.delete(route.pattern(), handler);
-        default -> throw new IllegalArgumentException("No method of this API: " + route.method());
+        default -> throw new IllegalArgumentException("Unsupported method: " + route.method());
       }
     }
     return router.build();
@@ -201,7 +199,7 @@ public final class PinningApi {
     return owner;
   }
 
-  /// The owner, who may change something.
+  /// Returns the calling owner after checking that it may write.
   private Owner writer(Exchange exchange) {
     Owner owner = owner(exchange);
     owner.checkMayWrite();

@@ -1,17 +1,15 @@
 package dev.pinfold.http.pinning;
 
-/// From where an address can be dialled, the widest first.
+/// How widely an address can be reached, widest first.
 enum Reach {
   PUBLIC,
   PRIVATE,
   LOOPBACK;
 
-  /// The reach of a multiaddress in canonical text. Names and ids of peers are public: they have to
-  /// be looked up.
+  /// Classifies a canonical multiaddress. DNS names and bare peer IDs count as public.
   static Reach of(String address) {
     String[] parts = address.split("/", -1);
-    // An address begins with a slash: "", the protocol, its value. A zone stands before its
-    // address.
+    // The parts are "", the protocol and its value. An IPv6 zone precedes its address.
     int at = parts.length > 4 && parts[1].equals("ip6zone") ? 3 : 1;
     String value = parts.length > at + 1 ? parts[at + 1] : "";
     return switch (parts[at]) {
@@ -40,8 +38,7 @@ enum Reach {
     return local ? PRIVATE : PUBLIC;
   }
 
-  /// The first group of a canonical address decides, but for the shortest ones and those that stand
-  /// for an address of IPv4.
+  /// Classifies by the first group, except for `::`, `::1` and IPv4-mapped addresses.
   private static Reach ofIp6(String address) {
     if (address.equals("::1") || address.equals("::")) {
       return LOOPBACK;

@@ -10,7 +10,7 @@ import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.model.Cid;
 import java.util.List;
 
-/// Refusals in the words of the specification.
+/// Builds the error responses of the Pinning Service API.
 final class Refusals {
 
   /// Error format of this API.
@@ -23,8 +23,8 @@ final class Refusals {
 
   private Refusals() {}
 
-  /// A handler that answers problems as [#of] does. Problems common to all APIs are left to the
-  /// caller, which knows more about them, such as whether the client is still there.
+  /// Wraps a handler so that problems specific to this API are mapped by [#of]. Others propagate to
+  /// the caller, which also knows whether the client is still connected.
   static Handler refusing(Handler handler) {
     return exchange -> {
       try {
@@ -39,13 +39,13 @@ final class Refusals {
     return problem.code().equals(QUOTA_EXCEEDED) || problem.code().equals(OWNER_SUSPENDED);
   }
 
-  /// The answer to a problem.
+  /// Maps a problem to this API's failure.
   static Failure of(Problem problem) {
     if (problem.kind().isDefect()) {
       return Failure.defect();
     }
     return switch (problem.code()) {
-      // The specification's word for an exceeded quota.
+      // The specification's reason for an exceeded quota.
       case QUOTA_EXCEEDED ->
           new Failure(409, "insufficient_funds", problem.message(), problem.details(), List.of());
       case OWNER_SUSPENDED -> Failure.of(problem, 403);
@@ -55,7 +55,7 @@ final class Refusals {
 
   /// An invalid parameter or header.
   static Failure parameter(String name, String found, String allowed) {
-    return Failure.of(400, "invalid_parameter", "A parameter of the request is invalid.")
+    return Failure.of(400, "invalid_parameter", "A request parameter has an invalid value.")
         .with("parameter", name)
         .with("found", shown(found))
         .with("allowed", allowed);
@@ -64,35 +64,32 @@ final class Refusals {
   /// An invalid value in a document.
   static ProblemException value(JsonValue value, String found, String allowed) {
     return new ProblemException(
-        Problem.of(Problem.Kind.INVALID, "invalid_value", "A value of the document is invalid.")
+        Problem.of(Problem.Kind.INVALID, "invalid_value", "A JSON field has an invalid value.")
             .with("place", shown(value.place()))
             .with("found", shown(found))
             .with("allowed", allowed));
   }
 
-  /// No such request, or one of another owner, which is not disclosed.
+  /// The request does not exist or belongs to another owner. The two cases look the same.
   static ProblemException unknownRequest(String id) {
     return new ProblemException(
-        Problem.of(
-                Problem.Kind.NOT_FOUND, "request_not_found", "There is no pin request of this id.")
+        Problem.of(Problem.Kind.NOT_FOUND, "request_not_found", "Pin request not found.")
             .with("requestid", shown(id)));
   }
 
-  /// The client is authenticated, but is no owner.
+  /// The caller is authenticated, but its owner does not exist.
   static FailureException noOwner(String name) {
-    return Failure.of(403, "owner_unknown", "There is no owner of this name.")
-        .with("owner", name)
-        .raise();
+    return Failure.of(403, "owner_unknown", "Owner not found.").with("owner", name).raise();
   }
 
   /// The owner has no request on a CID.
   static ProblemException unpinnedCid(Cid cid) {
     return new ProblemException(
-        Problem.of(Problem.Kind.NOT_FOUND, "cid_not_pinned", "There is no pin request on this CID.")
+        Problem.of(Problem.Kind.NOT_FOUND, "cid_not_pinned", "No pin request exists for this CID.")
             .with("cid", shown(cid.toString())));
   }
 
-  /// Text of a client, cut to the length of a message.
+  /// Truncates client input for use in a message.
   private static String shown(String text) {
     if (text.length() <= SHOWN_CHARS_MAX) {
       return text;

@@ -1,6 +1,5 @@
-/// The IPFS Pinning Service API, version 1.0.0, with additions that its clients need not know.
-///
-/// This package does not decide what becomes of a pin.
+/// The IPFS Pinning Service API, version 1.0.0, with optional extensions.
+/// Pin rules are implemented elsewhere.
 @NullMarked
 package dev.pinfold.http.pinning;
 

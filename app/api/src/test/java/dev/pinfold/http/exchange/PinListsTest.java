@@ -205,7 +205,7 @@ class PinListsTest {
     assertEquals(List.of(MUSIC, NOTES), cids(list));
     assertEquals(List.of(1L, 2L, 4L), unusable(list).stream().map(Unusable::line).toList());
     assertEquals(broken, unusable(list).getFirst().cid());
-    assertTrue(unusable(list).getFirst().problem().message().startsWith("This is no CID: "));
+    assertTrue(unusable(list).getFirst().problem().message().startsWith("Invalid CID: "));
 
     List<Listed> table =
         read(

@@ -192,7 +192,7 @@ final class PinRequestsTest {
         pinning
             .post("/pins", PIN.replace("}", ",\"meta\":{" + meta(1_001) + "}}"))
             .refused(400, "BAD_REQUEST");
-    assertTrue(details.contains("found=1001 members"), details);
+    assertTrue(details.contains("found=1001 entries"), details);
   }
 
   private List<String> keptOf(String origins) {

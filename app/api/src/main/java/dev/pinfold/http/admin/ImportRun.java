@@ -40,22 +40,22 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 
-/// One import, from its first line to its last.
+/// Runs one import from its first line to its last.
 ///
 /// ```
-///  one thread: find an entry -> batch                        acknowledge -> answer
-///                                    \                      /  in order
-///  some threads:                      read, ImportStep.apply
+/// one thread:    split entries -> batch          acknowledge -> respond
+///                                      \        / in order
+/// worker pool:             parse, ImportStep.apply
 /// ```
 ///
-/// 1. `lines` in an answer means that everything up to that line is durable, or was reported as
-///    refused.
-/// 2. Work in flight is bounded: by batches, each by its number of entries.
-/// 3. A repeated CID is imported in order: its batch waits for the earlier one.
+/// - `lines` in a response means that every line up to that number is durable or was reported as
+///   rejected.
+/// - Work in flight is limited by the number and the size of batches.
+/// - Entries for the same CID are applied in order: a batch waits for earlier ones that share a
+///   CID.
 ///
-/// Used by one thread. The threads that write to the store are platform threads, as the store
-/// blocks them.
-final class Importing {
+/// Not thread-safe. The workers are platform threads because the store blocks them.
+final class ImportRun {
 
   private static final int BATCH_MAX = 256;
   private static final long BATCH_AGE_NANOS_MAX = 1_000_000_000L;
@@ -84,14 +84,15 @@ final class Importing {
   private long linesTold;
   private long toldNanos = System.nanoTime();
 
-  /// Learns when pins begin to be imported, and of the end; of neither if there are none.
+  /// Is notified when the first pin is imported and when the import ends. It is not called for an
+  /// import without pins.
   interface Witness {
     void told(AuditEvent.Kind kind, String details);
   }
 
-  /// @param skip number of lines to leave out, as they were imported before
-  /// @param permission asked before each batch; throws if there is none any more
-  Importing(ImportStep step, long skip, ItemSink sink, Witness witness, Runnable permission) {
+  /// @param skip the number of lines to skip because they were already imported
+  /// @param permission runs before each batch and throws if the caller is no longer authorized
+  ImportRun(ImportStep step, long skip, ItemSink sink, Witness witness, Runnable permission) {
     this.step = step;
     this.skip = skip;
     this.sink = sink;
@@ -99,10 +100,9 @@ final class Importing {
     this.permission = permission;
   }
 
-  /// An entry that is not imported, or differs.
-  ///
-  /// @param what the name of its member in the answer
-  /// @param failure null if it differs
+  /// An entry to report because it was rejected or differs.
+  /// @param what the name of its field in the response
+  /// @param failure null if the entry differs
   private record Told(long line, String what, String cid, @Nullable Failure failure) {
 
     static Told refused(long line, String cid, Failure failure) {
@@ -110,7 +110,7 @@ final class Importing {
     }
   }
 
-  /// Entries that will go to the store together.
+  /// The entries collected for the next batch.
   private static final class Gathering {
     private final List<PinLists.Entry> entries = new ArrayList<>();
     private final long begunNanos = System.nanoTime();
@@ -142,15 +142,13 @@ final class Importing {
     }
   }
 
-  /// Entries that have been read.
-  ///
-  /// @param pins the wishes and changes
-  /// @param cids that those are about
+  /// A parsed batch.
+  /// @param pins the pin and change entries
+  /// @param cids the CIDs of those entries
   private record Batch(List<Listed> pins, List<Listed> others, Set<Cid> cids) {}
 
-  /// A batch under way.
-  ///
-  /// @param through the line that is reached when this batch and all before it are done
+  /// A batch in flight.
+  /// @param through the line reached once this batch and all earlier ones are done
   private record Running(Future<Batch> batch, long through, Future<List<Result>> results) {}
 
   void run(PinLists lists) {
@@ -180,7 +178,7 @@ final class Importing {
       try {
         entry = lists.next();
       } catch (ProblemException | FailureException e) {
-        // Everything before it is imported.
+        // Import everything before the unreadable entry.
         submit(executor, lists.entryLine() - 1);
         throw e;
       }
@@ -217,7 +215,7 @@ final class Importing {
     }
   }
 
-  /// @param earlier have their threads already, so waiting for them ends
+  /// @param earlier batches that already have threads, so waiting for them cannot deadlock
   private List<Result> apply(FutureTask<Batch> reading, List<Running> earlier)
       throws InterruptedException {
     reading.run();
@@ -239,7 +237,7 @@ final class Importing {
     }
   }
 
-  /// @throws ProblemException why the import cannot continue; nothing after that counts
+  /// @throws ProblemException if the import cannot continue; later batches are then not counted
   private void finishFirst() {
     Running first = inFlight.removeFirst();
     try {
@@ -290,9 +288,8 @@ final class Importing {
     }
   }
 
-  /// Why an entry was refused; null if it was done.
-  ///
-  /// @throws ProblemException why the import cannot continue
+  /// Returns why an entry was rejected, or null if it succeeded.
+  /// @throws ProblemException if the import cannot continue
   private static @Nullable Failure failure(@Nullable Outcome refusal) {
     if (refusal == null) {
       return null;
@@ -312,7 +309,7 @@ final class Importing {
       if (e.getCause() instanceof ProblemException problem) {
         throw problem;
       }
-      throw new IllegalStateException("A batch of an import failed", e.getCause());
+      throw new IllegalStateException("An import batch failed", e.getCause());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ProblemException(
@@ -320,7 +317,7 @@ final class Importing {
     }
   }
 
-  // ---- telling
+  // ---- reporting
 
   private void tell(Told told) {
     Failure failure = told.failure();
@@ -353,7 +350,7 @@ final class Importing {
   }
 
   private String summary(boolean isWhole) {
-    StringBuilder summary = new StringBuilder(isWhole ? "" : "broken off: ");
+    StringBuilder summary = new StringBuilder(isWhole ? "" : "interrupted: ");
     effects.forEach(
         (effect, count) ->
             summary
@@ -361,7 +358,7 @@ final class Importing {
                 .append(' ')
                 .append(effect.name().toLowerCase(Locale.ROOT))
                 .append(", "));
-    return summary.append(refused).append(" refused").toString();
+    return summary.append(refused).append(" rejected").toString();
   }
 
   private void tellProgress() {
@@ -380,8 +377,7 @@ final class Importing {
     }
   }
 
-  /// The last line. If the import was cut short, it has the reason, and `lines` says where to
-  /// continue.
+  /// Sends the final line. After a failure it has the reason, and `lines` says where to resume.
   private void end(@Nullable RuntimeException stopped) {
     if (begun) {
       witness.told(AuditEvent.Kind.IMPORT_ENDED, summary(stopped == null));

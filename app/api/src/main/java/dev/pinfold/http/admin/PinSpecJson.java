@@ -13,10 +13,10 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The spec of a pin as JSON. Members that are left out have the server's default.
-final class WishJson {
+/// Parses a pin spec from JSON. Omitted fields take the server's defaults.
+final class PinSpecJson {
 
-  /// The members of a spec.
+  /// The fields of a spec.
   private static final List<String> MEMBERS =
       List.of(
           "name",
@@ -38,11 +38,11 @@ final class WishJson {
 
   private final Clock clock;
 
-  WishJson(Clock clock) {
+  PinSpecJson(Clock clock) {
     this.clock = clock;
   }
 
-  /// @param more members that may stand beside those of the spec
+  /// @param more additional fields to allow
   PinSpec read(Members wish, String... more) {
     List<String> known = new ArrayList<>(MEMBERS);
     known.addAll(List.of(more));
@@ -70,14 +70,14 @@ final class WishJson {
     return spec.userAllocations(peers).origins(origins).tags(texts(wish, "tags")).build();
   }
 
-  /// Both factors; one that is left out is the other.
+  /// Reads both replication factors. An omitted one takes the value of the other.
   static SpecEdit.Replication replication(Members wish) {
     int min = (int) wish.number("replication_min", 0, -1, REPLICATION_MAX);
     int max = (int) wish.number("replication_max", min, -1, REPLICATION_MAX);
     return new SpecEdit.Replication(wish.has("replication_min") ? min : max, max);
   }
 
-  /// The CID in a member.
+  /// Reads a CID field.
   static Cid cid(Members members, String name) {
     String text = members.required(name, CID_CHARS_MAX);
     try {
@@ -116,8 +116,8 @@ final class WishJson {
         return address.toString();
       }
     } catch (ProblemException _) {
-      // Refused as if it named no peer.
+      // Reported below, like an address without a peer ID.
     }
-    throw Members.invalid("$.origins", text, "multiaddresses that end in /p2p/ and a peer id");
+    throw Members.invalid("$.origins", text, "multiaddresses that end in /p2p/ and a peer ID");
   }
 }
