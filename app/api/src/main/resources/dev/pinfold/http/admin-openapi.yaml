@@ -1,71 +1,71 @@
 openapi: 3.1.0
 info:
-  title: Pinfold
+  title: Pinfold admin API
   version: 0.1.0
-  summary: Owners, peers and pins of a Pinfold server
-  description: |
-    Pinfold's own API. It does what the APIs of IPFS Cluster and of the Pinning Service have no
-    words for: owners and their tokens, the agents of IPFS peers, pins in bulk and under conditions,
-    import and export of whole pinsets, and what changes.
+  summary: Manage the owners, peers and pins of a Pinfold server
+  description: |-
+    The admin API provides what the IPFS Cluster API and the Pinning Service API lack: owners and tokens,
+    the agent protocol, bulk and conditional pin operations, import and export of whole pinsets, and change
+    feeds.
 
-    **JSON.** Bodies are UTF-8. An object that is sent must not have members of other names than
-    those given here, nor one name twice; a member that is `null` counts as left out. Heartbeats,
-    acknowledgements and imports are the exceptions: there, members of other names are let be.
-    Parameters of other names than those given here are refused, too.
+    **JSON.** Bodies are UTF-8. Unknown and duplicate fields are rejected, and a `null` field counts as
+    omitted. Heartbeats, acknowledgements and imports ignore unknown fields. Unknown query parameters are
+    rejected.
 
-    **NDJSON.** A media type of `application/x-ndjson` stands for one JSON object a line. Such
-    answers are sent while they are made. The trailer `X-Stream-Error` is empty if all went well;
-    if it says something, the answer is not whole. Where a body is answered line by line, read
-    while you send: otherwise both sides may end up waiting for each other.
+    **Path parameters.** Send the values `.` and `..` as `~.` and `~..`. Browsers and proxies remove dot
+    segments from a URL even when they are percent-encoded.
 
-    **Errors** are problem details (RFC 9457) with a stable `code` and, in `details`, what the
-    sentence is about: the parameter or place, what was found, and what is allowed. `500` hides
-    what happened; its `request_id` is in the server's log. Besides what is listed with an
-    operation, any may answer `400` for a request that is not as described, `401` without
-    credentials, `403` to a token that has too small a `right`, `413` for a body that is too long,
-    and `503` when it is asked too much.
+    **NDJSON.** The media type `application/x-ndjson` means one JSON object per line. Such responses are
+    streamed. The trailer `X-Stream-Error` is empty on success; otherwise the response is incomplete. When
+    an operation responds line by line, read the response while you send the body, or both sides may block.
 
-    **Times** are in the form of RFC 3339, UTC. **CIDs** are read in any base and given in canonical
-    text: base58 for version 0, base32 for version 1. Durations are numbers with units, such as
-    `90s`, `15m` or `72h`.
+    **Errors** are RFC 9457 problem details with a stable `code`. The `details` object names the parameter
+    or field, the value found and the allowed values. A `500` response does not reveal its cause; search the
+    server log for its `request_id`. In addition to the listed responses, any operation may return `400` for
+    an invalid request, `401` for missing credentials, `403` if the token lacks the permission (`right`),
+    `413` if the body is too large, and `503` if the server is overloaded.
+
+    **Times** are RFC 3339 in UTC. **CIDs** are accepted in any base and returned in canonical form: base58
+    for version 0 and base32 for version 1. **Durations** are numbers with units, such as `90s`, `15m` or
+    `72h`.
 servers:
   - url: /
 security:
   - token: []
 tags:
   - name: health
-    description: For those who watch the server; without credentials.
+    description: Health checks and metrics, without authentication.
   - name: owners
-    description: Who has pins, and what they may use.
+    description: Owners (tenants), their quotas and tokens.
   - name: peers
-    description: IPFS peers, and what their agents say and ask.
+    description: IPFS peers and the agent protocol.
   - name: pins
-    description: Pins, the requests on them, and what became of them.
+    description: Pins, pin requests and their status.
   - name: pinset
-    description: The pinset as a whole.
+    description: Import, export and statistics of the whole pinset.
   - name: jobs
-    description: Changes of many pins that the server makes by itself.
+    description: Background jobs that change many pins.
   - name: cluster
   - name: shards
-    description: The nodes and shards of documents.
+    description: Nodes and shards of the document database.
   - name: move
-    description: All pins move to another store, while they are used.
+    description: Online migration of all pins to another store.
   - name: checkpoints
-    description: Moments of the database that can be opened and restored, where it lies on ZFS.
+    description: ZFS checkpoints of the database, which can be opened and restored.
   - name: feeds
-    description: Pins that are carried to other systems.
+    description: Change feeds that deliver pins to other systems.
   - name: backup
-    description: The continuous backup of the embedded store, and what follows a restore.
+    description: Continuous backup of the embedded store, and steps after a restore.
 paths:
   /:
     get:
       operationId: greeting
       tags: [health]
-      summary: What this address is, for people
+      summary: Show the console or a short introduction
       security: []
       responses:
         "200":
-          description: The console for browsers, and plain text for others.
+          description: The console for browsers, and plain text for other clients.
           content:
             text/html:
               schema: {type: string}
@@ -75,11 +75,11 @@ paths:
     get:
       operationId: live
       tags: [health]
-      summary: Whether the server answers at all
+      summary: Check liveness
       security: []
       responses:
         "200":
-          description: It does.
+          description: The server is running.
           content:
             application/json:
               schema:
@@ -91,17 +91,17 @@ paths:
     get:
       operationId: ready
       tags: [health]
-      summary: Whether the server can do its work
+      summary: Check readiness
       security: []
       responses:
         "200":
-          description: It can.
+          description: The server is ready.
           content:
             application/json:
               schema:
                 $ref: "#/components/schemas/Readiness"
         "503":
-          description: It cannot, for the reasons given.
+          description: The server is not ready. The body lists the reasons.
           content:
             application/json:
               schema:
@@ -110,11 +110,11 @@ paths:
     get:
       operationId: metrics
       tags: [health]
-      summary: Figures for Prometheus
+      summary: Get Prometheus metrics
       security: []
       responses:
         "200":
-          description: The figures, in the text form that the Accept header prefers.
+          description: The metrics, in the format selected by the Accept header.
           content:
             text/plain:
               schema: {type: string}
@@ -124,11 +124,11 @@ paths:
     get:
       operationId: openApi
       tags: [health]
-      summary: This description
+      summary: Get this OpenAPI document
       security: []
       responses:
         "200":
-          description: The description.
+          description: The OpenAPI document.
           content:
             application/yaml:
               schema: {type: string}
@@ -136,20 +136,20 @@ paths:
     get:
       operationId: listOwners
       tags: [owners]
-      summary: Owners by name
+      summary: List owners by name
       parameters:
         - name: counts
           in: query
-          description: Adds `requests` to each, as a single owner has them.
+          description: Include each owner's `requests` counts.
           schema: {type: boolean, default: false}
         - name: after
           in: query
-          description: The name to go on behind.
+          description: Start after this name.
           schema: {type: string}
         - $ref: "#/components/parameters/limit"
       responses:
         "200":
-          description: Some owners.
+          description: A page of owners.
           content:
             application/json:
               schema:
@@ -162,13 +162,13 @@ paths:
                       $ref: "#/components/schemas/Owner"
                   next:
                     type: [string, "null"]
-                    description: What to send as `after` for the next page; null if there is none.
+                    description: The `after` value for the next page, or null on the last page.
         default:
           $ref: "#/components/responses/Problem"
     post:
       operationId: createOwner
       tags: [owners]
-      summary: Make an owner
+      summary: Create an owner
       requestBody:
         required: true
         content:
@@ -186,7 +186,7 @@ paths:
                   $ref: "#/components/schemas/RequestsPerSecond"
       responses:
         "201":
-          description: The owner, with its place in the header Location.
+          description: The new owner. The Location header has its path.
           headers:
             Location:
               description: The path of the owner.
@@ -196,7 +196,7 @@ paths:
               schema:
                 $ref: "#/components/schemas/OwnerWithCounts"
         "409":
-          description: There is one of that name (`owner_exists`).
+          description: An owner with this name already exists (`owner_exists`).
           content:
             application/problem+json:
               schema:
@@ -209,7 +209,7 @@ paths:
     get:
       operationId: getOwner
       tags: [owners]
-      summary: An owner, with exact counts of its requests
+      summary: Get an owner with exact request counts
       responses:
         "200":
           description: The owner.
@@ -222,8 +222,8 @@ paths:
     patch:
       operationId: changeOwner
       tags: [owners]
-      summary: Change what an owner may do
-      description: What the body does not name stays as it is.
+      summary: Change an owner's quotas or suspend it
+      description: Omitted fields are not changed.
       requestBody:
         required: true
         content:
@@ -238,10 +238,10 @@ paths:
                   $ref: "#/components/schemas/RequestsPerSecond"
                 suspended:
                   type: boolean
-                  description: Whether the owner may only read.
+                  description: Whether the owner is suspended and may only read.
       responses:
         "200":
-          description: The owner as it is now.
+          description: The updated owner.
           content:
             application/json:
               schema:
@@ -252,15 +252,15 @@ paths:
       operationId: removeOwner
       tags: [owners]
       summary: Remove an owner
-      description: |
-        From this answer on its tokens hold no more, and it changes nothing. Its pins are removed after
-        the answer, in steps that go on after a restart; `GET` tells how far that is, and 404 at the
-        end. Others keep the pins that they have, too. For an owner who is being removed already,
-        this says how from now on.
+      description: |-
+        The owner's tokens are revoked immediately and it can make no more changes. Its pins are removed in
+        the background, and the removal resumes after a restart. `GET` shows the progress and returns 404
+        when it is complete. Pins that other owners also request remain. If the owner is already being
+        removed, this request replaces the earlier choice of what happens to its pins.
       parameters:
         - name: with-pins
           in: query
-          description: Whether to remove its pins, too. Without it, an owner who has some is refused.
+          description: Also remove the owner's pins. Without this, an owner that has pins cannot be removed.
           schema: {type: boolean, default: false}
       responses:
         "202":
@@ -275,10 +275,10 @@ paths:
     post:
       operationId: handOver
       tags: [owners]
-      summary: Give all pins of an owner to another, and remove it
-      description: |
-        As the removal, but that its requests become the other's: with new ids, and otherwise as they
-        are. Where the other one has a request on a CID, it has two then.
+      summary: Transfer an owner's pins to another owner, then remove it
+      description: |-
+        Works like removing the owner, except that its requests are transferred. They get new IDs and are
+        otherwise unchanged. If the other owner already has a request for a CID, it then has two.
       requestBody:
         required: true
         content:
@@ -303,7 +303,7 @@ paths:
     get:
       operationId: listTokens
       tags: [owners]
-      summary: The tokens of an owner, without what they are
+      summary: List an owner's tokens (secrets are not shown)
       responses:
         "200":
           description: The tokens.
@@ -322,8 +322,8 @@ paths:
     post:
       operationId: issueToken
       tags: [owners]
-      summary: Make a token
-      description: The answer is the only place that shows the token; what is kept is its hash.
+      summary: Create an owner token
+      description: The secret is shown only in this response. The server stores only its hash.
       requestBody:
         content:
           application/json:
@@ -334,18 +334,19 @@ paths:
                 label:
                   type: string
                   maxLength: 255
-                  description: What the token is for.
+                  description: The purpose of the token.
                 right:
                   enum: [read, pin]
                   default: pin
-                  description: What the owner may do with it; `pin` includes `read`.
+                  description: The token's permission. `pin` includes `read`.
                 expires_at:
                   type: string
                   format: date-time
-                  description: When it ends; never if neither this nor `expires_in` is given.
+                  description: |-
+                    The expiry time. The token never expires if neither this nor `expires_in` is given.
                 expires_in:
                   type: string
-                  description: How long it holds, a second or more.
+                  description: The token's lifetime, at least one second.
                   examples: [720h]
       responses:
         "201":
@@ -356,8 +357,8 @@ paths:
     get:
       operationId: listServerTokens
       tags: [owners]
-      summary: List the tokens of this API
-      description: Without what they are, and without that of `admin.token-file`.
+      summary: List admin API tokens
+      description: Secrets are not shown, and the token in `admin.token-file` is not listed.
       responses:
         "200":
           description: The tokens.
@@ -376,10 +377,10 @@ paths:
     post:
       operationId: issueServerToken
       tags: [owners]
-      summary: Make a token of this API
-      description: |
-        Events name who used it by its label. The token of `admin.token-file` has all rights; without
-        that file, this API asks nobody for a token.
+      summary: Create an admin API token
+      description: |-
+        Audit events identify the caller by the token's label. The token in `admin.token-file` has all
+        permissions. Without that file, this API requires no authentication.
       requestBody:
         required: true
         content:
@@ -392,19 +393,20 @@ paths:
                 label:
                   type: string
                   pattern: "^[A-Za-z0-9._@-]{1,64}$"
-                  description: Who or what uses it.
+                  description: The person or program that uses the token.
                 right:
                   enum: [read, pin, administer]
-                  description: |
-                    `read` is for looking, `pin` for changing pins, and `administer` for owners, tokens and the
-                    server. Each includes those before it. An agent needs `pin`.
+                  description: |-
+                    `read` allows reading, `pin` allows changing pins, and `administer` allows managing
+                    owners, tokens and the server. Each includes the ones before it. An agent needs `pin`.
                 expires_at:
                   type: string
                   format: date-time
-                  description: When it ends; never if neither this nor `expires_in` is given.
+                  description: |-
+                    The expiry time. The token never expires if neither this nor `expires_in` is given.
                 expires_in:
                   type: string
-                  description: How long it holds, a second or more.
+                  description: The token's lifetime, at least one second.
                   examples: [720h]
       responses:
         "201":
@@ -415,18 +417,18 @@ paths:
     delete:
       operationId: revokeToken
       tags: [owners]
-      summary: Take a token back
+      summary: Revoke a token
       parameters:
         - name: id
           in: path
           required: true
-          description: The id of the token, or the first six digits of it or more.
+          description: The token's ID, or a prefix of at least six digits.
           schema: {type: string, pattern: "^[0-9a-f]{6,64}$"}
       responses:
         "204":
-          description: It holds no more.
+          description: The token is revoked.
         "409":
-          description: Several tokens begin like that (`token_ambiguous`).
+          description: The prefix matches several tokens (`token_ambiguous`).
           content:
             application/problem+json:
               schema:
@@ -440,7 +442,7 @@ paths:
     get:
       operationId: getOwnedPin
       tags: [pins]
-      summary: What an owner wants of a CID
+      summary: Get an owner's request for a CID
       responses:
         "200":
           $ref: "#/components/responses/Request"
@@ -449,15 +451,16 @@ paths:
     put:
       operationId: putOwnedPin
       tags: [pins]
-      summary: Want a CID, or want it differently
-      description: |
-        An owner has one such request on a CID, as through the API of IPFS Cluster; this makes it,
-        or replaces all that it says. The answer comes when that is durable.
+      summary: Create or replace an owner's request for a CID
+      description: |-
+        An owner has at most one keyed request per CID, the same one that the IPFS Cluster API uses. This
+        operation creates it or replaces all of its options. The response is sent once the change is
+        durable.
       parameters:
         - $ref: "#/components/parameters/ifMatch"
         - $ref: "#/components/parameters/idempotencyKey"
       requestBody:
-        description: Nothing, or an empty object, for all defaults.
+        description: Omit the body, or send an empty object, to use all defaults.
         content:
           application/json:
             schema:
@@ -474,10 +477,10 @@ paths:
     delete:
       operationId: deleteOwnedPin
       tags: [pins]
-      summary: Want a CID no more
-      description: |
-        Takes back what `PUT` made. Peers let the content go when nobody wants it any more. The
-        answer is the request as it was last.
+      summary: Remove an owner's request for a CID
+      description: |-
+        Removes the request that `PUT` created. Peers unpin the content once no request for it remains. The
+        response has the last state of the request.
       parameters:
         - $ref: "#/components/parameters/ifMatch"
         - $ref: "#/components/parameters/idempotencyKey"
@@ -496,11 +499,11 @@ paths:
     post:
       operationId: bulkPin
       tags: [pins]
-      summary: Want many CIDs
-      description: |
-        A line for each, like the body of `PUT /v1/owners/{owner}/pins/{cid}` with the CID in
-        `cid`, up to 128 KiB; an answer for each, in order. A line that is refused leaves the others
-        alone. Lines that arrive together are stored together, up to 256.
+      summary: Pin many CIDs
+      description: |-
+        Send one line of up to 128 KiB per pin, with the body of `PUT /v1/owners/{owner}/pins/{cid}` and the
+        CID in `cid`. The response has one line per input line, in order. A rejected line does not affect
+        the others. Up to 256 lines that arrive together are stored in one commit.
       parameters:
         - $ref: "#/components/parameters/lineKey"
       requestBody:
@@ -516,7 +519,7 @@ paths:
                     keyed:
                       type: boolean
                       default: true
-                      description: With false it is one more request, as of the Pinning Service API.
+                      description: If false, creates an additional request, as the Pinning Service API does.
       responses:
         "200":
           $ref: "#/components/responses/BulkAnswers"
@@ -528,7 +531,7 @@ paths:
     post:
       operationId: bulkUnpin
       tags: [pins]
-      summary: Want many CIDs no more
+      summary: Unpin many CIDs
       parameters:
         - $ref: "#/components/parameters/lineKey"
       requestBody:
@@ -548,7 +551,7 @@ paths:
     post:
       operationId: bulkStatus
       tags: [pins]
-      summary: How it stands with many CIDs
+      summary: Get the status of many CIDs
       requestBody:
         required: true
         content:
@@ -557,7 +560,7 @@ paths:
               $ref: "#/components/schemas/CidLine"
       responses:
         "200":
-          description: A line for each line, in order.
+          description: One line per input line, in order.
           content:
             application/x-ndjson:
               schema:
@@ -570,15 +573,17 @@ paths:
                     $ref: "#/components/schemas/Cid"
                   status:
                     enum: [queued, pinning, pinned, failed, not_pinned]
-                    description: "`not_pinned` if the owner does not want it."
+                    description: '`not_pinned` if the owner has no request for the CID.'
                   size_bytes:
                     $ref: "#/components/schemas/SizeBytes"
                   id:
                     type: [string, "null"]
-                    description: The request that `bulk/pin` made; null if there are others only.
+                    description: |-
+                      The ID of the keyed request that `bulk/pin` created, or null if the owner has only
+                      other requests.
                   placements:
                     type: object
-                    description: By peer.
+                    description: The placements, by peer ID.
                     additionalProperties:
                       $ref: "#/components/schemas/PlacementStatus"
                   error:
@@ -589,19 +594,19 @@ paths:
     get:
       operationId: listPeers
       tags: [peers]
-      summary: All peers
+      summary: List peers
       parameters:
         - name: after
           in: query
-          description: The id to go on behind.
+          description: Start after this peer ID.
           schema: {type: string}
         - name: limit
           in: query
-          description: How many; by default all.
+          description: The maximum number of peers. By default all are returned.
           schema: {type: integer, minimum: 1, maximum: 10000}
       responses:
         "200":
-          description: The peers, by id.
+          description: The peers, sorted by ID.
           content:
             application/json:
               schema:
@@ -610,7 +615,7 @@ paths:
                 properties:
                   next:
                     type: string
-                    description: What to send as `after`, if there are more.
+                    description: The `after` value for the next page, if more peers exist.
                   peers:
                     type: array
                     items:
@@ -623,7 +628,7 @@ paths:
     get:
       operationId: getPeer
       tags: [peers]
-      summary: A peer
+      summary: Get a peer
       responses:
         "200":
           description: The peer.
@@ -636,11 +641,11 @@ paths:
     put:
       operationId: heartbeat
       tags: [peers]
-      summary: An agent tells that its peer lives
-      description: |
-        The first heartbeat makes the peer known. With another session than before, all that the
-        agent was handed and did not end becomes due again. After a peer was removed, its session
-        gets 409 `peer_removed`; another one makes it a peer again.
+      summary: Send an agent's heartbeat
+      description: |-
+        The first heartbeat registers the peer. If the session differs from the previous one, all unfinished
+        work that was leased to the agent becomes due again. After a peer is removed, its session gets 409
+        `peer_removed`, and a new session registers it again.
       requestBody:
         required: true
         content:
@@ -649,7 +654,7 @@ paths:
               $ref: "#/components/schemas/Heartbeat"
       responses:
         "200":
-          description: It is noted.
+          description: The heartbeat was recorded.
           content:
             application/json:
               schema:
@@ -658,22 +663,22 @@ paths:
                 properties:
                   interval_ms:
                     type: integer
-                    description: When to tell again.
+                    description: The time until the next heartbeat, in milliseconds.
                   restore:
                     type: string
-                    description: The id of the store's last restore, if there was one.
+                    description: The ID of the store's last restore, if it was ever restored.
         default:
           $ref: "#/components/responses/Problem"
     delete:
       operationId: removePeer
       tags: [peers]
-      summary: Remove a peer for good
-      description: |
-        Others take what it had, as far as the replication wants it; that goes on after the answer.
-        Stop its agent first: with its next heartbeat, the peer would be there again.
+      summary: Remove a peer permanently
+      description: |-
+        The peer's pins are reallocated in the background, as far as their replication factors require. Stop
+        its agent first, because a restarted agent registers the peer again.
       responses:
         "204":
-          description: It is removed.
+          description: The peer was removed.
         default:
           $ref: "#/components/responses/Problem"
   /v1/peers/{peer}/work:
@@ -682,21 +687,21 @@ paths:
     get:
       operationId: work
       tags: [peers]
-      summary: What a peer is to do, the most urgent first
-      description: |
-        What is handed out is leased: it is not handed out again until the lease ends, which
-        acknowledgements prolong.
+      summary: Lease work for a peer, most urgent first
+      description: |-
+        Returned items are leased and are not returned again until the lease expires. Acknowledgements
+        extend the lease.
       parameters:
         - name: max
           in: query
           schema: {type: integer, minimum: 1, maximum: 1000, default: 64}
         - name: wait_ms
           in: query
-          description: How long to wait if there is nothing.
+          description: How long to wait if no work is available (long polling), in milliseconds.
           schema: {type: integer, minimum: 0, maximum: 60000, default: 0}
       responses:
         "200":
-          description: A line for each item; none if there is nothing to do.
+          description: One line per work item. Empty if no work is available.
           content:
             application/x-ndjson:
               schema:
@@ -709,10 +714,10 @@ paths:
     post:
       operationId: acknowledge
       tags: [peers]
-      summary: What became of the work of a peer
-      description: |
-        Up to 1,000 lines. If a line cannot be read, nothing of the request is done, and the number
-        of the line is in the error.
+      summary: Acknowledge a peer's work
+      description: |-
+        Accepts up to 1,000 lines. If any line is invalid, the whole request has no effect and the error
+        gives the line number.
       requestBody:
         required: true
         content:
@@ -729,13 +734,13 @@ paths:
                   enum: [pinning, pinned, failed, unpinning, unpinned]
                 error:
                   type: [string, "null"]
-                  description: Why it failed.
+                  description: The reason for the failure.
                 size_bytes:
                   type: [integer, "null"]
-                  description: The size of what was pinned.
+                  description: The size of the pinned content in bytes.
       responses:
         "200":
-          description: A line for each line, in order.
+          description: One line per input line, in order.
           content:
             application/x-ndjson:
               schema:
@@ -746,13 +751,13 @@ paths:
                     $ref: "#/components/schemas/Cid"
                   result:
                     enum: [accepted, stale]
-                    description: "`stale` if the assignment has been replaced: it changed nothing."
+                    description: '`stale` if the assignment has been superseded and the line had no effect.'
                   now:
                     enum: [none, pin, unpin]
-                    description: With `stale`, what is wanted now.
+                    description: With `stale`, the current desired state.
                   mode:
                     enum: [recursive, direct]
-                    description: With `pin`.
+                    description: The pin mode, if the desired state is `pin`.
                   epoch:
                     $ref: "#/components/schemas/Epoch"
         default:
@@ -763,14 +768,14 @@ paths:
     get:
       operationId: placements
       tags: [peers]
-      summary: What a peer should hold or let go
-      description: |
-        A page may have fewer lines than asked for, or none, and still not be the last. What is
-        `pinned` is found by reading all pins; a list without that status costs what it returns.
+      summary: List a peer's placements
+      description: |-
+        A page may be short or empty without being the last. Listing `pinned` placements scans all pins.
+        Without that status, the cost is proportional to the result.
       parameters:
         - name: status
           in: query
-          description: Only placements with one of these; separated by commas.
+          description: Return only placements with one of these comma-separated statuses.
           style: form
           explode: false
           schema:
@@ -782,11 +787,11 @@ paths:
           schema: {type: integer, minimum: 1, maximum: 1000, default: 1000}
         - name: after
           in: query
-          description: The token that the page before ended with.
+          description: The continuation token from the previous page.
           schema: {type: string}
       responses:
         "200":
-          description: A line for each placement, and one with the token of the next page.
+          description: One line per placement, then one line with the token of the next page.
           content:
             application/x-ndjson:
               schema:
@@ -800,7 +805,7 @@ paths:
                         enum: [queued, pinning, pinned, failed, unpin_queued, unpinning]
                       mode:
                         enum: [direct]
-                        description: How it is wanted; missing for `recursive`.
+                        description: The desired pin mode. Omitted for `recursive`.
                   - type: object
                     required: [next]
                     properties:
@@ -815,8 +820,8 @@ paths:
     post:
       operationId: drift
       tags: [peers]
-      summary: What a peer was found to hold, or not to hold
-      description: Up to 1,000 lines, as for acknowledgements.
+      summary: Report differences between a peer's pins and its placements
+      description: Accepts up to 1,000 lines, with the same rules as acknowledgements.
       requestBody:
         required: true
         content:
@@ -831,7 +836,7 @@ paths:
                   type: boolean
       responses:
         "200":
-          description: A line for each line, in order.
+          description: One line per input line, in order.
           content:
             application/x-ndjson:
               schema:
@@ -842,21 +847,23 @@ paths:
                     $ref: "#/components/schemas/Cid"
                   result:
                     enum: [queued, settled, ignored]
-                    description: |
-                      `queued` if there is work to make it agree, `settled` if it agrees now,
-                      `ignored` if the pin is none of the server's.
+                    description: |-
+                      `queued` if work was scheduled to correct the difference, `settled` if the peer now
+                      matches, and `ignored` if the server does not manage the pin.
         default:
           $ref: "#/components/responses/Problem"
   /v1/pins:
     get:
       operationId: listPins
       tags: [pins]
-      summary: The requests of an owner, the newest first
-      description: All conditions hold at once. A page costs what it returns, whatever there is.
+      summary: List pin requests, newest first
+      description: |-
+        A request must match all filters. The cost of a page is proportional to its size, not to the total
+        number of pins.
       parameters:
         - name: errors
           in: query
-          description: Adds the `error` of a peer that has failed to requests that are not pinned.
+          description: Add a failing peer's `error` to each request that is not pinned.
           schema: {type: boolean, default: false}
         - $ref: "#/components/parameters/filterOwner"
         - $ref: "#/components/parameters/filterStatus"
@@ -872,11 +879,11 @@ paths:
         - $ref: "#/components/parameters/limit"
         - name: cursor
           in: query
-          description: The `next` of the page before.
+          description: The `next` value of the previous page.
           schema: {type: string}
       responses:
         "200":
-          description: Some requests.
+          description: A page of requests.
           content:
             application/json:
               schema:
@@ -889,17 +896,17 @@ paths:
                       $ref: "#/components/schemas/Request"
                   next:
                     type: [string, "null"]
-                    description: What to send as `cursor` for the next page; null if there is none.
+                    description: The `cursor` for the next page, or null on the last page.
         default:
           $ref: "#/components/responses/Problem"
   /v1/pins/count:
     get:
       operationId: countPins
       tags: [pins]
-      summary: How many requests of an owner there are
-      description: |
-        By owner and status, counts are kept and cost nothing. With other conditions the server
-        counts, up to 100,000.
+      summary: Count pin requests
+      description: |-
+        Counts by owner and status come from maintained counters. With other filters, the server counts up
+        to 100,000 requests.
       parameters:
         - $ref: "#/components/parameters/filterOwner"
         - $ref: "#/components/parameters/filterStatus"
@@ -924,7 +931,7 @@ paths:
                   count: {type: integer}
                   exact:
                     type: boolean
-                    description: False if there are more than were counted.
+                    description: False if more requests match than were counted.
         default:
           $ref: "#/components/responses/Problem"
   /v1/pins/{cid}:
@@ -933,7 +940,7 @@ paths:
     get:
       operationId: getPin
       tags: [pins]
-      summary: A pin, with the requests on it and where it is
+      summary: Get a pin with its requests and placements
       responses:
         "200":
           description: The pin.
@@ -949,13 +956,15 @@ paths:
     get:
       operationId: pinEvents
       tags: [pins]
-      summary: What happened to a CID, the newest first
-      description: Kept for a while after the pin has gone. Imports leave none here, but in `/v1/events`.
+      summary: List the events of a CID, newest first
+      description: |-
+        Events are retained for a while after the pin is removed. Imports are recorded in `/v1/events`
+        instead.
       parameters:
         - $ref: "#/components/parameters/limit"
       responses:
         "200":
-          description: The events; none if nothing is known of the CID.
+          description: The events. Empty if the CID is unknown.
           content:
             application/json:
               schema:
@@ -974,16 +983,16 @@ paths:
     post:
       operationId: recoverPin
       tags: [pins]
-      summary: Try again at once what has failed
+      summary: Retry a pin's failed placements now
       parameters:
         - name: peer
           in: query
-          description: Where; everywhere if it is not given.
+          description: Retry only on this peer. By default, retries on all peers.
           schema:
             $ref: "#/components/schemas/PeerId"
       responses:
         "200":
-          description: The pin as it is now.
+          description: The updated pin.
           content:
             application/json:
               schema:
@@ -994,26 +1003,27 @@ paths:
     get:
       operationId: events
       tags: [pinset]
-      summary: Who changed what, the newest first
-      description: |
-        Changes of owners, quotas, tokens, settings, peers, checkpoints and the store, and imports;
-        kept for `admin.events-kept`, up to 100,000. What happened to one pin is in its own events.
+      summary: List audit events, newest first
+      description: |-
+        The audit log records imports and changes to owners, quotas, tokens, settings, peers, checkpoints
+        and the store. It retains up to 100,000 events for `admin.events-kept`. Changes to a single pin are
+        in that pin's events.
       parameters:
         - name: after
           in: query
-          description: Later than this.
+          description: Return only events after this time.
           schema: {type: string, format: date-time}
         - name: before
           in: query
-          description: Earlier than this.
+          description: Return only events before this time.
           schema: {type: string, format: date-time}
         - name: caller
           in: query
-          description: Who asked for it.
+          description: Return only events caused by this caller.
           schema: {type: string}
         - name: kind
           in: query
-          description: Any of these.
+          description: Match any of these values.
           style: form
           explode: false
           schema:
@@ -1022,16 +1032,16 @@ paths:
               $ref: "#/components/schemas/ChangeKind"
         - name: owner
           in: query
-          description: Whose things were changed.
+          description: Return only events that affect this owner.
           schema: {type: string}
         - $ref: "#/components/parameters/limit"
         - name: cursor
           in: query
-          description: The `next` of the page before.
+          description: The `next` value of the previous page.
           schema: {type: string}
       responses:
         "200":
-          description: Some events.
+          description: A page of events.
           content:
             application/json:
               schema:
@@ -1049,62 +1059,67 @@ paths:
                           $ref: "#/components/schemas/ChangeKind"
                         caller:
                           type: string
-                          description: The name of a token or user; `configuration` for settings.
+                          description: The name of a token or user, or `configuration` for changed settings.
                         request_id:
                           type: string
-                          description: Names the request, as in its answer and in the log; or `start`.
+                          description: |-
+                            The request ID from the response and the log, or `start` for events at startup.
                         owner:
                           type: [string, "null"]
-                          description: Whose things were changed; null if nobody's.
+                          description: The affected owner, or null.
                         details: {type: string}
                   next:
                     type: [string, "null"]
-                    description: What to send as `cursor` for the next page; null if there is none.
+                    description: The `cursor` for the next page, or null on the last page.
         default:
           $ref: "#/components/responses/Problem"
   /v1/import:
     post:
       operationId: importPins
       tags: [pinset]
-      summary: Take lists of pins
-      description: |
-        The body is what `ipfs-cluster-service state export` writes, of any version, or what
-        `GET /v1/export` gives: JSON documents one behind the other or in an array, each up to
-        1 MiB, in one line or several. A request of the owner on the same CID is replaced; of
-        several lines of one CID, the last counts. Times and peers are those of the export.
+      summary: Import a list of pins
+      description: |-
+        The body is the output of `ipfs-cluster-service state export`, from any version, or of `GET
+        /v1/export`. It consists of JSON documents in sequence or in an array. Each may span several lines
+        and have up to 1 MiB. An existing request of the owner for the same CID is replaced, and if a CID
+        occurs several times, the last entry wins. Timestamps and allocations are taken from the export.
 
-        Lists that know less of a pin are taken, too: what `ipfs-cluster-ctl pin ls`, `ipfs pin ls`
-        and `ipfs pin remote ls` print, as text or JSON; answers of pinning services; CIDs, one per
-        line; tables with a column of CIDs, separated by commas, semicolons, tabs or `|`. But for
-        the first of them, they leave a request alone that the owner has on the CID, and a new one
-        has the server's own factors. Blocks below a pinned one are no pins, and left out.
+        Less detailed lists are also accepted:
 
-        The text is in UTF-8 or UTF-16, and may be packed with gzip or zip.
+        - the text or JSON output of `ipfs-cluster-ctl pin ls`, `ipfs pin ls` and `ipfs pin remote ls`
+        - responses of pinning services
+        - CIDs, one per line
+        - tables with a CID column, separated by commas, semicolons, tabs or `|`
 
-        A document with `before` and `after` is a change of a pin elsewhere. It is made only if the
-        owner's request is as `before` says.
+        Except for `ipfs-cluster-ctl pin ls`, these lists leave an existing request unchanged, and new
+        requests get the server's default replication factors. Indirect pins are skipped.
 
-        The answer comes while the body is sent. `lines` in it says that everything up to that
-        line is durable, or was told as refused: an import that broke off goes on with that number
-        as `skip`. The last line has `done`; it is false if the import could not go on, with
-        the reason. Two imports can run at a time.
+        The input may be UTF-8 or UTF-16, and may be compressed with gzip or zip.
+
+        A document with `before` and `after` describes a change made in another system. It is applied only
+        if the owner's request matches `before`.
+
+        The response is streamed while the body is sent. Its `lines` field means that everything up to that
+        line is durable or was reported as rejected. To resume an interrupted import, pass that number as
+        `skip`. The last line has `done`, which is false, with a reason, if the import could not finish. At
+        most two imports run at a time.
       parameters:
         - name: owner
           in: query
-          description: Whose the pins become; if it is not given, the server's own choice.
+          description: The owner of the imported pins. The default is the server's `cluster.owner`.
           schema:
             $ref: "#/components/schemas/OwnerName"
         - name: replication-min
           in: query
-          description: In the stead of what the lines say; 0 for what they say.
+          description: Overrides the replication factor in the input. 0 keeps the input's value.
           schema: {type: integer, minimum: -1, maximum: 10000, default: 0}
         - name: replication-max
           in: query
-          description: In the stead of what the lines say; 0 for what they say.
+          description: Overrides the replication factor in the input. 0 keeps the input's value.
           schema: {type: integer, minimum: -1, maximum: 10000, default: 0}
         - name: allocations
           in: query
-          description: The peers of all pins, in the stead of what the lines say.
+          description: Overrides the peers of all pins in the input.
           style: form
           explode: false
           schema:
@@ -1114,21 +1129,22 @@ paths:
               $ref: "#/components/schemas/PeerId"
         - name: skip
           in: query
-          description: How many lines to leave out.
+          description: The number of lines to skip.
           schema: {type: integer, minimum: 0, default: 0}
         - name: name-from
           in: query
-          description: |
-            The column of a table that has the names: its heading, or its number from 1. Without it,
-            the one that is called name, file name, title, label or key.
+          description: |-
+            The table column with the pin names, by heading or 1-based number. By default, the column headed
+            name, file name, title, label or key is used.
           schema: {type: string, maxLength: 4096}
         - name: summary
           in: query
-          description: Answers when the whole body is read, with 100 refusals at most and the last line.
+          description: |-
+            Respond only after the whole body is read, with at most 100 rejections and the final line.
           schema: {type: boolean, default: false}
         - name: dry-run
           in: query
-          description: Tells what would be imported, and changes nothing.
+          description: Report what would be imported without changing anything.
           schema: {type: boolean, default: false}
         - name: Content-Encoding
           in: header
@@ -1147,7 +1163,7 @@ paths:
             schema: {type: string}
       responses:
         "200":
-          description: How far it is, what was refused, and how it ended.
+          description: Progress lines, rejected entries and the final result.
           content:
             application/x-ndjson:
               schema:
@@ -1158,16 +1174,16 @@ paths:
     get:
       operationId: exportState
       tags: [pinset]
-      summary: Everything that is kept
+      summary: Export the complete state
       description: |-
-        Pins with their placements, requests and events, operations, owners, hashes of tokens, peers, and who changed
-        what, for `pinfold restore`. The server goes on meanwhile: each pin is as it was at one moment, and what was
-        acknowledged before the call is there.
+        Exports pins with their placements, requests and events, as well as operations, owners, token
+        hashes, peers and audit events, for `pinfold restore`. The server keeps serving. Each pin is
+        consistent in itself, and everything acknowledged before the call is included.
       responses:
         "200":
           description: |-
-            JSON lines. The last one has the member `end`; without it, and with a trailer `X-Stream-Error` that is not
-            empty, the state is not whole.
+            JSON lines. The last line has the field `end`. If it is missing and the trailer `X-Stream-Error`
+            is not empty, the export is incomplete.
           content:
             application/x-ndjson:
               schema: {type: string}
@@ -1177,18 +1193,18 @@ paths:
     get:
       operationId: exportPins
       tags: [pinset]
-      summary: The pinset as IPFS Cluster exports it
-      description: |
-        All pins of one moment that somebody wants, in no order that means anything. The server goes
-        on meanwhile. Four exports can run at a time.
+      summary: Export the pinset in IPFS Cluster's format
+      description: |-
+        Exports a consistent snapshot of all requested pins, in no particular order. The server keeps
+        serving. At most four exports run at a time.
       responses:
         "200":
-          description: A line for each pin.
+          description: One line per pin.
           headers:
             X-Pin-Count:
-              description: |
-                How many pins there were when the export began, those included that nobody wants any
-                more and that have no line.
+              description: |-
+                The number of pins when the export started. It includes pins that are being removed, which
+                are not exported.
               schema: {type: integer}
           content:
             application/x-ndjson:
@@ -1200,26 +1216,25 @@ paths:
     get:
       operationId: changes
       tags: [pinset]
-      summary: Which pins have changed
-      description: |
-        In order and without gaps. A number can have several lines, as what is stored together has
-        one number.
+      summary: Read the change feed
+      description: |-
+        Changes are returned in order and without gaps. Changes stored in one commit share a number.
       parameters:
         - name: after
           in: query
-          description: The number to go on behind; 0 for the first that is kept.
+          description: Start after this change number. 0 starts at the oldest retained change.
           schema: {type: integer, minimum: 0, default: 0}
         - name: max
           in: query
-          description: How many numbers to look at.
+          description: The maximum number of change numbers to read.
           schema: {type: integer, minimum: 1, maximum: 1000, default: 100}
         - name: wait_ms
           in: query
-          description: How long to wait if nothing has changed.
+          description: How long to wait if nothing has changed (long polling), in milliseconds.
           schema: {type: integer, minimum: 0, maximum: 60000, default: 0}
       responses:
         "200":
-          description: A line for each change, and one with the number to go on behind.
+          description: One line per change, then one line with the number to pass as `after` next time.
           content:
             application/x-ndjson:
               schema:
@@ -1233,13 +1248,13 @@ paths:
                         $ref: "#/components/schemas/Cid"
                       removed:
                         type: boolean
-                        description: Whether the pin is no more.
+                        description: Whether the pin was removed.
                   - type: object
                     required: [last]
                     properties:
                       last: {type: integer}
         "410":
-          description: Changes behind that number are not kept any more (`changes_gone`).
+          description: The changes after this number are no longer retained (`changes_gone`).
           content:
             application/problem+json:
               schema:
@@ -1250,17 +1265,17 @@ paths:
     get:
       operationId: statistics
       tags: [pinset]
-      summary: How much there is
-      description: All figures are exact, and kept.
+      summary: Get pin statistics
+      description: All values are exact and come from maintained counters.
       parameters:
         - name: owner
           in: query
-          description: Whose requests to count, too.
+          description: Also count this owner's requests.
           schema:
             $ref: "#/components/schemas/OwnerName"
       responses:
         "200":
-          description: The figures.
+          description: The statistics.
           content:
             application/json:
               schema:
@@ -1282,7 +1297,7 @@ paths:
     get:
       operationId: listCheckpoints
       tags: [checkpoints]
-      summary: The checkpoints of the server's database, in the order in which they were made
+      summary: List the database's checkpoints, oldest first
       responses:
         "200":
           description: The checkpoints.
@@ -1303,13 +1318,14 @@ paths:
     post:
       operationId: makeCheckpoint
       tags: [checkpoints]
-      summary: Make a checkpoint now
-      description: |
-        Everything that was answered before this call is in it. Writes wait for some ten milliseconds.
-        Where it fails, such as on a full pool (`zfs_pool_full`), there is none, and the server goes on.
+      summary: Create a checkpoint
+      description: |-
+        The checkpoint contains everything acknowledged before this call. Writes pause for a few tens of
+        milliseconds. If it fails, for example on a full pool (`zfs_pool_full`), no checkpoint is created
+        and the server keeps serving.
       responses:
         "201":
-          description: It is made.
+          description: The checkpoint was created.
           content:
             application/json:
               schema:
@@ -1322,10 +1338,12 @@ paths:
     get:
       operationId: backupStatus
       tags: [backup]
-      summary: How the backup is, and whether the store was restored
+      summary: Get the backup and restore status
       responses:
         "200":
-          description: Without `backup` if the server makes none, without `restored` if the store never was.
+          description: |-
+            `backup` is omitted if backups are not configured, and `restored` if the store was never
+            restored.
           content:
             application/json:
               schema:
@@ -1337,13 +1355,13 @@ paths:
                     properties:
                       to: {type: string}
                       encrypted: {type: boolean}
-                      commit: {type: integer, description: The last one that is archived.}
-                      lag_ms: {type: integer, description: For how long the archive may have lacked a change.}
+                      commit: {type: integer, description: The last archived commit.}
+                      lag_ms: {type: integer, description: 'An upper bound on the age of the oldest unarchived change, in milliseconds.'}
                       base: {type: string, format: date-time}
-                      verifications: {type: integer, description: How many have ended since the start.}
+                      verifications: {type: integer, description: The number of verifications finished since startup.}
                       verified:
                         type: object
-                        description: The last verification that passed.
+                        description: The last successful verification.
                         properties:
                           at: {type: string, format: date-time}
                           commit: {type: integer}
@@ -1364,13 +1382,14 @@ paths:
     post:
       operationId: verifyBackup
       tags: [backup]
-      summary: Restore the backup for a trial, check it, and compare it with the database
-      description: |
-        It has ended when `verifications` of the status has reached the number in the answer, and
-        has failed if there is an alert `verification` then.
+      summary: Verify the backup with a test restore
+      description: |-
+        Restores the backup, checks it and compares it with the database. The verification has finished when
+        `verifications` in the status reaches the returned number. It failed if the `verification` alert is
+        then firing.
       responses:
         "202":
-          description: It begins as soon as it can.
+          description: The verification is scheduled.
           content:
             application/json:
               schema:
@@ -1384,10 +1403,10 @@ paths:
     post:
       operationId: releaseUnpins
       tags: [backup]
-      summary: Let peers unpin again after a restore
+      summary: Resume unpinning after a restore
       responses:
         "200":
-          description: They do.
+          description: Peers may unpin again.
           content:
             application/json:
               schema:
@@ -1402,9 +1421,10 @@ paths:
     get:
       operationId: clusterStatus
       tags: [cluster]
-      summary: How the members of a replicated store are
-      description: |
-        As the member that is asked sees them, also without a leader. `not_replicated` on other stores.
+      summary: Get the status of the cluster members
+      description: |-
+        Returns the view of the responding member, even without a leader. Other stores return
+        `not_replicated`.
       responses:
         "200":
           $ref: "#/components/responses/Cluster"
@@ -1416,7 +1436,7 @@ paths:
     put:
       operationId: addMember
       tags: [cluster]
-      summary: Let a member join
+      summary: Add a member
       requestBody:
         required: true
         content:
@@ -1425,7 +1445,7 @@ paths:
               type: object
               required: [address]
               properties:
-                address: {type: string, description: "HOST:PORT, at which the others reach it."}
+                address: {type: string, description: The HOST:PORT at which the other members reach it.}
       responses:
         "200":
           $ref: "#/components/responses/Cluster"
@@ -1434,7 +1454,7 @@ paths:
     delete:
       operationId: removeMember
       tags: [cluster]
-      summary: Remove a member, unless the rest would have no majority
+      summary: Remove a member, unless the rest would lose quorum
       responses:
         "200":
           $ref: "#/components/responses/Cluster"
@@ -1444,7 +1464,7 @@ paths:
     post:
       operationId: transferLead
       tags: [cluster]
-      summary: Let another member lead
+      summary: Transfer leadership to another member
       parameters:
         - {name: to, in: query, required: true, schema: {type: string}}
       responses:
@@ -1456,7 +1476,7 @@ paths:
     post:
       operationId: compareMembers
       tags: [cluster]
-      summary: Begin a comparison of the members' databases
+      summary: Start a consistency check of the members' databases
       responses:
         "200":
           $ref: "#/components/responses/Cluster"
@@ -1466,9 +1486,9 @@ paths:
     get:
       operationId: listShards
       tags: [shards]
-      summary: The nodes, and a page of the shards
+      summary: List the shard nodes and a page of shards
       parameters:
-        - {name: from, in: query, description: The least id of a shard., schema: {type: integer, minimum: 0}}
+        - {name: from, in: query, description: Start at this shard ID., schema: {type: integer, minimum: 0}}
         - {name: limit, in: query, schema: {type: integer, minimum: 0, maximum: 10000, default: 100}}
       responses:
         "200":
@@ -1479,7 +1499,7 @@ paths:
     get:
       operationId: planShards
       tags: [shards]
-      summary: What would be moved, split and merged now
+      summary: Get the rebalancing plan
       responses:
         "200":
           $ref: "#/components/responses/ShardPlan"
@@ -1488,7 +1508,7 @@ paths:
     post:
       operationId: applyShardPlan
       tags: [shards]
-      summary: Begin that
+      summary: Apply the rebalancing plan
       responses:
         "200":
           $ref: "#/components/responses/ShardPlan"
@@ -1498,10 +1518,10 @@ paths:
     post:
       operationId: splitShard
       tags: [shards]
-      summary: Begin to split a shard
+      summary: Start splitting a shard
       parameters:
         - {name: shard, in: path, required: true, schema: {type: integer}}
-        - {name: tier, in: query, description: Of the new shard., schema: {enum: [hot, warm, cold]}}
+        - {name: tier, in: query, description: The storage tier of the new shard., schema: {enum: [hot, warm, cold]}}
       responses:
         "200":
           $ref: "#/components/responses/ShardPlan"
@@ -1511,7 +1531,7 @@ paths:
     put:
       operationId: drainNode
       tags: [shards]
-      summary: Move all copies away from a node
+      summary: Drain a node by moving all its replicas away
       parameters:
         - {name: name, in: path, required: true, schema: {type: string}}
       responses:
@@ -1522,7 +1542,7 @@ paths:
     delete:
       operationId: keepNode
       tags: [shards]
-      summary: Let a node have copies again
+      summary: Stop draining a node
       parameters:
         - {name: name, in: path, required: true, schema: {type: string}}
       responses:
@@ -1534,7 +1554,7 @@ paths:
     get:
       operationId: moveStatus
       tags: [move]
-      summary: How the move goes, or has gone
+      summary: Get the status of the current or last store migration
       responses:
         "200":
           $ref: "#/components/responses/Move"
@@ -1543,11 +1563,10 @@ paths:
     post:
       operationId: beginMove
       tags: [move]
-      summary: Begin to move all pins to another store
-      description: |
-        Everything goes on while pins are copied, brought up to date and compared. Nothing is
-        switched before it is asked for. The server's configuration must say how the other store is
-        reached.
+      summary: Start migrating all pins to another store
+      description: |-
+        The server keeps serving while pins are copied, synchronized and compared. It switches stores only
+        on request. The target store must be configured on the server.
       requestBody:
         required: true
         content:
@@ -1557,20 +1576,20 @@ paths:
               additionalProperties: false
               required: [to]
               properties:
-                to: {enum: [embedded, cql], description: The store to move to.}
+                to: {enum: [embedded, cql], description: The target store.}
                 rate:
                   type: integer
                   minimum: 0
                   maximum: 1000000000
                   default: 0
-                  description: How many pins a second to copy or compare; 0 for as many as can be.
+                  description: The maximum number of pins to copy or compare per second. 0 means unlimited.
                 dry_run:
                   type: boolean
                   default: false
-                  description: Open the other store and look whether it can be; move nothing.
+                  description: Only open the target store and check that the migration is possible.
       responses:
         "200":
-          description: It can be (`dry_run`).
+          description: The migration is possible (`dry_run`).
           content:
             application/json:
               schema:
@@ -1579,14 +1598,14 @@ paths:
                 properties:
                   from: {type: string}
                   to: {type: string}
-                  pins: {type: integer, description: How many pins there are to move.}
+                  pins: {type: integer, description: The number of pins to migrate.}
                   possible: {const: true}
         "201":
           $ref: "#/components/responses/Move"
         "409":
-          description: |
-            The pins are there already, are being moved, or the other store has pins of its own
-            (`already_there`, `move_under_way`, `target_not_empty`).
+          description: |-
+            The target is already the active store (`already_there`), a migration is in progress
+            (`move_under_way`), or the target already has pins (`target_not_empty`).
           content:
             application/problem+json:
               schema:
@@ -1594,7 +1613,7 @@ paths:
     patch:
       operationId: limitMove
       tags: [move]
-      summary: Change how fast pins are copied and compared
+      summary: Change the rate limit of the migration
       requestBody:
         required: true
         content:
@@ -1614,8 +1633,8 @@ paths:
     post:
       operationId: pauseMove
       tags: [move]
-      summary: Stop copying and comparing
-      description: What changes is brought over all the same, so that a long pause loses nothing.
+      summary: Pause copying and comparing
+      description: New changes are still synchronized, so a long pause loses nothing.
       responses:
         "200":
           $ref: "#/components/responses/Move"
@@ -1627,8 +1646,8 @@ paths:
     post:
       operationId: resumeMove
       tags: [move]
-      summary: Go on after a pause
-      description: Where it was.
+      summary: Resume a paused migration
+      description: The migration continues from where it was paused.
       responses:
         "200":
           $ref: "#/components/responses/Move"
@@ -1640,8 +1659,8 @@ paths:
     post:
       operationId: switchMove
       tags: [move]
-      summary: Let the other store serve
-      description: Requests that write wait for a moment. The first store is kept equal, for the way back.
+      summary: Switch to the target store
+      description: Writes pause briefly. The source store stays synchronized so that you can switch back.
       responses:
         "200":
           $ref: "#/components/responses/Move"
@@ -1653,8 +1672,8 @@ paths:
     post:
       operationId: moveBack
       tags: [move]
-      summary: Let the first store serve again
-      description: With all that was done since the switch.
+      summary: Switch back to the source store
+      description: All changes made since the switch are preserved.
       responses:
         "200":
           $ref: "#/components/responses/Move"
@@ -1666,8 +1685,8 @@ paths:
     post:
       operationId: finaliseMove
       tags: [move]
-      summary: End the move
-      description: From then on the first store is not kept equal; there is no way back but another move.
+      summary: Finalise the migration
+      description: The source store is no longer synchronized. Returning to it requires a new migration.
       responses:
         "200":
           $ref: "#/components/responses/Move"
@@ -1679,8 +1698,8 @@ paths:
     post:
       operationId: abortMove
       tags: [move]
-      summary: Give the move up, before the switch
-      description: What was copied stays in the other store.
+      summary: Abort the migration before the switch
+      description: Data that was already copied remains in the target store.
       responses:
         "200":
           $ref: "#/components/responses/Move"
@@ -1693,23 +1712,23 @@ paths:
       - name: file
         in: path
         required: true
-        description: Its path.
+        description: The path of the file.
         schema: {type: string}
     get:
       operationId: consoleFile
       tags: [health]
-      summary: A file of the console
+      summary: Get a static file of the console
       security: []
       responses:
         "200":
-          description: A script, a style sheet or a picture.
+          description: A script, style sheet or image.
         default:
           $ref: "#/components/responses/Problem"
   /v1/session:
     get:
       operationId: getSession
       tags: [owners]
-      summary: Who asks
+      summary: Get the authenticated caller
       responses:
         "200":
           description: The caller.
@@ -1722,13 +1741,14 @@ paths:
     post:
       operationId: beginSession
       tags: [owners]
-      summary: Exchange a bearer token for a session of a browser
-      description: |
-        Requests with both the cookie and the header `Session-Key` count as made with the token,
-        while that holds, for 12 hours. A token has up to 50 sessions; one more ends the oldest.
+      summary: Exchange a bearer token for a browser session
+      description: |-
+        Requests with both the cookie and the `Session-Key` header act with the token's permission. A
+        session lasts 12 hours, but no longer than its token. A token has at most 50 sessions, and starting
+        another ends the oldest.
       responses:
         "200":
-          description: The caller with a `key`; a cookie is set.
+          description: The caller and the session `key`. A cookie is also set.
           content:
             application/json:
               schema:
@@ -1738,19 +1758,18 @@ paths:
     delete:
       operationId: endSession
       tags: [owners]
-      summary: End the session of this request
+      summary: End the current session
       responses:
         "204":
-          description: It has ended.
+          description: The session has ended.
         default:
           $ref: "#/components/responses/Problem"
   /v1/requests:
     post:
       operationId: addRequest
       tags: [pins]
-      summary: Make an owner's keyed request, unless there is one
-      description: |
-        If there is one, the answer is `409`, `pinned_already`.
+      summary: Create an owner's keyed request if it does not exist
+      description: Returns `409` with `pinned_already` if the request exists.
       requestBody:
         required: true
         content:
@@ -1779,12 +1798,12 @@ paths:
       - name: id
         in: path
         required: true
-        description: Of the request, through whichever API it came.
+        description: The ID of the request, whichever API created it.
         schema: {type: string}
     patch:
       operationId: changeRequest
       tags: [pins]
-      summary: Change parts of a request, which keeps its id and time
+      summary: Update a request, keeping its ID and creation time
       requestBody:
         required: true
         content:
@@ -1803,7 +1822,7 @@ paths:
     delete:
       operationId: removeRequest
       tags: [pins]
-      summary: Take a request back
+      summary: Remove a request
       responses:
         "200":
           description: The request.
@@ -1817,24 +1836,24 @@ paths:
     get:
       operationId: listUnsettled
       tags: [pins]
-      summary: Pins at which peers have work left
+      summary: List pins with unfinished placements
       parameters:
         - name: status
           in: query
-          description: Statuses of placements but `pinned`, with commas between; by default all of those.
+          description: Comma-separated placement statuses other than `pinned`. By default, all of them.
           schema: {type: string}
         - name: peer
           in: query
-          description: Only on this one.
+          description: Return only placements on this peer.
           schema: {type: string}
         - $ref: "#/components/parameters/limit"
         - name: cursor
           in: query
-          description: The `next` of the page before.
+          description: The `next` value of the previous page.
           schema: {type: string}
       responses:
         "200":
-          description: Some pins, each with one placement that matches.
+          description: A page of pins, each with one matching placement.
           content:
             application/json:
               schema:
@@ -1860,19 +1879,19 @@ paths:
     get:
       operationId: listJobs
       tags: [jobs]
-      summary: Running jobs and the last 200 that have ended, the newest first
+      summary: List running jobs and the last 200 finished ones, newest first
       parameters:
         - name: limit
           in: query
-          description: How many.
+          description: The maximum number of jobs.
           schema: {type: integer, minimum: 1, maximum: 100, default: 100}
         - name: cursor
           in: query
-          description: The `next` of the page before.
+          description: The `next` value of the previous page.
           schema: {type: string}
       responses:
         "200":
-          description: Some jobs.
+          description: A page of jobs.
           content:
             application/json:
               schema:
@@ -1888,11 +1907,11 @@ paths:
     post:
       operationId: beginJob
       tags: [jobs]
-      summary: Add, change, retry or remove many pins
-      description: |
-        The pins are those of `filter`, or of `requests`; for `retry` also `failing`; for `add`,
-        `pins` with `owner`. Lists have up to 10,000 elements, the body 2 MiB. Each owner, and all
-        operators together, can have four jobs running.
+      summary: Start a job that adds, changes, retries or removes many pins
+      description: |-
+        Select pins with `filter` or `requests`. The action `retry` also accepts `failing`, and `add` takes
+        `pins` with `owner`. Lists may have up to 10,000 elements, and the body up to 2 MiB. Each owner may
+        run four jobs at a time, and all operators share another four.
       requestBody:
         required: true
         content:
@@ -1904,20 +1923,20 @@ paths:
                 action: {enum: [add, change, retry, remove]}
                 dry_run:
                   type: boolean
-                  description: Only count.
+                  description: Only count the selected pins.
                 filter:
                   type: string
-                  description: A query of `/v1/pins/count`, such as `owner=*&status=failed`.
+                  description: A query string as for `/v1/pins/count`, such as `owner=*&status=failed`.
                 as_of:
                   type: string
-                  description: From a dry run with this filter; newer requests are left alone.
+                  description: The `as_of` value of a dry run with this filter. Newer requests are skipped.
                 requests:
                   type: array
                   items:
                     $ref: "#/components/schemas/RequestId"
                 failing:
                   type: boolean
-                  description: All pins whose last attempt on a peer, or on `peer`, has failed.
+                  description: Select all pins whose last attempt failed on any peer, or on `peer` if given.
                 peer:
                   $ref: "#/components/schemas/PeerId"
                 owner:
@@ -1934,7 +1953,7 @@ paths:
                   $ref: "#/components/schemas/Edit"
       responses:
         "200":
-          description: What a dry run has counted; with `failing`, placements.
+          description: The count of a dry run. With `failing`, it counts placements.
           content:
             application/json:
               schema:
@@ -1944,7 +1963,7 @@ paths:
                   exact: {type: boolean}
                   as_of: {type: string, format: date-time}
         "202":
-          description: The job is on record.
+          description: The job was stored and runs in the background.
           content:
             application/json:
               schema:
@@ -1956,12 +1975,12 @@ paths:
       - name: id
         in: path
         required: true
-        description: Of the job.
+        description: The ID of the job.
         schema: {type: string}
     get:
       operationId: getJob
       tags: [jobs]
-      summary: A job
+      summary: Get a job
       responses:
         "200":
           description: The job.
@@ -1976,12 +1995,12 @@ paths:
       - name: id
         in: path
         required: true
-        description: Of the job.
+        description: The ID of the job.
         schema: {type: string}
     post:
       operationId: stopJob
       tags: [jobs]
-      summary: Stop a job behind the 200 pins that it is at
+      summary: Stop a job after its current batch of 200 pins
       responses:
         "200":
           description: The job.
@@ -1995,10 +2014,10 @@ paths:
     get:
       operationId: overview
       tags: [pinset]
-      summary: Counts of the whole
+      summary: Get overall counts
       responses:
         "200":
-          description: With more than 1,000 owners, `requests` is left out.
+          description: The counts. `requests` is omitted if more than 1,000 owners exist.
           content:
             application/json:
               schema:
@@ -2018,19 +2037,19 @@ paths:
     get:
       operationId: history
       tags: [pinset]
-      summary: Figures of the last hour or day, since this server started
-      description: |
-        `waiting` and `failed` count placements; `pinned` is the sum of those that were acknowledged
-        to this server.
+      summary: Get statistics for the last hour or day, since server startup
+      description: |-
+        `waiting` and `failed` count placements. `pinned` is the running total of pins acknowledged to this
+        server.
       parameters:
         - name: span
           in: query
           required: true
-          description: An hour has a sample each 30 seconds, a day each 10 minutes.
+          description: '`hour` has a sample every 30 seconds, and `day` every 10 minutes.'
           schema: {enum: [hour, day]}
       responses:
         "200":
-          description: Columns of equal length, the oldest first.
+          description: Arrays of equal length, oldest sample first.
           content:
             application/json:
               schema:
@@ -2047,10 +2066,10 @@ paths:
     get:
       operationId: alerts
       tags: [pinset]
-      summary: What needs somebody
+      summary: List firing alerts
       responses:
         "200":
-          description: The first 50 of `count`.
+          description: The first 50 alerts. `count` is the total.
           content:
             application/json:
               schema:
@@ -2072,10 +2091,10 @@ paths:
     get:
       operationId: volumes
       tags: [checkpoints]
-      summary: Pools, datasets and replicas, as they were last measured
+      summary: Get the last measured state of ZFS pools, datasets and replicas
       responses:
         "200":
-          description: Only `replicas` while this server has measured nothing.
+          description: The volume status. It has only `replicas` until this server has taken a measurement.
           content:
             application/json:
               schema:
@@ -2113,16 +2132,19 @@ paths:
     get:
       operationId: search
       tags: [pins]
-      summary: Requests by words of their names, the newest first
-      description: With `search.feed` it lacks the changes of the last seconds, and a page may be short without being the last.
+      summary: Search requests by the words in their names, newest first
+      description: |-
+        With `search.feed`, results may lag by a few seconds, and a page may be short without being the
+        last.
       parameters:
         - name: q
           in: query
-          description: Up to 32 words that are all parts of the name, in any case; or a CID.
+          description: A CID, or up to 32 words that must all occur in the name, ignoring case.
           schema: {type: string, maxLength: 1024}
         - name: owner
           in: query
-          description: Only this owner's; else those of all whom the caller may see.
+          description: |-
+            Search only this owner's requests. By default, searches all owners that the caller may access.
           schema: {type: string}
         - $ref: "#/components/parameters/filterStatus"
         - $ref: "#/components/parameters/filterAfter"
@@ -2136,11 +2158,11 @@ paths:
           schema: {type: integer, minimum: 1, maximum: 1000, default: 20}
         - name: cursor
           in: query
-          description: The `next` of the page before.
+          description: The `next` value of the previous page.
           schema: {type: string}
       responses:
         "200":
-          description: Some requests.
+          description: A page of requests.
           content:
             application/json:
               schema:
@@ -2153,14 +2175,14 @@ paths:
                       $ref: "#/components/schemas/Request"
                   next:
                     type: [string, "null"]
-                    description: What to send as `cursor` for the next page; null if there is none.
+                    description: The `cursor` for the next page, or null on the last page.
         default:
           $ref: "#/components/responses/Problem"
   /v1/feeds:
     get:
       operationId: listFeeds
       tags: [feeds]
-      summary: All feeds
+      summary: List feeds
       responses:
         "200":
           description: The feeds.
@@ -2180,7 +2202,7 @@ paths:
     get:
       operationId: getFeed
       tags: [feeds]
-      summary: How a feed is
+      summary: Get the status of a feed
       parameters:
         - $ref: "#/components/parameters/feed"
       responses:
@@ -2196,13 +2218,13 @@ paths:
     get:
       operationId: listRefused
       tags: [feeds]
-      summary: The rows that its sink refuses for good
+      summary: List the rows that the sink permanently rejected (dead letters)
       parameters:
         - $ref: "#/components/parameters/feed"
         - $ref: "#/components/parameters/limit"
       responses:
         "200":
-          description: The oldest first.
+          description: The rejected rows, oldest first.
           content:
             application/json:
               schema:
@@ -2224,12 +2246,12 @@ paths:
     post:
       operationId: pauseFeed
       tags: [feeds]
-      summary: Leave its sink alone
+      summary: Pause a feed
       parameters:
         - $ref: "#/components/parameters/feed"
       responses:
         "202":
-          description: The order is stored; `state` tells when it is fulfilled.
+          description: The command was accepted. `state` shows when it has taken effect.
           content:
             application/json:
               schema:
@@ -2240,16 +2262,16 @@ paths:
     post:
       operationId: resumeFeed
       tags: [feeds]
-      summary: Go on
+      summary: Resume a paused or held feed
       parameters:
         - $ref: "#/components/parameters/feed"
         - name: "yes"
           in: query
-          description: Lets a feed that is held remove all that its sink has.
+          description: Allow a held feed to delete all rows in its sink.
           schema: {type: boolean, default: false}
       responses:
         "202":
-          description: The order is stored; `state` tells when it is fulfilled.
+          description: The command was accepted. `state` shows when it has taken effect.
           content:
             application/json:
               schema:
@@ -2260,12 +2282,12 @@ paths:
     post:
       operationId: checkFeed
       tags: [feeds]
-      summary: Compare all rows, and mend those that differ
+      summary: Compare all rows with the sink and repair differences
       parameters:
         - $ref: "#/components/parameters/feed"
       responses:
         "202":
-          description: The order is stored; `state` tells when it is fulfilled.
+          description: The command was accepted. `state` shows when it has taken effect.
           content:
             application/json:
               schema:
@@ -2276,12 +2298,12 @@ paths:
     post:
       operationId: rebuildFeed
       tags: [feeds]
-      summary: Make a new copy beside the old one, and switch to it
+      summary: Rebuild the sink's data next to the old data, then switch to it
       parameters:
         - $ref: "#/components/parameters/feed"
       responses:
         "202":
-          description: The order is stored; `state` tells when it is fulfilled.
+          description: The command was accepted. `state` shows when it has taken effect.
           content:
             application/json:
               schema:
@@ -2293,10 +2315,10 @@ components:
     token:
       type: http
       scheme: bearer
-      description: |
-        The token that the server's configuration names for this API, if it names one, or one of
-        `/v1/tokens`. An owner's token is good for her own things at `/v1/session`, `/v1/pins`,
-        `/v1/requests`, `/v1/jobs` and `GET /v1/owners/{name}`.
+      description: |-
+        The token in `admin.token-file`, if configured, or a token created at `/v1/tokens`. An owner's token
+        gives access to that owner's data at `/v1/session`, `/v1/search`, `/v1/pins`, `/v1/requests`,
+        `/v1/jobs` and `GET /v1/owners/{name}`.
   parameters:
     feed:
       name: name
@@ -2321,7 +2343,7 @@ components:
       name: peer
       in: path
       required: true
-      description: The id of the peer.
+      description: The ID of the peer.
       schema:
         $ref: "#/components/schemas/PeerId"
     cid:
@@ -2333,37 +2355,37 @@ components:
     limit:
       name: limit
       in: query
-      description: How many to return.
+      description: The maximum number of results.
       schema: {type: integer, minimum: 1, maximum: 1000, default: 100}
     ifMatch:
       name: If-Match
       in: header
-      description: |
-        The version that the request must have, as its ETag says; 0 if there must be none. With any
-        other version, nothing happens and the answer is 412.
+      description: |-
+        The expected version of the request, from its ETag, or 0 if the request must not exist. With any
+        other version nothing changes and the response is 412.
       schema: {type: string, pattern: '^"?[0-9]{1,18}"?$'}
     idempotencyKey:
       name: Idempotency-Key
       in: header
-      description: |
-        Names what is asked, so that it is done once: the same key again, with the same method, path
-        and body, has the first answer. Keys are an owner's own, and are kept for some days.
+      description: |-
+        Makes the operation idempotent. A retry with the same key, method, path and body returns the first
+        response. Keys are scoped to the owner and retained for `operations-kept`.
       schema: {type: string, minLength: 1, maxLength: 235, pattern: "^[!-~]+$"}
     lineKey:
       name: Idempotency-Key
       in: header
-      description: As for one pin; line `n` has the key with `/n` behind it.
+      description: Makes each line idempotent. Line `n` uses the key followed by `/n`.
       schema: {type: string, minLength: 1, maxLength: 235, pattern: "^[!-~]+$"}
     filterOwner:
       name: owner
       in: query
       required: true
-      description: Whose requests; `*` for those of all, of up to 1,000 owners.
+      description: The owner of the requests. `*` selects all owners, if at most 1,000 exist.
       schema: {type: string}
     filterStatus:
       name: status
       in: query
-      description: Any of these.
+      description: Match any of these values.
       style: form
       explode: false
       schema:
@@ -2373,7 +2395,7 @@ components:
     filterCid:
       name: cid
       in: query
-      description: Any of these.
+      description: Match any of these values.
       style: form
       explode: false
       schema:
@@ -2384,41 +2406,40 @@ components:
     filterName:
       name: name
       in: query
-      description: The name, or as much of it as `match` says.
+      description: The name, or part of it, depending on `match`.
       schema: {type: string, maxLength: 4096}
     filterMatch:
       name: match
       in: query
-      description: How `name` is compared; with a leading i, letters of both cases are the same.
+      description: How `name` is compared. A leading i makes the comparison case-insensitive.
       schema: {enum: [exact, iexact, prefix, iprefix, partial, ipartial], default: exact}
     filterAfter:
       name: after
       in: query
-      description: Made later than this.
+      description: Match requests created after this time.
       schema: {type: string, format: date-time}
     filterBefore:
       name: before
       in: query
-      description: Made earlier than this.
+      description: Match requests created before this time.
       schema: {type: string, format: date-time}
     filterMeta:
       name: meta
       in: query
-      description: |
-        Metadata that it must have, as a JSON object of strings. Together with `meta.KEY`, up to 16
-        keys.
+      description: |-
+        Required metadata, as a JSON object of strings. Together with `meta.KEY`, at most 16 keys are
+        allowed.
       schema: {type: string}
     filterMetaKey:
       name: meta.KEY
       in: query
-      description: |
-        Stands for any parameter whose name begins with `meta.`: the metadata must have this value
-        under the key that follows.
+      description: |-
+        Represents any parameter named `meta.KEY`. The request's metadata must have this value for KEY.
       schema: {type: string}
     filterTag:
       name: tag
       in: query
-      description: A tag that it must have; of several, each.
+      description: A required tag. If repeated, all tags are required.
       style: form
       explode: true
       schema:
@@ -2428,7 +2449,7 @@ components:
     filterPriority:
       name: priority
       in: query
-      description: Any of these.
+      description: Match any of these values.
       style: form
       explode: false
       schema:
@@ -2444,9 +2465,9 @@ components:
             required: [epoch, balances, count, under_way, nodes, shards, alerts]
             properties:
               epoch: {type: integer}
-              balances: {type: boolean, description: Whether plans are carried out by themselves.}
-              count: {type: integer, description: Of all shards of documents.}
-              under_way: {type: integer, description: "Shards that come, go or move."}
+              balances: {type: boolean, description: Whether rebalancing plans are applied automatically.}
+              count: {type: integer, description: The total number of document shards.}
+              under_way: {type: integer, description: 'The number of shards being created, removed or moved.'}
               nodes:
                 type: array
                 items:
@@ -2471,15 +2492,15 @@ components:
                     region: {type: string}
                     tier: {type: string}
                     leader: {type: string}
-                    copies: {type: object, description: By node., additionalProperties: {enum: [joining, voting, leaving]}}
+                    copies: {type: object, description: 'The role of each replica, by node.', additionalProperties: {enum: [joining, voting, leaving]}}
                     documents: {type: integer}
                     bytes: {type: integer}
                     requests_per_second: {type: integer}
                     bytes_per_day: {type: integer}
-              next: {type: integer, description: The from of the next page.}
+              next: {type: integer, description: The `from` value for the next page.}
               alerts: {type: object, additionalProperties: {type: string}}
     ShardPlan:
-      description: Steps that can be taken at once, and what cannot be done.
+      description: The steps that can start now, and the problems that cannot be resolved.
       content:
         application/json:
           schema:
@@ -2497,18 +2518,18 @@ components:
                     bytes: {type: integer}
               stuck: {type: array, items: {type: string}}
     Cluster:
-      description: The members.
+      description: The cluster status.
       content:
         application/json:
           schema:
             type: object
             required: [member, state, members, alerts]
             properties:
-              member: {type: string, description: The one that answers.}
+              member: {type: string, description: The responding member.}
               state: {type: string}
-              id: {type: string, description: Of the cluster.}
-              format: {type: integer, description: That the cluster writes.}
-              comparison: {type: string, format: date-time, description: When the last one began.}
+              id: {type: string, description: The ID of the cluster.}
+              format: {type: integer, description: The data format version that the cluster writes.}
+              comparison: {type: string, format: date-time, description: The start time of the last consistency check.}
               leader: {type: string}
               term: {type: integer}
               members:
@@ -2523,16 +2544,16 @@ components:
                       type: string
                       enum: [leader, follower, joining, copying, out, removed, unreachable]
                     reason: {type: string}
-                    format: {type: integer, description: The latest that it knows.}
+                    format: {type: integer, description: The latest data format version that the member supports.}
                     term: {type: integer}
                     commit: {type: integer}
-                    lag: {type: integer, description: In commits.}
+                    lag: {type: integer, description: The replication lag in commits.}
                     log_bytes: {type: integer}
                     compared: {type: string, format: date-time}
                     fingerprint: {type: string}
               alerts: {type: object, additionalProperties: {type: string}}
     NewToken:
-      description: The token.
+      description: The new token.
       content:
         application/json:
           schema:
@@ -2543,10 +2564,10 @@ components:
                 properties:
                   token:
                     type: string
-                    description: What to send as `Authorization` of type Bearer.
+                    description: The secret to send as a bearer token in the `Authorization` header.
                     pattern: ^pf_
     NewServerToken:
-      description: The token.
+      description: The new token.
       content:
         application/json:
           schema:
@@ -2557,65 +2578,65 @@ components:
                 properties:
                   token:
                     type: string
-                    description: What to send as `Authorization` of type Bearer.
+                    description: The secret to send as a bearer token in the `Authorization` header.
                     pattern: ^pf_
     Leaving:
-      description: It has begun.
+      description: The removal has started.
       content:
         application/json:
           schema:
             $ref: "#/components/schemas/OwnerWithCounts"
     CannotLeave:
-      description: |
-        It has pins (`owner_has_pins`), is being given those of another (`owner_receives`), or the
-        other one is being removed itself (`owner_leaving`).
+      description: |-
+        The owner has pins (`owner_has_pins`) or is receiving another owner's pins (`owner_receives`), or
+        the receiving owner is itself being removed (`owner_leaving`).
       content:
         application/problem+json:
           schema:
             $ref: "#/components/schemas/Problem"
     Move:
-      description: How the move goes.
+      description: The status of the migration.
       content:
         application/json:
           schema:
             $ref: "#/components/schemas/Move"
     NoVolume:
-      description: The database lies in a plain directory, which has no checkpoints (`no_volume`).
+      description: The database is not on a managed ZFS volume (`no_volume`).
       content:
         application/problem+json:
           schema:
             $ref: "#/components/schemas/Problem"
     NoMove:
-      description: No pins have been moved (`no_move`).
+      description: No store migration has been started (`no_move`).
       content:
         application/problem+json:
           schema:
             $ref: "#/components/schemas/Problem"
     MoveNotReady:
-      description: The move has not come to where this can be done (`move_not_ready`).
+      description: The migration is not in a phase that allows this step (`move_not_ready`).
       content:
         application/problem+json:
           schema:
             $ref: "#/components/schemas/Problem"
     Problem:
-      description: It could not be done.
+      description: The request failed.
       content:
         application/problem+json:
           schema:
             $ref: "#/components/schemas/Problem"
     Conflict:
-      description: |
-        The state does not allow it: the owner may only read (`owner_suspended`), the key was used
-        for something else (`operation_reused`), or a pin that is recursive would become direct
-        (`pinned_recursively`).
+      description: |-
+        The request conflicts with the current state: the owner is suspended (`owner_suspended`), the
+        idempotency key was used for a different request (`operation_reused`), or a recursive pin would
+        become direct (`pinned_recursively`).
       content:
         application/problem+json:
           schema:
             $ref: "#/components/schemas/Problem"
     VersionConflict:
-      description: |
-        The version is another one (`version_conflict`); `details` has `expected` and `found`, which
-        is 0 if there is no request.
+      description: |-
+        The request has a different version (`version_conflict`). `details` has `expected` and `found`,
+        which is 0 if the request does not exist.
       content:
         application/problem+json:
           schema:
@@ -2624,17 +2645,17 @@ components:
       description: The request.
       headers:
         ETag:
-          description: Its version, in quotes.
+          description: The version of the request, in quotes.
           schema: {type: string}
         Idempotency-Replayed:
-          description: True if the answer is that of an earlier request with the same key.
+          description: True if this is the response of an earlier request with the same key.
           schema: {const: "true"}
       content:
         application/json:
           schema:
             $ref: "#/components/schemas/Request"
     BulkAnswers:
-      description: A line for each line, in order.
+      description: One line per input line, in order.
       content:
         application/x-ndjson:
           schema:
@@ -2652,7 +2673,7 @@ components:
               version: {type: integer}
               repeated:
                 type: boolean
-                description: Whether it was done before, by a line with the same key.
+                description: Whether a line with the same key was already applied.
               error:
                 $ref: "#/components/schemas/LineError"
   schemas:
@@ -2663,15 +2684,15 @@ components:
         name: {type: string}
         to: {type: string}
         state: {enum: [starting, copying, following, checking, rebuilding, paused, held]}
-        position: {type: integer, description: The last change that was carried.}
-        lag_ms: {type: integer, description: For how long the sink may have lacked a change.}
-        rows: {type: integer, description: Pins in the store.}
-        walked: {type: integer, description: Rows that the copy or check under way has passed.}
-        carried: {type: integer, description: Rows written or removed since the server began.}
+        position: {type: integer, description: The number of the last delivered change.}
+        lag_ms: {type: integer, description: 'An upper bound on the age of the oldest undelivered change, in milliseconds.'}
+        rows: {type: integer, description: The number of pins in the store.}
+        walked: {type: integer, description: The number of rows that the running copy or check has scanned.}
+        carried: {type: integer, description: The number of rows written or deleted since server startup.}
         refused: {type: integer}
-        differences: {type: integer, description: Rows that the last check has mended.}
+        differences: {type: integer, description: The number of rows that the last check repaired.}
         checked: {type: string, format: date-time}
-        failure: {type: string, description: Why the last step failed.}
+        failure: {type: string, description: The reason why the last step failed.}
         alerts:
           type: object
           additionalProperties: {type: string}
@@ -2681,11 +2702,12 @@ components:
         caller: {type: string}
         owner:
           type: [string, "null"]
-          description: Null for an operator.
+          description: The calling owner, or null for an operator.
         right: {enum: [read, pin, administer]}
         key: {type: string}
     Edit:
-      description: What is left out stays as it is. Factors are for operators only.
+      description: |-
+        A partial update. Omitted fields are not changed. Only operators may set replication factors.
       type: object
       properties:
         name: {type: string}
@@ -2714,14 +2736,16 @@ components:
         total: {type: integer}
         exact:
           type: boolean
-          description: False if there were more than were counted.
+          description: False if more pins matched than were counted.
         done: {type: integer}
         skipped:
           type: integer
-          description: Pins that were gone, there already, or newer than the count.
+          description: |-
+            The number of pins skipped because they were removed, already existed, or were newer than the
+            count.
         refused: {type: integer}
         refusals:
-          description: The first ten.
+          description: The first ten rejected pins.
           type: array
           items:
             type: object
@@ -2734,37 +2758,38 @@ components:
       type: object
       required: [name, time, sequence, state, used_bytes, holds]
       properties:
-        name: {type: string, description: By which it is opened and restored.}
-        time: {type: string, format: date-time, description: When it was made.}
-        sequence: {type: integer, description: The number of the last change in it.}
+        name: {type: string, description: The name for opening or restoring the checkpoint.}
+        time: {type: string, format: date-time, description: The creation time.}
+        sequence: {type: integer, description: The number of the last change in the checkpoint.}
         state:
           enum: [made, unfinished, unmarked]
-          description: Only one that is `made` holds exactly the changes up to its sequence.
-        used_bytes: {type: integer, description: Bytes that only it holds.}
-        holds: {type: integer, description: How many hold it.}
+          description: |-
+            Only a checkpoint in the state `made` contains exactly the changes up to its sequence number.
+        used_bytes: {type: integer, description: The bytes used only by this checkpoint.}
+        holds: {type: integer, description: The number of ZFS holds on the checkpoint.}
     Move:
       type: object
       required:
         [from, to, phase, serving, paused, rate, started, pins, copied, compared, differing,
          per_second, current, failure]
       properties:
-        from: {type: string, description: The store that served when it began.}
+        from: {type: string, description: The source store.}
         to: {type: string}
         phase:
           enum: [copying, catching_up, verifying, ready, soaking, finalised, aborted]
-        serving: {type: string, description: The store that serves.}
+        serving: {type: string, description: The active store.}
         paused: {type: boolean}
-        rate: {type: integer, description: How many pins a second at most; 0 for no limit.}
+        rate: {type: integer, description: The rate limit in pins per second. 0 means unlimited.}
         started: {type: string, format: date-time}
-        pins: {type: integer, description: How many pins the serving store has.}
+        pins: {type: integer, description: The number of pins in the active store.}
         copied: {type: integer}
-        compared: {type: integer, description: How many were compared in this pass.}
-        differing: {type: integer, description: How many of them differed at rest.}
-        per_second: {type: integer, description: "How many were copied or compared a second, lately."}
-        current: {type: boolean, description: Whether all that has changed was brought over.}
+        compared: {type: integer, description: The number of pins compared in the current pass.}
+        differing: {type: integer, description: The number of compared pins that differed although they were not being changed.}
+        per_second: {type: integer, description: 'The recent rate of copying or comparing, in pins per second.'}
+        current: {type: boolean, description: Whether the migration has caught up with all changes.}
         failure:
           type: [string, "null"]
-          description: Why the last step failed. It is tried again.
+          description: The reason why the last step failed. The step is retried.
     Problem:
       type: object
       required: [type, title, status, code, request_id]
@@ -2772,20 +2797,20 @@ components:
         type:
           type: string
           format: uri
-          description: "`urn:pinfold:problem:` and the code."
+          description: '`urn:pinfold:problem:` followed by the code.'
         title:
           type: string
-          description: A sentence, the same for each occurrence.
+          description: A human-readable message.
         status: {type: integer}
         code:
           type: string
-          description: For programs; stable.
+          description: A stable, machine-readable error code.
         request_id:
           type: string
-          description: Names this request in the server's log.
+          description: The ID of this request in the server log.
         details:
           type: object
-          description: What the sentence is about, such as the parameter, and what is allowed.
+          description: The values that the message refers to, such as the parameter and its allowed values.
     Readiness:
       type: object
       required: [status, reasons]
@@ -2802,13 +2827,13 @@ components:
       minimum: 0
       maximum: 1000000000000
       default: 0
-      description: How many requests the owner may have; 0 for any number.
+      description: The maximum number of pin requests that the owner may have. 0 means unlimited.
     RequestsPerSecond:
       type: integer
       minimum: 0
       maximum: 1000000
       default: 0
-      description: How many calls of the APIs a second in the long run; 0 for any number.
+      description: The sustained rate limit in API calls per second. 0 means unlimited.
     Owner:
       type: object
       required: [name, pins_max, requests_per_second, suspended, created]
@@ -2821,7 +2846,7 @@ components:
           $ref: "#/components/schemas/RequestsPerSecond"
         suspended:
           type: boolean
-          description: Whether the owner may only read.
+          description: Whether the owner is suspended and may only read.
         leaving:
           type: boolean
           description: Whether the owner is being removed.
@@ -2836,17 +2861,18 @@ components:
               $ref: "#/components/schemas/RequestCounts"
             departure:
               type: object
-              description: How the owner is being removed, if it is. What is left are its `requests`.
+              description: |-
+                Present while the owner is being removed. The owner's `requests` counts show what remains.
               required: [to, begun, requests]
               properties:
                 to:
                   type: [string, "null"]
-                  description: Who gets the requests; null if they are removed.
+                  description: The owner that receives the requests, or null if they are removed.
                 begun: {type: string, format: date-time}
-                requests: {type: integer, description: How many there were at the beginning.}
+                requests: {type: integer, description: The number of requests when the removal started.}
     RequestCounts:
       type: object
-      description: How many requests there are, by status. Exact.
+      description: Exact request counts by status.
       required: [queued, pinning, pinned, failed, total]
       properties:
         queued: {type: integer}
@@ -2856,7 +2882,7 @@ components:
         total: {type: integer}
     PlacementCounts:
       type: object
-      description: How many placements there are, by status. Exact.
+      description: Exact placement counts by status.
       required: [pin_queued, pinning, pinned, pin_error, unpin_queued, unpinning, unpin_error]
       properties:
         pin_queued: {type: integer}
@@ -2872,7 +2898,7 @@ components:
       properties:
         id:
           type: string
-          description: Enough of the token's hash to tell it from others.
+          description: An identifying prefix of the token's hash.
         owner:
           $ref: "#/components/schemas/OwnerName"
         label: {type: string}
@@ -2882,17 +2908,17 @@ components:
         expires_at:
           type: [string, "null"]
           format: date-time
-          description: Null for never.
+          description: The expiry time, or null if the token never expires.
     ServerToken:
       type: object
       required: [id, owner, label, right, created, expires_at]
       properties:
         id:
           type: string
-          description: Enough of the token's hash to tell it from others.
+          description: An identifying prefix of the token's hash.
         owner:
           type: "null"
-          description: It is no owner's.
+          description: Always null, because an admin API token has no owner.
         label: {type: string}
         right:
           enum: [read, pin, administer]
@@ -2900,7 +2926,7 @@ components:
         expires_at:
           type: [string, "null"]
           format: date-time
-          description: Null for never.
+          description: The expiry time, or null if the token never expires.
     PeerId:
       type: string
       pattern: "^[A-Za-z0-9._:-]{1,128}$"
@@ -2913,7 +2939,7 @@ components:
         name: {type: string}
         alive:
           type: boolean
-          description: Whether its agent has told of it lately.
+          description: Whether the peer's agent has sent a recent heartbeat.
         seen: {type: string, format: date-time}
         joined: {type: string, format: date-time}
         agent_version: {type: string}
@@ -2922,7 +2948,7 @@ components:
           additionalProperties: {type: string}
         ipfs:
           type: object
-          description: The IPFS daemon, as the agent last told.
+          description: The state of the IPFS daemon, as last reported by the agent.
           required: [up, error, peer_id, addresses, free_bytes, repo_bytes]
           properties:
             up: {type: boolean}
@@ -2937,15 +2963,15 @@ components:
               items: {type: string}
             free_bytes:
               type: integer
-              description: -1 if it is not known.
+              description: A size in bytes, or -1 if unknown.
             repo_bytes:
               type: integer
-              description: -1 if it is not known.
+              description: A size in bytes, or -1 if unknown.
         placements:
           $ref: "#/components/schemas/PlacementCounts"
         queue:
           type: integer
-          description: How many of its placements are not settled.
+          description: The number of the peer's unfinished placements.
     Heartbeat:
       type: object
       required: [session, ipfs]
@@ -2954,12 +2980,13 @@ components:
         session:
           type: string
           maxLength: 255
-          description: Another one after each start of the agent.
+          description: An ID that changes each time the agent starts.
         agent_version: {type: string, maxLength: 128}
         tags:
           type: object
           maxProperties: 64
-          description: What allocations can be balanced over; names and values up to 255 characters.
+          description: |-
+            Tags across which allocations can be balanced. Names and values have up to 255 characters.
           additionalProperties: {type: string, maxLength: 255}
         ipfs:
           type: object
@@ -2970,14 +2997,14 @@ components:
             peer_id: {type: string, maxLength: 128}
             addresses:
               type: array
-              description: Multiaddresses; the first 100 are kept.
+              description: The daemon's multiaddresses. Only the first 100 are stored.
               items: {type: string, maxLength: 1024}
             version: {type: string}
             free_bytes: {type: integer, minimum: -1}
             repo_bytes: {type: integer, minimum: -1}
         in_flight:
           type: object
-          description: What the agent has at hand. The server does not keep it.
+          description: The work that the agent is processing. The server does not store it.
     WorkItem:
       type: object
       required: [cid, action, epoch, attempts]
@@ -2990,18 +3017,18 @@ components:
           $ref: "#/components/schemas/Epoch"
         attempts:
           type: integer
-          description: How often it has failed.
+          description: The number of failed attempts.
         origins:
           type: array
           maxItems: 16
-          description: Who has the content.
+          description: The multiaddresses of providers of the content.
           items: {type: string}
         update_from:
           type: string
-          description: The CID whose blocks this one shares.
+          description: A CID that shares blocks with this one.
     Epoch:
       type: integer
-      description: The number of the assignment; of two, the greater one counts. 0 for none.
+      description: The number of the assignment. A higher epoch supersedes a lower one. 0 means no assignment.
     Cid:
       type: string
       examples: [bafkreie5qrjvaw64n4tjm6hbnm7fnqvcssfed4whsjqxzslbd3jwhsk3mm]
@@ -3016,10 +3043,11 @@ components:
       format: uuid
     LineNumber:
       type: integer
-      description: The line that is answered, counted from 1, empty lines included.
+      description: The 1-based number of the input line, counting empty lines.
     LineError:
       type: object
-      description: Why the line was refused. It changed nothing, unless the code says otherwise.
+      description: |-
+        The reason why the line was rejected. The line had no effect unless the code says otherwise.
       required: [code, message]
       properties:
         code: {type: string}
@@ -3027,7 +3055,7 @@ components:
         details: {type: object}
     SizeBytes:
       type: integer
-      description: The size of the content; 0 while no peer has told it.
+      description: The size of the content in bytes, or 0 until a peer reports it.
     PinStatus:
       enum: [queued, pinning, pinned, failed]
     PlacementStatus:
@@ -3037,56 +3065,56 @@ components:
       properties:
         name:
           type: string
-          description: Up to 1,024 bytes.
+          description: The name of the pin, up to 1,024 bytes.
         mode: {enum: [recursive, direct], default: recursive}
         replication_min:
           type: integer
           minimum: -1
           maximum: 10000
-          description: |
-            How many peers must hold it: -1 for all, 0 for the server's default. If only one of the
-            two is given, the other is the same.
+          description: |-
+            The minimum number of peers that must store the content. -1 means all peers, and 0 the server's
+            default. If only one factor is given, it applies to both.
         replication_max:
           type: integer
           minimum: -1
           maximum: 10000
-          description: How many peers should hold it.
+          description: The number of peers that should store the content.
         expire_at:
           type: string
           format: date-time
-          description: When it ends by itself; never if neither this nor `expire_in` is given.
+          description: The expiry time. The request never expires if neither this nor `expire_in` is given.
         expire_in:
           type: string
-          description: How long it is until then, a second or more.
+          description: The time until expiry (TTL), at least one second.
         metadata:
           type: object
-          description: Up to 1,000 entries and 64 KiB; keys of 1 to 255 bytes.
+          description: Up to 1,000 entries and 64 KiB in total. Keys have 1 to 255 bytes.
           additionalProperties: {type: string}
         pin_update:
           type: string
-          description: |
-            A CID that the owner wants, whose blocks this one shares: this one is wanted as that one
-            is, but for its name and end.
+          description: |-
+            A CID that the owner has pinned and that shares blocks with this one. The new request copies its
+            options, except for the name and expiry.
         origins:
           type: array
           maxItems: 100
-          description: Multiaddresses of those who have the content, each with a peer id.
+          description: The multiaddresses of providers of the content, each with a peer ID.
           items: {type: string}
         user_allocations:
           type: array
           maxItems: 1000
-          description: Peers to prefer.
+          description: Preferred peers.
           items:
             $ref: "#/components/schemas/PeerId"
         tags:
           type: array
           maxItems: 100
-          description: Words to group pins by, up to 255 bytes each.
+          description: Labels for grouping pins, up to 255 bytes each.
           items: {type: string}
         priority: {enum: [critical, high, normal, low], default: normal}
     Request:
       type: object
-      description: What an owner wants of a CID.
+      description: An owner's request to pin a CID.
       required: [id, owner, cid, status, created, version, keyed, name, type, mode]
       properties:
         id:
@@ -3100,10 +3128,10 @@ components:
         created: {type: string, format: date-time}
         version:
           type: integer
-          description: Grows with every change, also across removal and return.
+          description: Increases with every change, even if the request is removed and created again.
         keyed:
           type: boolean
-          description: Whether it is the owner's one request on the CID that `PUT` changes.
+          description: Whether this is the owner's keyed request for the CID, which `PUT` changes.
         name: {type: string}
         type: {enum: [pin, meta-pin, clusterdag-pin, shard-pin]}
         mode: {enum: [recursive, direct]}
@@ -3131,7 +3159,7 @@ components:
         priority: {enum: [critical, high, normal, low]}
     Pin:
       type: object
-      description: A CID that somebody wants, or that peers have yet to let go.
+      description: A CID that is requested, or that peers still have to unpin.
       required: [cid, status, version, released, placements, request_count, requests]
       properties:
         cid:
@@ -3146,24 +3174,24 @@ components:
         mode: {enum: [recursive, direct]}
         released:
           type: boolean
-          description: Whether nobody wants it any more.
+          description: Whether all requests have been removed.
         replication_min: {type: integer}
         replication_max: {type: integer}
         allocations:
           type: array
-          description: The peers that should hold it; empty if all should.
+          description: The peers that should store the content. Empty means all peers.
           items: {type: string}
         placements:
           type: object
-          description: By peer.
+          description: The placements, by peer ID.
           additionalProperties:
             $ref: "#/components/schemas/Placement"
         request_count:
           type: integer
-          description: How many requests there are on it, of all owners.
+          description: The number of requests from all owners.
         requests:
           type: array
-          description: The first 100 of them.
+          description: The first 100 requests.
           items:
             $ref: "#/components/schemas/Request"
     Placement:
@@ -3181,7 +3209,7 @@ components:
         due:
           type: [string, "null"]
           format: date-time
-          description: Not before this is the peer to begin; null if nothing is to be done.
+          description: The earliest time at which the peer should start, or null if no work remains.
     Event:
       type: object
       required: [at, kind, owner, peer, details]
@@ -3202,10 +3230,10 @@ components:
             - drifted
         owner:
           type: [string, "null"]
-          description: Who caused it.
+          description: The owner that caused the event.
         peer:
           type: [string, "null"]
-          description: Where it happened.
+          description: The peer on which the event occurred.
         details: {type: string}
     ChangeKind:
       enum:
@@ -3228,10 +3256,9 @@ components:
         - feed_changed
     ClusterPin:
       type: object
-      description: |
-        A pin as IPFS Cluster has it. An export gives all members, in this order. An import needs
-        the CID only; it also takes CIDs as `{"/": "..."}` and types as numbers, which is how
-        versions before 1 wrote them.
+      description: |-
+        A pin in IPFS Cluster's format. An export has all fields, in this order. An import requires only the
+        CID. It also accepts CIDs as `{"/": "..."}` and types as numbers, as versions before 1 wrote them.
       required: [cid]
       properties:
         replication_factor_min: {type: integer}
@@ -3245,7 +3272,7 @@ components:
         expire_at:
           type: string
           format: date-time
-          description: "0001-01-01T00:00:00Z for never."
+          description: The expiry time. 0001-01-01T00:00:00Z means never.
         metadata:
           type: [object, "null"]
           additionalProperties: {type: string}
@@ -3264,11 +3291,11 @@ components:
         timestamp: {type: string, format: date-time}
         tags:
           type: array
-          description: Left out if there are none; unknown to IPFS Cluster, like `priority`.
+          description: Omitted if empty. Like `priority`, this is a Pinfold extension.
           items: {type: string}
         priority:
           enum: [critical, high, normal, low]
-          description: Left out if it is `normal`.
+          description: Omitted if `normal`.
     ImportedElsewhere:
       type: object
       required: [line, cid]
@@ -3278,7 +3305,9 @@ components:
           $ref: "#/components/schemas/Cid"
     ClusterPinChange:
       type: object
-      description: A change of a pin elsewhere; null stands for no pin. Both are of one CID.
+      description: |-
+        A change made to a pin in another system. Null means that the pin does not exist. Both sides must
+        have the same CID.
       properties:
         before:
           oneOf:
@@ -3291,7 +3320,7 @@ components:
     ImportLine:
       oneOf:
         - type: object
-          description: How far it is.
+          description: A progress report.
           required: [lines, imported, refused]
           properties:
             lines: {type: integer}
@@ -3308,24 +3337,24 @@ components:
                 line: {type: integer}
                 cid:
                   type: string
-                  description: As it stands there, if there is one.
+                  description: The CID as written in the input, if present.
                 reason: {type: string}
                 message: {type: string}
                 details: {type: object}
         - type: object
-          description: A change that was not made, as the request was changed here.
+          description: A change that was skipped because the request was changed locally.
           required: [different]
           properties:
             different:
               $ref: "#/components/schemas/ImportedElsewhere"
         - type: object
-          description: A change that was not made, as the request was removed here.
+          description: A change that was skipped because the request was removed locally.
           required: [missing]
           properties:
             missing:
               $ref: "#/components/schemas/ImportedElsewhere"
         - type: object
-          description: The end.
+          description: The final result.
           required: [done, lines, imported, refused]
           properties:
             done: {type: boolean}
@@ -3334,26 +3363,26 @@ components:
             refused: {type: integer}
             unchanged:
               type: integer
-              description: Pins that were there already, and were left as they are.
-            removed: {type: integer, description: Changes only.}
-            different: {type: integer, description: Changes only.}
-            missing: {type: integer, description: Changes only.}
+              description: The number of pins that already existed and were not changed.
+            removed: {type: integer, description: Present only when the import contains changes.}
+            different: {type: integer, description: Present only when the import contains changes.}
+            missing: {type: integer, description: Present only when the import contains changes.}
             requests:
               type: integer
-              description: Changes only. How many requests the owner has.
+              description: The number of the owner's requests. Present only when the import contains changes.
             forms:
               type: object
-              description: How many pins came in each form, by its name.
+              description: The number of pins per input format.
               additionalProperties: {type: integer}
             left_out:
               type: object
-              description: Entries that are no wishes, by reason.
+              description: The number of skipped entries, by reason.
               properties:
                 indirect: {type: integer}
                 unpinned: {type: integer}
             without_metadata:
               type: integer
-              description: Pins whose metadata the list does not tell.
+              description: The number of pins whose metadata the list omits.
             reason: {type: string}
             message: {type: string}
             details: {type: object}

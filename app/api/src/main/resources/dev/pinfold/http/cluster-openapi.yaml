@@ -1,30 +1,28 @@
 openapi: 3.1.0
 info:
-  title: Pinfold, as IPFS Cluster
+  title: Pinfold IPFS Cluster API
   version: 1.1.6
-  summary: The REST API of IPFS Cluster, over a Pinfold server
-  description: |
-    The paths, JSON, status codes and texts of IPFS Cluster 1.1.6, so that its clients work as they
-    are. A cluster peer is an agent here, which runs beside an IPFS daemon.
+  summary: The IPFS Cluster REST API, served by Pinfold
+  description: |-
+    This API has the paths, JSON, status codes and messages of IPFS Cluster 1.1.6, so its clients work
+    unchanged. A cluster peer corresponds to a Pinfold agent, which runs next to an IPFS daemon.
 
-    **Streams.** Where an answer is said to be a stream, it is one JSON value a line, sent while it is
-    made. The trailer `X-Stream-Error` is empty if all went well; if it says something, the answer is
-    not whole. A stream of nothing is answered `204`.
+    **Streams.** A streamed response has one JSON value per line. The trailer `X-Stream-Error` is empty on
+    success; otherwise the response is incomplete. An empty stream returns `204`.
 
-    **Errors** are `{"code": 404, "message": "..."}` with the HTTP status as the code. Besides what
-    is listed with an operation, any may answer `400` for a request that cannot be understood, `401`
-    without credentials, `413` for a body that is too long, `429` and `503` when it is asked too
-    much, and `500`.
+    **Errors** have the form `{"code": 404, "message": "..."}`, where the code is the HTTP status. In
+    addition to the listed responses, any operation may return `400` for an invalid request, `401` for
+    missing credentials, `413` if the body is too large, `429` or `503` under overload, and `500`.
 
-    **Parameters** of other names than those given here are ignored. `local=true` is taken as the
-    whole: the server is no IPFS peer itself.
+    **Parameters.** Unknown parameters are ignored. `local=true` applies to the whole cluster, because the
+    server is not an IPFS peer itself.
 
-    **Who asks.** While no credentials are configured, anybody may. Otherwise basic authentication,
-    or a token of `POST /token`. The pinset shown is everybody's; what a user changes are that
-    user's requests.
+    **Authentication.** If no credentials are configured, none are required. Otherwise use basic
+    authentication or a token from `POST /token`. Reads show the pins of all users, and writes change only
+    the calling user's requests.
 
-    **CIDs** are read in any base and given in canonical text. **Times** are in the form of RFC
-    3339; `0001-01-01T00:00:00Z` stands for none.
+    **CIDs** are accepted in any base and returned in canonical form. **Times** are RFC 3339, and
+    `0001-01-01T00:00:00Z` means no time.
 servers:
   - url: /
 security:
@@ -32,32 +30,32 @@ security:
   - token: []
 tags:
   - name: pins
-    description: What is to be pinned, and what became of it.
+    description: The pinset and pin status.
   - name: peers
-    description: The agents of IPFS daemons.
+    description: Cluster peers, which are the agents of IPFS daemons.
   - name: health
-    description: For those who watch the server.
+    description: Health checks and metrics.
   - name: content
-    description: What goes on to an IPFS daemon.
+    description: Operations that are passed to an IPFS daemon.
 paths:
   /allocations:
     get:
       operationId: listAllocations
       tags: [pins]
-      summary: All pins, as a stream
-      description: Of one moment, in no order that means anything.
+      summary: Stream the pinset
+      description: Returns a consistent snapshot, in no particular order.
       parameters:
         - name: filter
           in: query
-          description: |
-            Types of pins, separated by commas: `pin`, `meta-pin`, `clusterdag-pin`, `shard-pin`,
-            `all`. Unknown words are ignored, unless all are.
+          description: |-
+            Comma-separated pin types: `pin`, `meta-pin`, `clusterdag-pin`, `shard-pin` or `all`. Unknown
+            values are ignored, but at least one must be valid.
           schema: {type: string, default: all}
         - name: tag
           in: query
-          description: |
-            A tag of the pins to tell; of several, each. Pins are found by their tags without a walk
-            over all of them, and so they are by other priorities than `normal`.
+          description: |-
+            A required tag. If repeated, all tags are required. Filtering by tag, or by priorities other
+            than `normal`, avoids a full scan.
           style: form
           explode: true
           schema:
@@ -66,11 +64,11 @@ paths:
             items: {type: string}
         - name: priority
           in: query
-          description: Priorities of the pins to tell, separated by commas.
+          description: Return only pins with one of these comma-separated priorities.
           schema: {type: string}
       responses:
         "200":
-          description: The pins, one a line.
+          description: One pin per line.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Pin"}
@@ -82,7 +80,7 @@ paths:
     get:
       operationId: getAllocation
       tags: [pins]
-      summary: A pin
+      summary: Get a pin
       responses:
         "200": {$ref: "#/components/responses/pin"}
         "404": {$ref: "#/components/responses/error"}
@@ -90,26 +88,26 @@ paths:
     get:
       operationId: listStatuses
       tags: [pins]
-      summary: Pins on each peer, as a stream
+      summary: Stream the status of pins on each peer
       parameters:
         - name: filter
           in: query
-          description: |
-            Statuses, separated by commas; also `error` and `queued` for all of that kind. A pin is
-            told if it is in one of them on some peer, with these peers only. Unknown words are
-            ignored, unless all are.
+          description: |-
+            Comma-separated statuses. `error` and `queued` each select all statuses of that kind. A pin is
+            returned if it has one of the statuses on any peer, and only those peers are shown. Unknown
+            values are ignored, but at least one must be valid.
           schema: {type: string}
         - name: cids
           in: query
-          description: |
-            CIDs, separated by commas. They are told whether they are pinned or not, whatever else is
-            asked for.
+          description: |-
+            Comma-separated CIDs. Their status is returned even if they are not pinned, and other filters
+            are ignored.
           schema: {type: string}
         - name: tag
           in: query
-          description: |
-            A tag of the pins to tell; of several, each. Pins are found by their tags without a walk
-            over all of them, and so they are by other priorities than `normal`.
+          description: |-
+            A required tag. If repeated, all tags are required. Filtering by tag, or by priorities other
+            than `normal`, avoids a full scan.
           style: form
           explode: true
           schema:
@@ -118,11 +116,11 @@ paths:
             items: {type: string}
         - name: priority
           in: query
-          description: Priorities of the pins to tell, separated by commas.
+          description: Return only pins with one of these comma-separated priorities.
           schema: {type: string}
       responses:
         "200":
-          description: What is known of them, one a line.
+          description: The status of one pin per line.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/PinInfo"}
@@ -134,14 +132,14 @@ paths:
     get:
       operationId: getStatus
       tags: [pins]
-      summary: A CID on each peer, pinned or not
+      summary: Get the status of a CID on each peer, even if it is not pinned
       responses:
         "200": {$ref: "#/components/responses/pinInfo"}
     post:
       operationId: pin
       tags: [pins]
-      summary: Pins a CID, or changes how it is pinned
-      description: The answer comes when the pin is durable. A wrong option changes nothing.
+      summary: Pin a CID or change its pin options
+      description: The response is sent once the pin is durable. An invalid option changes nothing.
       parameters:
         - $ref: "#/components/parameters/name"
         - $ref: "#/components/parameters/mode"
@@ -164,8 +162,8 @@ paths:
     delete:
       operationId: unpin
       tags: [pins]
-      summary: Takes the user's own request on a CID back
-      description: The pin goes when the last request on it goes.
+      summary: Remove the user's request for a CID
+      description: The content is unpinned once its last request is removed.
       responses:
         "200": {$ref: "#/components/responses/pin"}
         "404": {$ref: "#/components/responses/error"}
@@ -174,17 +172,17 @@ paths:
       - name: keyType
         in: path
         required: true
-        description: A CID below `ipfs` needs no IPFS daemon; anything else does.
+        description: A bare CID under `ipfs` needs no IPFS daemon. Any other path does.
         schema: {enum: [ipfs, ipns, ipld]}
       - name: path
         in: path
         required: true
-        description: The rest of the path, which may have slashes.
+        description: The rest of the path, which may contain slashes.
         schema: {type: string}
     post:
       operationId: pinPath
       tags: [pins]
-      summary: Pins what a path leads to
+      summary: Resolve a path and pin the result
       parameters:
         - $ref: "#/components/parameters/name"
         - $ref: "#/components/parameters/mode"
@@ -208,7 +206,7 @@ paths:
     delete:
       operationId: unpinPath
       tags: [pins]
-      summary: Takes the user's own request on what a path leads to back
+      summary: Resolve a path and remove the user's request for the result
       responses:
         "200": {$ref: "#/components/responses/pin"}
         "404": {$ref: "#/components/responses/error"}
@@ -217,10 +215,10 @@ paths:
     post:
       operationId: recoverAll
       tags: [pins]
-      summary: Has all peers try again where they failed, as a stream
+      summary: Retry all failed pins and stream their status
       responses:
         "200":
-          description: The pins that were recovered, one a line.
+          description: One recovered pin per line.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/PinInfo"}
@@ -231,24 +229,24 @@ paths:
     post:
       operationId: recover
       tags: [pins]
-      summary: Has the peers of a pin try again where they failed
+      summary: Retry a pin on the peers where it failed
       responses:
         "200": {$ref: "#/components/responses/pinInfo"}
   /add:
     post:
       operationId: add
       tags: [content]
-      summary: Adds content through an IPFS daemon, and pins its roots
-      description: |
-        Roots are the directory around everything (`wrap-with-directory`), or else each file and
-        directory that is in no other, up to 10,000. They are pinned with the options of
-        `POST /pins/{cid}`, and stay pinned at the daemon until a peer that is to hold them has them.
+      summary: Add content through an IPFS daemon and pin its roots
+      description: |-
+        With `wrap-with-directory` the root is the wrapping directory. Otherwise each top-level file and
+        directory is a root, up to 10,000. Roots are pinned with the options of `POST /pins/{cid}`. They
+        stay pinned on the daemon until an allocated peer has them.
 
-        `progress`, `nocopy`, `hidden` and `recursive` are the daemon's own.
+        `progress`, `nocopy`, `hidden` and `recursive` have the daemon's meaning.
       parameters:
         - name: stream-channels
           in: query
-          description: If false, one array at the end instead of a stream.
+          description: If false, returns one array at the end instead of a stream.
           schema: {type: boolean, default: true}
         - name: no-pin
           in: query
@@ -256,22 +254,22 @@ paths:
           schema: {type: boolean, default: false}
         - name: local
           in: query
-          description: If true, the peer beside the daemon is preferred.
+          description: If true, allocation prefers the daemon's own peer.
           schema: {type: boolean, default: false}
         - name: format
           in: query
-          description: With `car`, the body holds CAR files, if the daemon takes them.
+          description: With `car`, the body contains CAR files, if the daemon supports them.
           schema: {enum: [unixfs, car], default: unixfs}
         - name: wrap-with-directory
           in: query
           schema: {type: boolean, default: false}
         - name: cid-version
           in: query
-          description: Version 1 is the default with another hash than sha2-256.
+          description: The CID version. It defaults to 1 for hash functions other than sha2-256.
           schema: {enum: [0, 1], default: 0}
         - name: raw-leaves
           in: query
-          description: The default is true with version 1.
+          description: Defaults to true with CID version 1.
           schema: {type: boolean}
         - name: hash
           in: query
@@ -289,7 +287,7 @@ paths:
             schema: {type: object}
       responses:
         "200":
-          description: What was added, the roots last.
+          description: The added files and directories, with the roots last.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Added"}
@@ -298,18 +296,18 @@ paths:
     post:
       operationId: collectGarbage
       tags: [content]
-      summary: Has the IPFS daemons of all peers free what nothing pins
-      description: |
-        They begin at once, and pin and unpin nothing meanwhile. The answer grows with each peer
-        that has ended, which may take up to a day.
+      summary: Run garbage collection on the IPFS daemons of all peers
+      description: |-
+        All daemons start immediately and neither pin nor unpin until they finish. The response is extended
+        as each peer finishes, which may take up to a day.
       parameters:
         - name: local
           in: query
-          description: Only the daemon of `ipfs.add-api` does.
+          description: Run only on the daemon at `ipfs.add-api`.
           schema: {type: boolean}
       responses:
         "200":
-          description: What was freed, by peer.
+          description: The results, by peer.
           content:
             application/json:
               schema:
@@ -325,30 +323,30 @@ paths:
                         peername: {type: string}
                         keys:
                           type: array
-                          description: What was freed; of a peer with an agent up to 1,000 CIDs.
+                          description: The removed CIDs. A peer with an agent reports at most 1,000.
                           items:
                             type: object
                             properties:
                               key: {type: string}
                         removed:
                           type: integer
-                          description: How many blocks were freed, where `keys` has not all of them.
+                          description: The number of removed blocks, if `keys` does not list them all.
                         error:
                           type: string
-                          description: Why it failed.
+                          description: The reason for the failure.
         "501": {$ref: "#/components/responses/noDaemon"}
   /id:
     get:
       operationId: id
       tags: [peers]
-      summary: The server as a cluster peer
+      summary: Get the server's identity as a cluster peer
       responses:
         "200": {$ref: "#/components/responses/peer"}
   /version:
     get:
       operationId: version
       tags: [peers]
-      summary: The version of IPFS Cluster whose API this is
+      summary: Get the IPFS Cluster version that this API implements
       responses:
         "200":
           description: The version.
@@ -363,19 +361,19 @@ paths:
     get:
       operationId: listPeers
       tags: [peers]
-      summary: All peers, as a stream
-      description: While there are none, the server itself.
+      summary: Stream all peers
+      description: If no peers are registered, returns the server itself.
       responses:
         "200":
-          description: The peers, one a line.
+          description: One peer per line.
           content:
             application/json:
               schema: {$ref: "#/components/schemas/Peer"}
     post:
       operationId: addPeer
       tags: [peers]
-      summary: Tells a peer that is known already
-      description: Peers join by themselves, when their agents tell of them.
+      summary: Return an already registered peer
+      description: Peers join automatically when their agents send a heartbeat.
       requestBody:
         required: true
         content:
@@ -392,8 +390,8 @@ paths:
     delete:
       operationId: removePeer
       tags: [peers]
-      summary: Removes a peer for good
-      description: Its pins move to others. Its agent joins again only when it is started again.
+      summary: Remove a peer permanently
+      description: Its pins are reallocated to other peers. Its agent joins again only after a restart.
       parameters:
         - name: peer
           in: path
@@ -401,18 +399,18 @@ paths:
           schema: {type: string}
       responses:
         "204":
-          description: It is removed.
+          description: The peer was removed.
         "404": {$ref: "#/components/responses/error"}
   /:
     get:
       operationId: greeting
       tags: [health]
-      summary: What this address is, for people
-      description: IPFS Cluster does not know this path.
+      summary: Show a short introduction to this API
+      description: This path is a Pinfold extension.
       security: []
       responses:
         "200":
-          description: A page for browsers, and plain text for others.
+          description: An HTML page for browsers, and plain text for other clients.
           content:
             text/html:
               schema: {type: string}
@@ -422,29 +420,29 @@ paths:
     get:
       operationId: health
       tags: [health]
-      summary: Whether the server answers at all
+      summary: Check liveness
       security: []
       responses:
         "204":
-          description: It does.
+          description: The server is running.
   /health/live:
     get:
       operationId: live
       tags: [health]
-      summary: Whether a Pinfold answers here
-      description: IPFS Cluster does not know this path.
+      summary: Check that the server is a running Pinfold
+      description: This path is a Pinfold extension.
       security: []
       responses:
         "204":
-          description: It does.
+          description: The server is running.
   /health/graph:
     get:
       operationId: graph
       tags: [health]
-      summary: Who is linked with whom
+      summary: Get the connection graph
       responses:
         "200":
-          description: The links.
+          description: The connections between peers.
           content:
             application/json:
               schema:
@@ -466,10 +464,10 @@ paths:
     get:
       operationId: alerts
       tags: [health]
-      summary: Peers that have fallen silent
+      summary: List unresponsive peers
       responses:
         "200":
-          description: The last word of each.
+          description: The last metric of each unresponsive peer.
           content:
             application/json:
               schema:
@@ -479,7 +477,7 @@ paths:
     get:
       operationId: bandwidth
       tags: [health]
-      summary: Bytes of content that passed through the server; always nothing
+      summary: Get bandwidth statistics (always empty)
       responses:
         "200":
           description: An empty object.
@@ -490,7 +488,7 @@ paths:
     get:
       operationId: metricNames
       tags: [health]
-      summary: The names of metrics
+      summary: List metric names
       responses:
         "200":
           description: The names.
@@ -503,16 +501,16 @@ paths:
     get:
       operationId: metrics
       tags: [health]
-      summary: A metric of each peer
+      summary: Get a metric for each peer
       parameters:
         - name: name
           in: path
           required: true
-          description: Such as `ping`, `freespace` or `tag:region`.
+          description: The metric name, such as `ping`, `freespace` or `tag:region`.
           schema: {type: string}
       responses:
         "200":
-          description: The last of each peer; null if there is no such metric.
+          description: The latest value of each peer, or null if the metric is unknown.
           content:
             application/json:
               schema:
@@ -522,10 +520,10 @@ paths:
     post:
       operationId: token
       tags: [health]
-      summary: A token for whoever came with a password
+      summary: Exchange basic authentication credentials for a token
       responses:
         "200":
-          description: The token, for the header `Authorization`.
+          description: A bearer token for the `Authorization` header.
           content:
             application/json:
               schema:
@@ -537,11 +535,11 @@ paths:
     get:
       operationId: openApi
       tags: [health]
-      summary: This description
+      summary: Get this OpenAPI document
       security: []
       responses:
         "200":
-          description: The description.
+          description: The OpenAPI document.
           content:
             application/yaml:
               schema: {type: string}
@@ -570,27 +568,30 @@ components:
     replication:
       name: replication
       in: query
-      description: Both replication factors.
+      description: Sets both replication factors.
       schema: {type: integer}
     replicationMin:
       name: replication-min
       in: query
-      description: How many peers must hold it; 0 for the server's default, -1 for all.
+      description: |-
+        The minimum number of peers that must store the content. 0 means the server's default, and -1 all
+        peers.
       schema: {type: integer, default: 0}
     replicationMax:
       name: replication-max
       in: query
-      description: How many peers should hold it; likewise.
+      description: |-
+        The number of peers that should store the content. 0 means the server's default, and -1 all peers.
       schema: {type: integer, default: 0}
     shardSize:
       name: shard-size
       in: query
-      description: Kept for clients; nothing is sharded.
+      description: Stored for compatibility. Content is never sharded.
       schema: {type: integer, minimum: 0}
     userAllocations:
       name: user-allocations
       in: query
-      description: Peer ids to prefer, separated by commas.
+      description: Comma-separated IDs of preferred peers.
       schema: {type: string}
     expireAt:
       name: expire-at
@@ -599,27 +600,28 @@ components:
     expireIn:
       name: expire-in
       in: query
-      description: A duration such as `72h`, of a second at least, if there is no `expire-at`.
+      description: |-
+        The time until expiry (TTL), such as `72h`, at least one second. Ignored if `expire-at` is given.
       schema: {type: string}
     pinUpdate:
       name: pin-update
       in: query
-      description: A CID whose blocks this one shares, and which the user has pinned.
+      description: A CID that the user has pinned and that shares blocks with this one.
       schema: {type: string}
     origins:
       name: origins
       in: query
-      description: Multiaddresses, with peer ids, of those who have the content, separated by commas.
+      description: Comma-separated multiaddresses of providers of the content, each with a peer ID.
       schema: {type: string}
     metadata:
       name: meta-{name}
       in: query
-      description: Metadata; as many of them as are wanted, such as `meta-kind=block`.
+      description: Metadata, with one parameter per entry, such as `meta-kind=block`.
       schema: {type: string}
     tag:
       name: tag
       in: query
-      description: A word to group pins by. Given several times, each is one.
+      description: A label for grouping pins. Repeat the parameter to set several.
       style: form
       explode: true
       schema:
@@ -629,9 +631,9 @@ components:
     priority:
       name: priority
       in: query
-      description: |
-        How urgent it is. Peers take up the most urgent first. With `pin-update`, `normal` leaves that
-        of the other pin.
+      description: |-
+        Peers process higher priorities first. With `pin-update`, `normal` keeps the priority of the source
+        pin.
       schema: {enum: [critical, high, normal, low], default: normal}
   responses:
     pin:
@@ -640,7 +642,7 @@ components:
         application/json:
           schema: {$ref: "#/components/schemas/Pin"}
     pinInfo:
-      description: What is known of it.
+      description: The status of the pin on each peer.
       content:
         application/json:
           schema: {$ref: "#/components/schemas/PinInfo"}
@@ -650,24 +652,24 @@ components:
         application/json:
           schema: {$ref: "#/components/schemas/Peer"}
     nothing:
-      description: A stream of nothing.
+      description: The stream is empty.
     error:
-      description: There is no such thing.
+      description: Not found.
       content:
         application/json:
           schema: {$ref: "#/components/schemas/Error"}
     busy:
-      description: Others are reading the whole pinset; ask again when they are done.
+      description: Too many full listings of the pinset are running. Retry when one has finished.
       content:
         application/json:
           schema: {$ref: "#/components/schemas/Error"}
     refused:
-      description: It cannot be done, for the reason given; IPFS Cluster answers 500, too.
+      description: The request was rejected for the given reason. IPFS Cluster also uses status 500 here.
       content:
         application/json:
           schema: {$ref: "#/components/schemas/Error"}
     noDaemon:
-      description: It needs an IPFS daemon, and the server knows none (`ipfs.add-api`).
+      description: The operation needs an IPFS daemon, but `ipfs.add-api` is not set.
       content:
         application/json:
           schema: {$ref: "#/components/schemas/Error"}
@@ -707,11 +709,11 @@ components:
         timestamp: {type: string, format: date-time}
         tags:
           type: array
-          description: Left out if there are none; unknown to IPFS Cluster, like `priority`.
+          description: Omitted if empty. Like `priority`, this is a Pinfold extension.
           items: {type: string}
         priority:
           enum: [critical, high, normal, low]
-          description: Left out if it is `normal`.
+          description: Omitted if `normal`.
     PinInfo:
       type: object
       properties:
@@ -729,11 +731,11 @@ components:
           additionalProperties: {type: string}
         tags:
           type: array
-          description: Left out if there are none; unknown to IPFS Cluster, like `priority`.
+          description: Omitted if empty. Like `priority`, this is a Pinfold extension.
           items: {type: string}
         priority:
           enum: [critical, high, normal, low]
-          description: Left out if it is `normal`.
+          description: Omitted if `normal`.
         peer_map:
           type: object
           additionalProperties:
@@ -781,11 +783,11 @@ components:
         name: {type: string}
         peer: {type: string}
         value: {type: string}
-        expire: {type: integer, description: Nanoseconds since 1970.}
+        expire: {type: integer, description: Nanoseconds since the Unix epoch.}
         valid: {type: boolean}
         weight: {type: integer}
         partitionable: {type: boolean}
-        received_at: {type: integer, description: Nanoseconds since 1970.}
+        received_at: {type: integer, description: Nanoseconds since the Unix epoch.}
         triggered_at: {type: string, format: date-time}
     Links:
       type: object
@@ -798,10 +800,10 @@ components:
         name: {type: string}
         cid:
           type: [string, "null"]
-          description: null while the file is on its way.
+          description: Null while the file is still being added.
         bytes: {type: integer}
         size: {type: integer}
         allocations:
-          description: The peers that are to hold a root.
+          description: The peers allocated to a root.
           type: array
           items: {type: string}

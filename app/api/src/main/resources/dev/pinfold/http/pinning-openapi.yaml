@@ -7,37 +7,36 @@ info:
     name: Apache-2.0
     url: https://www.apache.org/licenses/LICENSE-2.0.txt
   description: |-
-    Asks for content to be kept on IPFS peers, and tells what has become of it.
+    Request that content be pinned on IPFS peers, and query the status of those requests.
 
-    This is the IPFS Pinning Service API, version 1.0.0, as its clients know it. What goes beyond
-    that specification is marked with `x-pinfold-addition: true`, and no client needs to know it.
+    This is the IPFS Pinning Service API, version 1.0.0. Extensions are marked with `x-pinfold-addition:
+    true` and are optional for clients.
 
-    **Pins and requests.** Each POST makes a pin request with an id of its own. An owner may have
-    any number of requests on one CID. The content is kept while there is a request on it.
+    **Pins and requests.** Each POST creates a pin request with its own ID. An owner may have several
+    requests for one CID. The content stays pinned while any request for it exists.
 
-    **Durable.** What was answered with 202 is on disk, and every later answer takes it into
-    account.
+    **Durability.** A change acknowledged with 202 is on disk and visible to all later requests.
 
-    **Statuses.** A request is `queued` until a peer begins, `pinning` while too few peers have the
-    content, `pinned` once as many have it as are needed, and `failed` while too few still try.
-    A request that has failed may become `pinned` later, as peers are asked again for a while.
+    **Statuses.** A request is `queued` until a peer starts, `pinning` while too few peers have the content,
+    and `pinned` once enough peers have it. It is `failed` when too few peers are still trying. A failed
+    request may still become `pinned`, because peers retry for a while.
 
-    **Paging.** Results are ordered from the newest to the oldest by `created`, which never changes.
-    As the specification says, the next page is found by `before` with the `created` of the last
-    result, and there is one while `count` is greater than the number of results. Requests of one
-    millisecond are not split between two such pages, unless they alone are more than a page. The
-    header `X-Next-Cursor` and the parameter `cursor` page without that exception.
+    **Pagination.** Results are sorted by `created`, newest first, and `created` never changes. As
+    specified, get the next page by setting `before` to the `created` of the last result. More pages exist
+    while `count` exceeds the number of results. Requests created in the same millisecond are not split
+    across pages unless they alone exceed the page size. The `X-Next-Cursor` header and the `cursor`
+    parameter paginate without that exception.
 
-    **Errors.** Every error has the form of `Failure`. Programs go by `reason`; `details` is for
-    people, and names what was wrong, with the value that was found and what would be allowed.
+    **Errors.** Every error is a `Failure`. Programs should check `reason`. The human-readable `details`
+    names the invalid input, the value found and the allowed values.
 
 tags:
   - name: pins
-    description: Pin requests, as the specification has them.
+    description: Pin requests, as defined by the specification.
   - name: bulk
-    description: Many pin requests at once.
+    description: Bulk operations on pin requests.
   - name: service
-    description: The service itself.
+    description: Health checks and documentation.
 
 security:
   - accessToken: []
@@ -48,10 +47,10 @@ paths:
       tags:
         - pins
       operationId: listPins
-      summary: Lists pin requests
+      summary: List pin requests
       description: |-
-        The requests that fulfil all conditions, the newest first. Without conditions: those that
-        are pinned. Parameters of other names are ignored.
+        Returns the requests that match all filters, newest first. By default only pinned requests are
+        returned. Unknown parameters are ignored.
       parameters:
         - $ref: '#/components/parameters/cid'
         - $ref: '#/components/parameters/name'
@@ -70,7 +69,7 @@ paths:
           headers:
             X-Next-Cursor:
               x-pinfold-addition: true
-              description: The `cursor` of the next page. It is missing if this is the last one.
+              description: The `cursor` for the next page. Absent on the last page.
               schema:
                 type: string
           content:
@@ -90,15 +89,15 @@ paths:
       tags:
         - pins
       operationId: addPin
-      summary: Makes a pin request
+      summary: Create a pin request
       description: |-
-        Always a new one, whatever requests there are on the CID, unless `Idempotency-Key` says that
-        it was made before.
+        Always creates a new request, even if others exist for the CID, unless `Idempotency-Key` identifies
+        a retry.
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         required: true
-        description: What to pin, up to 1 MiB.
+        description: The pin to create, up to 1 MiB.
         content:
           application/json:
             schema:
@@ -129,10 +128,10 @@ paths:
       tags:
         - pins
       operationId: getPin
-      summary: Tells of a pin request
+      summary: Get a pin request
       responses:
         '200':
-          description: The request, as it is now.
+          description: The current state of the request.
           content:
             application/json:
               schema:
@@ -150,16 +149,15 @@ paths:
       tags:
         - pins
       operationId: replacePin
-      summary: Replaces a pin request
+      summary: Replace a pin request
       description: |-
-        Makes a new request, with an id of its own, and takes the one in the path back. The new one
-        is there before the old one goes, so that content that both want is kept throughout. Nothing
-        of the old one is taken over.
+        Creates a request with a new ID and then removes the old one, so shared content stays pinned
+        throughout. No options are inherited from the old request.
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
         required: true
-        description: What to pin instead, up to 1 MiB.
+        description: The replacement pin, up to 1 MiB.
         content:
           application/json:
             schema:
@@ -188,13 +186,13 @@ paths:
       tags:
         - pins
       operationId: deletePin
-      summary: Takes a pin request back
+      summary: Remove a pin request
       description: |-
-        The request is gone when this is answered. Peers let the content go afterwards, if nobody
-        else has a request on it.
+        The request is removed before the response is sent. Peers unpin the content afterwards if no other
+        request for it remains.
       responses:
         '202':
-          description: It is gone. The answer has no body.
+          description: The request was removed. The response has no body.
         '401':
           $ref: '#/components/responses/Unauthorized'
         '403':
@@ -212,17 +210,17 @@ paths:
       tags:
         - bulk
       operationId: addPins
-      summary: Makes many pin requests
+      summary: Create many pin requests
       description: |-
-        A `Pin` a line, of up to 64 KiB; any number of lines. Each is answered by one line, in their
-        order, while the client still sends: it must read meanwhile. What is wrong with a line, its
-        length too, does not touch the others. A line that was answered is done and durable. If the request
-        breaks off, the whole lines that have arrived are done, answered or not.
+        Send any number of lines, each a `Pin` of up to 64 KiB. The response has one line per input line, in
+        order, and is streamed while you send, so you must read at the same time. An invalid or overlong
+        line does not affect the others. A line is durable once its response is sent. If the request is
+        interrupted, all complete lines that arrived are applied, even those without a response.
 
-        With `Idempotency-Key`, each line is an operation of its own, named by the key, `/`
-        and its number: the same lines can be sent again after a broken connection, and are done once.
+        With `Idempotency-Key`, each line is a separate operation identified by the key, `/` and the line
+        number. You can resend the same lines after a broken connection, and each is applied only once.
 
-        An error that ends the whole answer stands in the trailer `X-Stream-Error`.
+        An error that ends the whole response is reported in the trailer `X-Stream-Error`.
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
@@ -233,7 +231,7 @@ paths:
               $ref: '#/components/schemas/Pin'
       responses:
         '200':
-          description: An answer to each line.
+          description: One line per input line.
           headers:
             Trailer:
               $ref: '#/components/headers/Trailer'
@@ -260,10 +258,10 @@ paths:
       tags:
         - bulk
       operationId: deletePins
-      summary: Takes many pin requests back
+      summary: Remove many pin requests
       description: |-
-        The id of a request a line. Streams as `/bulk/pins` does. A request that has gone already
-        is answered with an error, `NOT_FOUND`.
+        Send one request ID per line. Streaming works as for `/bulk/pins`. A request that was already
+        removed yields the error `NOT_FOUND`.
       requestBody:
         required: true
         content:
@@ -272,7 +270,7 @@ paths:
               $ref: '#/components/schemas/BulkUnpin'
       responses:
         '200':
-          description: An answer to each line.
+          description: One line per input line.
           headers:
             Trailer:
               $ref: '#/components/headers/Trailer'
@@ -297,10 +295,10 @@ paths:
       tags:
         - bulk
       operationId: getStatuses
-      summary: Tells of many pin requests
+      summary: Get many pin requests
       description: |-
-        The id of a request a line, or a CID, which stands for the newest request on it. Streams as
-        `/bulk/pins` does.
+        Send one request ID or CID per line. A CID selects its newest request. Streaming works as for
+        `/bulk/pins`.
       requestBody:
         required: true
         content:
@@ -309,7 +307,7 @@ paths:
               $ref: '#/components/schemas/BulkQuestion'
       responses:
         '200':
-          description: An answer to each line.
+          description: One line per input line.
           headers:
             Trailer:
               $ref: '#/components/headers/Trailer'
@@ -332,11 +330,11 @@ paths:
       tags:
         - service
       operationId: getGreeting
-      summary: Tells people what this address is
+      summary: Show a short introduction to this API
       security: []
       responses:
         '200':
-          description: A page for browsers, and plain text for others.
+          description: An HTML page for browsers, and plain text for other clients.
           content:
             text/html:
               schema:
@@ -351,11 +349,11 @@ paths:
       tags:
         - service
       operationId: getHealth
-      summary: Tells that the service answers
+      summary: Check liveness
       security: []
       responses:
         '204':
-          description: It does.
+          description: The service is running.
 
   /health/live:
     get:
@@ -363,11 +361,11 @@ paths:
       tags:
         - service
       operationId: getHealthLive
-      summary: Tells that the service answers
+      summary: Check liveness
       security: []
       responses:
         '204':
-          description: It does.
+          description: The service is running.
 
   /openapi.yaml:
     get:
@@ -375,11 +373,11 @@ paths:
       tags:
         - service
       operationId: getDescription
-      summary: Tells this
+      summary: Get this OpenAPI document
       security: []
       responses:
         '200':
-          description: This document.
+          description: The OpenAPI document.
           content:
             application/yaml:
               schema:
@@ -390,21 +388,21 @@ components:
     accessToken:
       type: http
       scheme: bearer
-      description: A token of the owner, `Authorization` says `Bearer` and the token.
+      description: An owner's token, sent as a bearer token in the `Authorization` header.
 
   parameters:
     requestid:
       name: requestid
       in: path
       required: true
-      description: The id of a pin request, as its answer told it.
+      description: The ID of a pin request, as returned when it was created.
       schema:
         type: string
         format: uuid
     cid:
       name: cid
       in: query
-      description: Requests on any of these CIDs, in any base, separated by commas.
+      description: Match requests for any of these comma-separated CIDs, in any base.
       style: form
       explode: false
       schema:
@@ -417,7 +415,7 @@ components:
     name:
       name: name
       in: query
-      description: Requests of this name, or with this text in it, as `match` says.
+      description: Match requests by name, or by part of the name, depending on `match`.
       schema:
         type: string
         maxLength: 255
@@ -425,9 +423,8 @@ components:
       name: match
       in: query
       description: |-
-        How `name` is compared: `exact` with the whole name, `partial` with any part of it. `prefix`
-        compares the beginning, which this server adds. With an `i` in front, upper and lower case
-        are the same.
+        How `name` is compared. `exact` matches the whole name and `partial` any substring. `prefix`, a
+        Pinfold extension, matches the beginning. A leading `i` makes the comparison case-insensitive.
       schema:
         type: string
         default: exact
@@ -441,7 +438,7 @@ components:
     status:
       name: status
       in: query
-      description: Requests in any of these statuses, separated by commas.
+      description: Match requests with any of these comma-separated statuses.
       style: form
       explode: false
       schema:
@@ -455,7 +452,7 @@ components:
     before:
       name: before
       in: query
-      description: Requests that were created before this time.
+      description: Match requests created before this time.
       schema:
         type: string
         format: date-time
@@ -463,7 +460,7 @@ components:
     after:
       name: after
       in: query
-      description: Requests that were created after this time.
+      description: Match requests created after this time.
       schema:
         type: string
         format: date-time
@@ -471,7 +468,7 @@ components:
     limit:
       name: limit
       in: query
-      description: How many results at most.
+      description: The maximum number of results.
       schema:
         type: integer
         format: int32
@@ -482,9 +479,8 @@ components:
       name: meta
       in: query
       description: |-
-        Requests whose metadata have each of these members with this value, as a JSON object of
-        strings. `meta[KEY]=VALUE` says the same of one member. Any other parameter that begins with
-        `meta` is refused.
+        Match requests whose metadata contains all entries of this JSON object of strings. `meta[KEY]=VALUE`
+        specifies a single entry. Any other parameter that starts with `meta` is rejected.
       content:
         application/json:
           schema:
@@ -493,7 +489,7 @@ components:
       x-pinfold-addition: true
       name: tag
       in: query
-      description: Requests with this tag; of several, with each.
+      description: A required tag. If repeated, all tags are required.
       style: form
       explode: true
       schema:
@@ -505,7 +501,7 @@ components:
       x-pinfold-addition: true
       name: priority
       in: query
-      description: Requests of any of these priorities, separated by commas.
+      description: Match requests with any of these comma-separated priorities.
       style: form
       explode: false
       schema:
@@ -517,8 +513,8 @@ components:
       name: cursor
       in: query
       description: |-
-        Goes on behind the page whose `X-Next-Cursor` this was. It is opaque, and stays valid when
-        requests come or go. The other parameters should be the same as they were for that page.
+        The `X-Next-Cursor` value of the previous page. It is opaque and stays valid when requests are added
+        or removed. Keep the other parameters the same as for that page.
       schema:
         type: string
     IdempotencyKey:
@@ -526,10 +522,9 @@ components:
       name: Idempotency-Key
       in: header
       description: |-
-        Names this request, in 1 to 235 visible characters of ASCII. A request that comes again
-        with the same key is done once, and answered alike. With the same key and another path or
-        content it is refused with 409, `OPERATION_REUSED`. Keys are kept for some days, for each
-        owner.
+        Makes the request idempotent. The key has 1 to 235 visible ASCII characters. A retry with the same
+        key is applied only once and gets an equivalent response. Reusing a key with another path or body
+        fails with 409, `OPERATION_REUSED`. Keys are scoped to the owner and retained for several days.
       schema:
         type: string
         minLength: 1
@@ -538,36 +533,36 @@ components:
   headers:
     Trailer:
       description: |-
-        Announces the trailer `X-Stream-Error`, which is empty if the answer is whole, and else says
-        why it is not.
+        Announces the trailer `X-Stream-Error`, which is empty if the response is complete and otherwise has
+        the error.
       schema:
         type: string
 
   responses:
     Accepted:
-      description: The request was made.
+      description: The request was created.
       content:
         application/json:
           schema:
             $ref: '#/components/schemas/PinStatus'
     BadRequest:
       description: |-
-        `BAD_REQUEST`: a parameter, a header or the body is not what it may be. The details name it,
-        with its place in the body if it stands there.
+        `BAD_REQUEST`: a parameter, a header or the body is invalid. The details name it, with its path if
+        it is in the body.
       content:
         application/json:
           schema:
             $ref: '#/components/schemas/Failure'
     Unauthorized:
-      description: '`UNAUTHORIZED`: no token, or none that is known.'
+      description: '`UNAUTHORIZED`: the token is missing or unknown.'
       content:
         application/json:
           schema:
             $ref: '#/components/schemas/Failure'
     Forbidden:
       description: |-
-        `OWNER_SUSPENDED`: the owner may only read. `OWNER_UNKNOWN`: the token is good, but there is
-        no owner of its name. `TOO_MANY_REQUESTS_ON_CID`: as many requests as one CID can have.
+        `OWNER_SUSPENDED`: the owner may only read. `OWNER_UNKNOWN`: the token is valid, but its owner does
+        not exist. `TOO_MANY_REQUESTS_ON_CID`: the CID has reached its limit of requests.
       content:
         application/json:
           schema:
@@ -580,29 +575,28 @@ components:
             $ref: '#/components/schemas/Failure'
     Conflict:
       description: |-
-        `INSUFFICIENT_FUNDS`: the owner has as many requests as its quota allows; the details tell
-        both numbers. `OPERATION_REUSED`: the `Idempotency-Key` was used for another request.
+        `INSUFFICIENT_FUNDS`: the owner has reached its quota, and the details give the count and the limit.
+        `OPERATION_REUSED`: the `Idempotency-Key` was used for a different request.
       content:
         application/json:
           schema:
             $ref: '#/components/schemas/Failure'
     TooLong:
-      description: '`BODY_TOO_LONG`, or `LINE_TOO_LONG` in bulk.'
+      description: '`BODY_TOO_LONG`, or `LINE_TOO_LONG` for a bulk request.'
       content:
         application/json:
           schema:
             $ref: '#/components/schemas/Failure'
     Refused:
-      description: |-
-        Any other request that cannot be done, such as 429, `TOO_MANY_REQUESTS`, with `Retry-After`.
+      description: Any other rejected request, such as 429 `TOO_MANY_REQUESTS` with `Retry-After`.
       content:
         application/json:
           schema:
             $ref: '#/components/schemas/Failure'
     ServerError:
       description: |-
-        `INTERNAL_SERVER_ERROR`, a defect whose details name the request for whoever reads the log;
-        or 503 with `Retry-After`, such as `NOT_ENOUGH_PEERS`: the same request may succeed later.
+        `INTERNAL_SERVER_ERROR`, whose details have the request ID for the server log. Or 503 with
+        `Retry-After`, such as `NOT_ENOUGH_PEERS`, in which case a retry may succeed.
       content:
         application/json:
           schema:
@@ -611,18 +605,17 @@ components:
   schemas:
     Pin:
       type: object
-      description: What is to be pinned. Members of other names are ignored.
+      description: The content to pin. Unknown fields are ignored.
       required:
         - cid
       properties:
         cid:
           type: string
-          description: |-
-            A CID in any base. Answers have version 0 in base 58 and version 1 in base 32.
+          description: A CID in any base. Responses use base58 for version 0 and base32 for version 1.
         name:
           type: string
           maxLength: 255
-          description: For people. It need not be unique. Left out of answers if it is empty.
+          description: A human-readable name, which need not be unique. Omitted from responses if empty.
         origins:
           $ref: '#/components/schemas/Origins'
         meta:
@@ -635,7 +628,7 @@ components:
     Tags:
       x-pinfold-addition: true
       type: array
-      description: Words to group requests by, up to 255 bytes each. Left out of answers if empty.
+      description: Labels for grouping requests, up to 255 bytes each. Omitted from responses if empty.
       maxItems: 100
       items:
         type: string
@@ -644,8 +637,8 @@ components:
       x-pinfold-addition: true
       type: string
       description: |-
-        How urgent it is: peers take up the most urgent first. `normal` if it is left out, as it is of
-        answers then. The operator says up to which priority owners may ask.
+        Peers process higher priorities first. The default is `normal`, which is omitted from responses. The
+        operator sets the highest priority that owners may request.
       enum:
         - critical
         - high
@@ -655,8 +648,8 @@ components:
     Origins:
       type: array
       description: |-
-        Multiaddresses of those who have the content. They are hints: of those that are sent, what
-        cannot be read is left out, and 20 are kept, public ones first.
+        The multiaddresses of providers of the content. They are hints: invalid ones are dropped, and at
+        most 20 are kept, public ones first.
       uniqueItems: true
       minItems: 0
       maxItems: 20
@@ -665,8 +658,7 @@ components:
 
     Meta:
       type: object
-      description: |-
-        Strings of the client's own, by name; together up to 64 KiB. A name has 1 to 255 bytes.
+      description: Client-defined string metadata, up to 64 KiB in total. Keys have 1 to 255 bytes.
       minProperties: 0
       maxProperties: 1000
       additionalProperties:
@@ -688,8 +680,8 @@ components:
     Delegates:
       type: array
       description: |-
-        Multiaddresses to connect to, so that content is found sooner: those of the peers that are to
-        hold it, public ones first, unless the operator names others.
+        Multiaddresses to connect to so that the content is found sooner. They belong to the allocated
+        peers, public ones first, unless the operator has configured others.
       uniqueItems: true
       minItems: 1
       maxItems: 20
@@ -698,7 +690,7 @@ components:
 
     PinStatus:
       type: object
-      description: A pin request and what has become of it.
+      description: A pin request and its status.
       required:
         - requestid
         - status
@@ -714,7 +706,7 @@ components:
         created:
           type: string
           format: date-time
-          description: When it was made, in UTC, with milliseconds.
+          description: The creation time in UTC, with milliseconds.
         pin:
           $ref: '#/components/schemas/Pin'
         delegates:
@@ -724,11 +716,11 @@ components:
 
     Info:
       type: object
-      description: More of what is known. It is left out if there is nothing more.
+      description: Additional information. Omitted if empty.
       properties:
         status_details:
           type: string
-          description: What peers said when they failed.
+          description: The errors that peers reported.
       additionalProperties:
         type: string
 
@@ -743,9 +735,8 @@ components:
           format: int32
           minimum: 0
           description: |-
-            How many requests fulfil all conditions, on all pages together. Beyond 10,000 it may be
-            less than that, if there are other conditions than a status; it is then still greater
-            than 10,000.
+            The total number of matching requests across all pages. With filters other than status, a count
+            above 10,000 may be a lower bound, but it still exceeds 10,000.
         results:
           type: array
           minItems: 0
@@ -761,10 +752,10 @@ components:
       properties:
         reason:
           type: string
-          description: A stable word in upper case.
+          description: A stable, upper-case error code.
         details:
           type: string
-          description: A sentence.
+          description: A human-readable message.
 
     Failure:
       type: object
@@ -784,7 +775,7 @@ components:
 
     BulkQuestion:
       type: object
-      description: Either of these.
+      description: Exactly one of these fields.
       minProperties: 1
       properties:
         requestid:
@@ -794,7 +785,7 @@ components:
 
     BulkStatus:
       type: object
-      description: The answer to a line, with `pin` or with `error`.
+      description: The response to one line, with either `pin` or `error`.
       required:
         - line
       properties:
@@ -807,7 +798,7 @@ components:
 
     BulkUnpinned:
       type: object
-      description: The answer to a line, with `requestid` or with `error`.
+      description: The response to one line, with either `requestid` or `error`.
       required:
         - line
       properties:
@@ -822,4 +813,4 @@ components:
       type: integer
       format: int64
       minimum: 1
-      description: The number of the line, counted from 1, empty lines included.
+      description: The 1-based number of the input line, counting empty lines.

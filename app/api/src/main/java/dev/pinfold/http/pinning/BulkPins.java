@@ -181,7 +181,7 @@ final class BulkPins {
     }
   }
 
-  /// @param tells whether this is a read, whose responses are much larger than its lines
+  /// @param tells true for a read, whose responses are much larger than its lines
   private List<byte[]> answers(Exchange exchange, boolean tells, BatchWork work, List<Line> batch) {
     BulkAnswers answers = new BulkAnswers(batch, exchange.requestId());
     if (tells) {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The parameters of `GET /pins`.
 /// @param limit the maximum number of results
-/// @param behind the last request of the previous page, from the cursor; null for the first page
+/// @param behind the final request of the previous page, from the cursor; null for the first page
 record ListParameters(RequestQuery query, int limit, @Nullable RequestId behind) {
 
   private static final int CIDS_MAX = 10;

@@ -46,8 +46,7 @@ class FirstUseTest {
     CommandRun run = CommandRun.of("serve", "--config", file.toString());
     assertEquals(3, run.code());
     List<String> lines = run.err().lines().toList();
-    assertEquals(
-        "pinfold: invalid_configuration: The configuration is invalid.", lines.getFirst());
+    assertEquals("pinfold: invalid_configuration: The configuration is invalid.", lines.getFirst());
     assertEquals(4, lines.size(), run.err());
     assertTrue(
         lines.contains(
