@@ -11,8 +11,8 @@
   </parent>
 
   <artifactId>pinfold-mongo</artifactId>
-  <name>Pinfold server of documents</name>
-  <description>The document engine behind MongoDB's wire protocol.</description>
+  <name>Pinfold MongoDB-compatible server</name>
+  <description>Serves the document database over the MongoDB wire protocol.</description>
 
   <dependencies>
     <dependency>

@@ -12,7 +12,7 @@
 
   <artifactId>pinfold-replication</artifactId>
   <name>Pinfold replication</name>
-  <description>A database on several machines, of which a minority may fail: its journal, agreed by Raft.</description>
+  <description>Raft replication of the document database, with automatic failover.</description>
 
   <dependencies>
     <dependency>

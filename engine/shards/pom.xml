@@ -12,7 +12,7 @@
 
   <artifactId>pinfold-shards</artifactId>
   <name>Pinfold shards</name>
-  <description>Documents over many nodes: shards that are placed, moved and joined.</description>
+  <description>Horizontal sharding of the document database, with rebalancing and cross-shard transactions.</description>
 
   <dependencies>
     <dependency>

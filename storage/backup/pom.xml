@@ -12,7 +12,7 @@
 
   <artifactId>pinfold-backup</artifactId>
   <name>Pinfold backup</name>
-  <description>Backups of databases: copies of the tables and the journal, and the way back to any moment.</description>
+  <description>Continuous backup and point-in-time recovery for the document database.</description>
 
   <dependencies>
     <dependency>

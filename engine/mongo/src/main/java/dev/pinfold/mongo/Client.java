@@ -19,14 +19,15 @@ import org.bson.BSONException;
 import org.bson.io.BasicOutputBuffer;
 import org.jspecify.annotations.Nullable;
 
-/// One connection, with a thread that answers its messages in turn.
+/// One client connection, whose messages one thread serves in order.
 final class Client {
   private static final System.Logger LOG = System.getLogger(Client.class.getName());
 
-  /// What a client may send before it has signed in, and without waiting for memory.
+  /// The largest message that a client may send before authenticating, and without reserving
+  /// memory.
   private static final int SMALL_BYTES = 16 << 10;
 
-  /// How long a message may take on its way, and one who has not signed in may be silent.
+  /// The timeout for transferring a message, and the idle timeout before authentication.
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   private final Socket socket;
@@ -36,7 +37,7 @@ final class Client {
   private volatile boolean isAwaited = true;
   private volatile long sinceNanos = System.nanoTime();
 
-  /// @param memory bytes of large messages that may be under way
+  /// @param memory limits the total bytes of large messages in flight
   Client(Socket socket, Commands commands, Login login, Semaphore memory) {
     this.socket = socket;
     this.commands = commands;
@@ -59,9 +60,9 @@ final class Client {
     } catch (IOException e) {
       LOG.log(
           System.Logger.Level.DEBUG,
-          () -> "the connection of " + socket.getRemoteSocketAddress() + " has ended: " + e);
+          () -> "connection from " + socket.getRemoteSocketAddress() + " closed: " + e);
     } catch (RuntimeException | StackOverflowError e) {
-      LOG.log(System.Logger.Level.ERROR, "a connection has failed", e);
+      LOG.log(System.Logger.Level.ERROR, "internal error on a MongoDB connection", e);
     }
   }
 
@@ -70,7 +71,7 @@ final class Client {
     if (length <= Message.HEADER_BYTES + Integer.BYTES
         || length > ServerCommands.MESSAGE_BYTES_MAX
         || (large > 0 && login.account() == null)) {
-      throw new ProtocolException("a message of " + length + " bytes");
+      throw new ProtocolException("invalid message size: " + length + " bytes");
     }
     await(false);
     if (large > 0) {
@@ -82,7 +83,7 @@ final class Client {
       in.readFully(bytes.array(), Integer.BYTES, bytes.remaining());
       Message message = new Message(bytes);
       if (!message.isKnown()) {
-        throw new ProtocolException("a message of an unknown kind");
+        throw new ProtocolException("unsupported message opcode or flags");
       }
       await(false);
       BasicOutputBuffer answer = answer(message);
@@ -112,12 +113,12 @@ final class Client {
     return isAwaited && System.nanoTime() - sinceNanos > PATIENCE.toNanos();
   }
 
-  /// Ends the connection; any thread may.
+  /// Closes the connection. Any thread may call this.
   void cut() {
     try {
       socket.close();
     } catch (IOException e) {
-      LOG.log(System.Logger.Level.WARNING, "a connection cannot be closed: " + e);
+      LOG.log(System.Logger.Level.WARNING, "cannot close a MongoDB connection: " + e);
     }
   }
 }

@@ -22,9 +22,9 @@ import org.bson.codecs.DecoderContext;
 import org.bson.codecs.EncoderContext;
 import org.bson.io.BasicOutputBuffer;
 
-/// A request of the wire protocol: OP_MSG, or the OP_QUERY with which drivers begin.
+/// A wire protocol request: OP_MSG, or the OP_QUERY that drivers use for the handshake.
 ///
-/// @param bytes all of it, with its header
+/// @param bytes the complete message, including its header
 record Message(ByteBuffer bytes) {
   static final int HEADER_BYTES = 16;
 
@@ -46,7 +46,7 @@ record Message(ByteBuffer bytes) {
     return isQuery() ? 0 : bytes.getInt(HEADER_BYTES);
   }
 
-  /// Whether it is of a kind that can be answered.
+  /// Returns whether the opcode and flags are supported.
   boolean isKnown() {
     return isQuery() || (bytes.getInt(12) == MSG && (flags() & UNKNOWN_FLAGS) == 0);
   }
@@ -55,7 +55,7 @@ record Message(ByteBuffer bytes) {
     return (flags() & WANTS_NO_ANSWER) == 0;
   }
 
-  /// Its command, with sequences of documents as arrays.
+  /// Decodes the command. Document sequences become array fields.
   BsonDocument command() {
     try {
       bytes.position(HEADER_BYTES + Integer.BYTES);
@@ -70,7 +70,8 @@ record Message(ByteBuffer bytes) {
 
   private BsonDocument query() {
     Code.NOT_IMPLEMENTED.unless(
-        name().equals("admin.$cmd"), "OP_QUERY serves the handshake only: take a newer driver");
+        name().equals("admin.$cmd"),
+        "OP_QUERY is supported only for the handshake: use a newer driver");
     bytes.getLong();
     BsonDocument query = document();
     return query.getDocument("$query", query).append("$db", Values.of("admin"));
@@ -82,7 +83,7 @@ record Message(ByteBuffer bytes) {
       CRC32C sum = new CRC32C();
       sum.update(bytes.slice(0, end));
       Code.FAILED_TO_PARSE.unless(
-          (int) sum.getValue() == bytes.getInt(end), "the checksum of the message is wrong");
+          (int) sum.getValue() == bytes.getInt(end), "message checksum mismatch");
       bytes.limit(Math.max(end, bytes.position()));
     }
     BsonDocument command = new BsonDocument();
@@ -120,7 +121,7 @@ record Message(ByteBuffer bytes) {
     }
   }
 
-  /// Believes neither the depth nor the lengths that it reads.
+  /// A BSON reader that validates nesting depth and lengths.
   private static final class Bounded extends BsonBinaryReader {
     private final int length;
     private int depth;
@@ -146,12 +147,12 @@ record Message(ByteBuffer bytes) {
           size <= length
               && (size >= Integer.BYTES
                   || doPeekBinarySubType() != BsonBinarySubType.OLD_BINARY.getValue()),
-          "binary data has a wrong length");
+          "binary data has an invalid length");
       return super.doReadBinaryData();
     }
   }
 
-  /// The message that answers it.
+  /// Encodes the response to this message.
   BasicOutputBuffer answer(BsonDocument document) {
     BasicOutputBuffer out = new BasicOutputBuffer();
     out.writeInt64(0);
@@ -159,7 +160,7 @@ record Message(ByteBuffer bytes) {
     out.writeInt32(isQuery() ? REPLY : MSG);
     out.writeInt32(0);
     if (isQuery()) {
-      // No cursor, from the start, one document.
+      // OP_REPLY fields: cursor id 0, starting position 0, one document.
       out.writeInt64(0);
       out.writeInt32(0);
       out.writeInt32(1);
@@ -169,7 +170,7 @@ record Message(ByteBuffer bytes) {
     VALUES.encode(new BsonBinaryWriter(out), document, ENCODING);
     Code.B_S_O_N_OBJECT_TOO_LARGE.unless(
         out.getSize() <= ServerCommands.MESSAGE_BYTES_MAX,
-        "the answer is larger than a message may be");
+        "the response exceeds the maximum message size");
     out.writeInt32(0, out.getSize());
     return out;
   }

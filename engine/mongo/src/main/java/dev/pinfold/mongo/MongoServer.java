@@ -9,8 +9,8 @@ import dev.pinfold.mongo.access.Account;
 import dev.pinfold.mongo.access.Login;
 import dev.pinfold.mongo.access.Users;
 import dev.pinfold.mongo.commands.Commands;
-import dev.pinfold.mongo.commands.Foreign;
 import dev.pinfold.mongo.commands.ServerCommands;
+import dev.pinfold.mongo.commands.VirtualCollection;
 import dev.pinfold.mongo.store.Namespace;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -29,7 +29,7 @@ import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// Listens for MongoDB's drivers.
+/// A server for the MongoDB wire protocol.
 ///
 /// ```java
 /// try (Database database = Database.open(directory);
@@ -42,21 +42,22 @@ public final class MongoServer implements AutoCloseable {
   private static final int CONNECTIONS_MAX = 1_000;
   private static final Duration SWEEP = Duration.ofSeconds(1);
 
-  /// The part of the heap that large messages share, as they come.
+  /// Large messages in flight may together use the heap size divided by this number.
   private static final int HEAP_SHARE = 40;
 
-  /// How a server is started.
+  /// The configuration of a server.
   ///
-  /// @param tls null for none
-  /// @param password of the user `root`; null if there is none
-  /// @param tokens finds the holder of a token
-  /// @param foreign collections beside those of the database; their databases can only be read
+  /// @param tls the TLS context, or null to listen without TLS
+  /// @param password the password of the user `root`, or null for no such user
+  /// @param tokens returns the account for an API token, or null
+  /// @param foreign additional collections that are not stored in the database; their databases are
+  ///     read-only
   public record Options(
       InetSocketAddress address,
       @Nullable SSLContext tls,
       @Nullable String password,
       Function<String, @Nullable Account> tokens,
-      Map<Namespace, Foreign> foreign,
+      Map<Namespace, VirtualCollection> foreign,
       Clock clock) {
     public static Options at(InetSocketAddress address) {
       return new Options(address, null, null, _ -> null, Map.of(), Clock.systemUTC());
@@ -102,7 +103,7 @@ public final class MongoServer implements AutoCloseable {
           Problem.of(
                   Problem.Kind.INVALID,
                   "open_listener",
-                  "where other machines can reach the documents, they need a certificate and a password")
+                  "a MongoDB listener on a non-loopback address requires a TLS certificate and a password")
               .with("address", host.getHostAddress()));
     }
     this.commands =
@@ -111,7 +112,7 @@ public final class MongoServer implements AutoCloseable {
     listener.setSoTimeout((int) SWEEP.toMillis());
   }
 
-  /// Starts a server, which is to be closed before its database.
+  /// Starts a server. Close it before closing the database.
   ///
   /// @throws ProblemException `open_listener`, `cannot_listen`
   public static MongoServer start(Database database, Options options) {
@@ -124,7 +125,7 @@ public final class MongoServer implements AutoCloseable {
           Problem.of(
               Problem.Kind.UNAVAILABLE,
               "cannot_listen",
-              "nobody can be listened for at "
+              "cannot listen on "
                   + options.address().getHostString()
                   + ":"
                   + options.address().getPort()
@@ -138,7 +139,7 @@ public final class MongoServer implements AutoCloseable {
     return new InetSocketAddress(listener.getInetAddress(), listener.getLocalPort());
   }
 
-  /// What a driver is given.
+  /// Returns the connection string for drivers.
   public String uri() {
     String host = options.address().getHostString();
     return "mongodb://"
@@ -148,12 +149,12 @@ public final class MongoServer implements AutoCloseable {
         + (tls == null ? "" : "/?tls=true");
   }
 
-  /// Shows another certificate to those who come from now on.
+  /// Replaces the TLS certificate for new connections.
   public void renew(SSLContext renewed) {
     tls = renewed;
   }
 
-  /// Gives `root` a password. Who has signed in with another is signed out.
+  /// Sets the password of `root`. Connections that used another password lose their authentication.
   public void setPassword(String password) {
     users.setRoot(password);
   }
@@ -163,7 +164,7 @@ public final class MongoServer implements AutoCloseable {
       try {
         admit(listener.accept());
       } catch (SocketTimeoutException _) {
-        // It is time to sweep.
+        // The timeout only wakes this thread for the periodic sweep.
       } catch (IOException e) {
         if (!listener.isClosed()) {
           seldom.say(
@@ -171,7 +172,7 @@ public final class MongoServer implements AutoCloseable {
               more ->
                   LOG.log(
                       System.Logger.Level.WARNING,
-                      "a connection is not taken: " + e.getMessage() + more));
+                      "cannot accept a MongoDB connection: " + e.getMessage() + more));
           LockSupport.parkNanos(SWEEP.toNanos() / 100);
         }
       }
@@ -186,10 +187,10 @@ public final class MongoServer implements AutoCloseable {
   private void admit(Socket socket) throws IOException {
     if (clients.size() >= CONNECTIONS_MAX) {
       socket.close();
-      throw new IOException("there are " + CONNECTIONS_MAX + " already");
+      throw new IOException("the limit of " + CONNECTIONS_MAX + " connections is reached");
     }
     Client client = new Client(socket, commands, new Login(users, options.tokens()), memory);
-    // Calls of the engine are native, and would block the carrier of a virtual thread.
+    // Use a platform thread: the engine's native calls would pin a virtual thread's carrier.
     Thread thread =
         Thread.ofPlatform()
             .name("mongodb-client")
@@ -206,7 +207,7 @@ public final class MongoServer implements AutoCloseable {
     thread.start();
   }
 
-  /// Ends all connections and open transactions, and waits for the commands under way.
+  /// Closes all connections, aborts open transactions, and waits for commands in flight.
   @Override
   public void close() {
     try {

@@ -1,4 +1,4 @@
-/// A server for MongoDB's drivers over a database of the engine: docs/guides/mongodb.md.
+/// A MongoDB-compatible server for a document database. See docs/guides/mongodb.md.
 @NullMarked
 package dev.pinfold.mongo;
 

@@ -17,41 +17,41 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What a leader does for its cluster: changes of members, of the format and of the lead, one at a
-/// time.
+/// The leader's cluster administration: membership changes, format upgrades and leadership
+/// transfers. They run one at a time, and all are safe to retry.
 ///
-/// Safe for use by many threads. All of it may be asked for again.
+/// Safe for use by many threads.
 public final class Administration {
 
   private static final Duration TRANSFER = Duration.ofSeconds(3);
 
-  /// What a member asks that has no vote.
+  /// A request from a member that is not yet a voter.
   ///
-  /// @param voter its id; empty while it has none, and earlier members of its name are to lose
-  ///     theirs
+  /// @param voter the member's voter id. It is empty while the member has none; the request then
+  ///     only removes earlier voters with the same name
   record Application(String name, String address, String voter) {}
 
   private final Leadership leadership;
   private final Group group;
   private final JournalMachine machine;
-  private final Survey survey;
-  private final Home.Membership self;
+  private final PeerPoller poller;
+  private final MemberDirectory.Membership self;
   private final ReentrantLock lock = new ReentrantLock();
 
   Administration(
       Leadership leadership,
       Group group,
       JournalMachine machine,
-      Survey survey,
-      Home.Membership self) {
+      PeerPoller poller,
+      MemberDirectory.Membership self) {
     this.leadership = leadership;
     this.group = group;
     this.machine = machine;
-    this.survey = survey;
+    this.poller = poller;
     this.self = self;
   }
 
-  /// Lets a member join. It has no vote until it has caught up.
+  /// Adds a member. It becomes a voter once it has caught up.
   ///
   /// @throws ProblemException `member_exists`, `too_many_members`
   public void add(String name, String address) {
@@ -62,15 +62,16 @@ public final class Administration {
               .forEach(
                   (other, at) -> {
                     if (other.equals(name) != at.equals(address)) {
-                      throw Troubles.conflict(
-                          "member_exists", other + " is a member, at " + at + ": remove it first");
+                      throw ReplicationErrors.conflict(
+                          "member_exists",
+                          other + " is already a member at " + at + ": remove it first");
                     }
                   });
           Charter more = charter.with(name, address);
           if (more.members().size() > MemberOptions.MEMBERS_MAX) {
-            throw Troubles.conflict(
+            throw ReplicationErrors.conflict(
                 "too_many_members",
-                "a cluster has at most " + MemberOptions.MEMBERS_MAX + " members");
+                "a cluster can have at most " + MemberOptions.MEMBERS_MAX + " members");
           }
           return more;
         });
@@ -78,8 +79,8 @@ public final class Administration {
 
   /// Removes a member.
   ///
-  /// @throws ProblemException `member_not_found`, `majority_needed`; `not_leader` if it is this
-  ///     one, which has handed the lead on for that
+  /// @throws ProblemException `member_not_found`, `majority_needed`; or `not_leader` if the member
+  ///     is this leader, which first transfers leadership so that a retry can succeed
   public void remove(String name) {
     alone(
         () -> {
@@ -89,28 +90,28 @@ public final class Administration {
               followers().filter(other -> rest.containsKey(other.voter())).count()
                   + (isSelf(name) ? 0 : 1);
           if (there * 2 <= rest.size()) {
-            throw Troubles.conflict(
+            throw ReplicationErrors.conflict(
                 "majority_needed",
-                "without "
+                "cannot remove "
                     + name
-                    + ", "
+                    + ": only "
                     + there
                     + " of "
                     + rest.size()
-                    + " members would be there, which is no majority");
+                    + " remaining members are available, which is not a majority");
           }
           if (isSelf(name)) {
             transfer(null);
-            throw Troubles.notLeader();
+            throw ReplicationErrors.notLeader();
           }
           group.elect(rest);
           amend(charter -> charter.with(name, null));
         });
   }
 
-  /// Hands the lead on.
+  /// Transfers leadership.
   ///
-  /// @param name to whom; null for the follower that is furthest
+  /// @param name the new leader, or null for the most up-to-date follower
   /// @throws ProblemException `member_not_found`, `no_successor`, `transfer_failed`
   public void transfer(@Nullable String name) {
     if (name != null) {
@@ -125,24 +126,26 @@ public final class Administration {
             .max(Comparator.comparingLong(Report::index))
             .orElseThrow(
                 () ->
-                    Troubles.conflict(
+                    ReplicationErrors.conflict(
                         "no_successor",
                         name == null
-                            ? "no member follows"
-                            : name + " does not follow, so it cannot lead"));
+                            ? "cannot transfer leadership: no follower is available"
+                            : "cannot transfer leadership: "
+                                + name
+                                + " is not an available follower"));
     group.transfer(next.voter(), TRANSFER);
     leadership.end();
   }
 
-  /// Has all members compare their databases.
+  /// Starts a comparison of all members' databases.
   public void compare() {
     long now = System.currentTimeMillis();
     amend(charter -> new Charter(charter.members(), charter.format(), now));
   }
 
-  /// Begins a comparison, and a later format, when it is time.
+  /// Starts a periodic comparison or a format upgrade if one is due.
   ///
-  /// @param format the latest that this member knows
+  /// @param format the newest format that this member supports
   void doWhatIsDue(Duration compareEvery, int format) {
     if (Math.abs(System.currentTimeMillis() - machine.charter().compared())
         > compareEvery.toMillis()) {
@@ -155,7 +158,7 @@ public final class Administration {
                   charter.members(),
                   Math.max(charter.format(), knownToAll(charter, format)),
                   charter.compared()));
-      // The next one loads the database for that format.
+      // End this term, so that the next leader loads the database with the new format.
       leadership.end();
     }
   }
@@ -164,14 +167,14 @@ public final class Administration {
     int least = own;
     for (Map.Entry<String, String> member : charter.members().entrySet()) {
       if (!isSelf(member.getKey())) {
-        Report report = survey.of(member.getValue());
+        Report report = poller.of(member.getValue());
         least = Math.min(least, report == null ? 0 : report.format());
       }
     }
     return least;
   }
 
-  /// Gives the vote of a name to the one who applies for it.
+  /// Makes the applicant the only voter with its name.
   void admit(Application application) {
     alone(
         () -> {
@@ -179,7 +182,7 @@ public final class Administration {
               || !application
                   .address()
                   .equals(machine.charter().members().get(application.name()))) {
-            throw Troubles.conflict(
+            throw ReplicationErrors.conflict(
                 "member_not_found",
                 "the cluster has no member " + application.name() + " at " + application.address());
           }
@@ -193,7 +196,7 @@ public final class Administration {
   }
 
   private Stream<Report> followers() {
-    return survey.in(self.cluster()).filter(other -> other.state() == Report.State.FOLLOWER);
+    return poller.in(self.cluster()).filter(other -> other.state() == Report.State.FOLLOWER);
   }
 
   private boolean isSelf(String name) {
@@ -213,7 +216,7 @@ public final class Administration {
           Problem.of(
                   Problem.Kind.NOT_FOUND,
                   "member_not_found",
-                  "there is no member of that name; there are: " + String.join(", ", names))
+                  "member not found; the members are: " + String.join(", ", names))
               .with("member", name));
     }
   }
@@ -231,7 +234,7 @@ public final class Administration {
     try {
       change.run();
     } catch (CompletionException e) {
-      throw Troubles.of(e);
+      throw ReplicationErrors.of(e);
     } finally {
       lock.unlock();
     }

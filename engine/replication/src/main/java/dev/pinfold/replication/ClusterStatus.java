@@ -7,13 +7,13 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// How a cluster is, as one member sees it.
+/// The status of a cluster, as one member sees it.
 ///
-/// @param self that member
-/// @param leader null if it knows none
-/// @param staleness how old the oldest change may be that it lacks; null if that is not known
-/// @param checkpointBytes that it was sent since its start
-/// @param members all of them, by name
+/// @param self that member's own report
+/// @param leader the leader, or null if the member knows none
+/// @param staleness the maximum age of a change that the member may be missing, or null if unknown
+/// @param checkpointBytes the checkpoint bytes that the member has received since it started
+/// @param members all members, sorted by name
 public record ClusterStatus(
     Report self,
     Member.@Nullable Leader leader,
@@ -21,31 +21,31 @@ public record ClusterStatus(
     long checkpointBytes,
     List<Seen> members) {
 
-  /// The names of alerts.
+  /// The names of all alerts.
   public static final List<String> ALERTS =
       List.of("leader", "member", "behind", "differs", "versions");
 
-  /// A member that may lack older changes is not ready.
+  /// A member that is staler than this is not ready.
   private static final Duration STALE = Duration.ofSeconds(10);
 
-  /// A member.
+  /// The status of one member.
   ///
-  /// @param report null if it does not answer as a member of this cluster
-  /// @param reason why it neither leads nor follows
+  /// @param report its last report, or null if it does not respond as a member of this cluster
+  /// @param reason why it is neither leader nor follower
   public record Seen(String name, String address, @Nullable Report report, String reason) {
 
-    /// The word for its state.
+    /// Returns the state as the admin API and the CLI show it.
     public String state() {
       return report == null ? "unreachable" : report.state().word();
     }
 
-    /// Whether it leads or follows.
+    /// Returns whether the member is the leader or a follower.
     public boolean isIn() {
       return report != null
           && (report.state() == Report.State.LEADER || report.state() == Report.State.FOLLOWER);
     }
 
-    /// How far it is; null while it is not in the group.
+    /// Returns the member's replication progress, or null while it is outside the Raft group.
     public Report.@Nullable Progress progress() {
       return report == null ? null : report.progress();
     }
@@ -55,7 +55,8 @@ public record ClusterStatus(
     return members.stream().flatMap(member -> Stream.ofNullable(member.report()));
   }
 
-  /// How many commits a member has fewer than the one that is furthest, as of their last reports.
+  /// Returns how many commits a member is behind the most up-to-date member, as of their last
+  /// reports.
   public long lag(Report.Progress member) {
     return reports()
         .flatMap(report -> Stream.ofNullable(report.progress()))
@@ -64,23 +65,24 @@ public record ClusterStatus(
         .orElse(0);
   }
 
-  /// Why requests should go to other members; null if they may come here.
+  /// Returns why this member is not ready for requests, or null if it is ready.
   public @Nullable String unready() {
     if (!self.reason().isEmpty()) {
-      return "it is " + self.state().word() + ": " + self.reason();
+      return "the member is " + self.state().word() + ": " + self.reason();
     }
     if (staleness == null || staleness.compareTo(STALE) > 0) {
-      return leader == null ? "it knows no leader" : "it is catching up";
+      return leader == null ? "no leader is known" : "the member is catching up";
     }
     return null;
   }
 
-  /// What needs somebody if it lasts, by the names in [#ALERTS].
+  /// Returns the messages of the firing alerts, by the names in [#ALERTS].
   public Map<String, String> alerts() {
     Map<String, String> alerts = new LinkedHashMap<>();
     if (leader == null) {
       alerts.put(
-          "leader", "no member is known to lead: that takes a majority that reach each other");
+          "leader",
+          "no leader is known: an election needs a majority of members that can reach each other");
     } else if (self.reason().isEmpty() && unready() != null) {
       alerts.put("behind", self.name() + " is not up to date: " + unready());
     }
@@ -95,10 +97,11 @@ public record ClusterStatus(
     if (Comparison.fingerprints(reports(), self.charter().compared()).size() > 1) {
       alerts.put(
           "differs",
-          "the members' databases differ; one that a majority contradicts replaces its own");
+          "the members' databases differ; a member that disagrees with the majority replaces its database automatically");
     }
     if (reports().mapToInt(Report::format).distinct().count() > 1) {
-      alerts.put("versions", "the members know different formats: upgrade the rest");
+      alerts.put(
+          "versions", "the members support different database formats: finish the rolling upgrade");
     }
     return alerts;
   }

@@ -10,12 +10,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The fingerprint of this member's database at the moment that all compare.
+/// Computes the fingerprint of this member's database at the log entry where all members compare.
 ///
 /// Safe for use by many threads.
 final class Comparison {
 
-  /// @param fingerprint empty if there is none
+  /// @param fingerprint the fingerprint, or empty if none is available
   record Result(long moment, String fingerprint) {}
 
   private volatile Result result = new Result(0, "");
@@ -25,7 +25,7 @@ final class Comparison {
     return result;
   }
 
-  /// Begins to read, in a thread of its own. One that has not ended is given up.
+  /// Starts computing a fingerprint in a new thread. Cancels any computation in progress.
   synchronized void begin(long moment, Supplier<Fingerprint> fingerprint) {
     stop();
     reading =
@@ -39,12 +39,12 @@ final class Comparison {
     try {
       result = new Result(moment, fingerprint.get().sha256());
     } catch (CancellationException | ProblemException _) {
-      // The replica keeps the failure of a read, which takes the member out.
+      // The replica records a read failure, which takes the member out of the group.
       result = new Result(moment, "");
     }
   }
 
-  /// Whether a majority of the voters has one fingerprint, and this member another.
+  /// Returns whether a majority of voters agree on a fingerprint that differs from this member's.
   boolean isOutvoted(Stream<Report> others, int voters) {
     Result own = result;
     return !own.fingerprint().isEmpty()
@@ -53,7 +53,7 @@ final class Comparison {
                 same -> same.getValue() * 2 > voters && !same.getKey().equals(own.fingerprint()));
   }
 
-  /// How many members have each fingerprint of a moment.
+  /// Counts the members per fingerprint in one comparison.
   static Map<String, Long> fingerprints(Stream<Report> reports, long moment) {
     return reports
         .flatMap(report -> Stream.ofNullable(report.progress()))
@@ -61,7 +61,7 @@ final class Comparison {
         .collect(Collectors.groupingBy(Report.Progress::fingerprint, Collectors.counting()));
   }
 
-  /// Returns when the database is not read any more.
+  /// Cancels the computation and waits until it no longer reads the database.
   synchronized void stop() {
     if (reading != null) {
       reading.interrupt();

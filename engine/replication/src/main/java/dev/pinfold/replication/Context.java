@@ -3,13 +3,14 @@ package dev.pinfold.replication;
 import dev.pinfold.replication.link.Dialer;
 import dev.pinfold.replication.link.LinkService;
 
-/// What a member has for as long as it runs, in the group or not.
+/// The resources that a member keeps for its whole lifetime, whether or not it is in the Raft
+/// group.
 ///
-/// @param format the latest that it knows
+/// @param format the newest database format that it supports
 record Context(
     MemberOptions options,
     int format,
-    Home home,
+    MemberDirectory home,
     Dialer dialer,
-    Survey survey,
+    PeerPoller poller,
     LinkService links) {}

@@ -18,33 +18,33 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/// What a member does before it can be in the group: founds a cluster, joins one, or takes a
-/// checkpoint in the place of its database.
+/// The steps that a member takes before it can enter the Raft group: bootstrapping a cluster,
+/// joining one, or replacing its database with a checkpoint.
 ///
-/// For one thread. Each call is one try.
+/// Not thread-safe. Each call makes one attempt.
 ///
-/// @param received counts the bytes of checkpoints
-/// @param copying learns from whom one is taken
+/// @param received counts the checkpoint bytes received
+/// @param copying receives the name of the member that sends a checkpoint
 record Joining(Context context, AtomicLong received, Consumer<String> copying) {
 
   private static final Duration ADMISSION = Duration.ofMinutes(1);
 
-  /// Gives a member that has none a place in a cluster.
+  /// Joins or bootstraps a cluster. For a member that has none.
   ///
-  /// @throws ProblemException `member_waits`, and why it cannot
+  /// @throws ProblemException `member_waits`, or the reason why the member cannot join
   void enter() throws IOException {
-    Report leader = context.survey().leader("");
+    Report leader = context.poller().leader("");
     if (leader == null) {
       found();
       return;
     }
     if (context.home().holds() == Report.Holds.DATABASE || isOfAnother(leader)) {
-      throw Troubles.conflict(
+      throw ReplicationErrors.conflict(
           "member_has_data",
           context.options().database()
-              + " has a database that is not that of "
+              + " contains a database that does not belong to "
               + leader.name()
-              + "'s cluster: move it away to join");
+              + "'s cluster: move it elsewhere to join");
     }
     join(leader);
   }
@@ -58,11 +58,12 @@ record Joining(Context context, AtomicLong received, Consumer<String> copying) {
     }
   }
 
-  /// Joins again under a new id, as a member that has lost its log has lost what it promised.
+  /// Rejoins under a new voter id. A member that has lost its log has also lost its votes and
+  /// acknowledgements, so it must not keep the old id.
   ///
-  /// @param loss what is thrown until there is a leader without this member
+  /// @param loss the error to throw until the other members have elected a leader
   void rejoin(Problem loss) throws IOException {
-    Report leader = context.survey().leader(context.home().cluster());
+    Report leader = context.poller().leader(context.home().cluster());
     if (leader == null) {
       throw new ProblemException(loss);
     }
@@ -77,13 +78,13 @@ record Joining(Context context, AtomicLong received, Consumer<String> copying) {
     context
         .home()
         .save(
-            Home.Membership.fresh(
-                leader.cluster(), Home.voterFor(context.options().name()), position));
+            MemberDirectory.Membership.fresh(
+                leader.cluster(), MemberDirectory.voterFor(context.options().name()), position));
   }
 
-  /// Asks the leader for the vote of this member's name.
+  /// Asks the leader to make `voter` the voter for this member's name.
   static void apply(Context context, Report leader, String voter) {
-    try (Link link = context.survey().open(leader, Topic.JOIN)) {
+    try (Link link = context.poller().open(leader, Topic.JOIN)) {
       link.send(
           Wire.encode(
               new Administration.Application(
@@ -92,21 +93,21 @@ record Joining(Context context, AtomicLong received, Consumer<String> copying) {
     }
   }
 
-  /// Throws `member_removed` unless the leader has this member in its list.
+  /// Throws `member_removed` unless this member is in the leader's member list.
   static void verifyListed(Report leader, MemberOptions options) {
     if (!options.address().equals(leader.charter().members().get(options.name()))) {
       String member = options.name() + "=" + options.address();
-      throw Troubles.conflict(
-          Troubles.REMOVED,
+      throw ReplicationErrors.conflict(
+          ReplicationErrors.REMOVED,
           member
-              + " is no member of the cluster; `pinfold cluster add "
+              + " is not a member of the cluster; add it with `pinfold cluster add "
               + member
-              + "` makes it one");
+              + "`");
     }
   }
 
-  /// Founds a cluster if all have said that they are in none, and it is this member's turn: it has
-  /// the data, or nobody has and it is the first by name.
+  /// Bootstraps a cluster if no member has one and this member is responsible. That is the member
+  /// with existing data or, if none has data, the first by name.
   private void found() throws IOException {
     MemberOptions options = context.options();
     List<String> withData = new ArrayList<>();
@@ -123,14 +124,14 @@ record Joining(Context context, AtomicLong received, Consumer<String> copying) {
               }
             });
     if (withData.size() > 1) {
-      throw Troubles.conflict(
+      throw ReplicationErrors.conflict(
           "member_has_data",
           String.join(" and ", withData)
-              + " have databases of their own; a cluster begins with one: move the others away");
+              + " each have an existing database, but a cluster can be bootstrapped from only one: move the others elsewhere");
     }
     String founder = withData.isEmpty() ? options.members().firstKey() : withData.getFirst();
     if (!founder.equals(options.name())) {
-      throw waits(founder + " to found the cluster");
+      throw waits(founder + " to bootstrap the cluster");
     }
     try (Database database =
         Database.open(options.database(), options.engine(), options.journalBytes())) {
@@ -139,41 +140,41 @@ record Joining(Context context, AtomicLong received, Consumer<String> copying) {
   }
 
   private Report.Holds holdsOf(String name, String address) {
-    Report other = context.survey().of(address);
+    Report other = context.poller().of(address);
     if (other == null) {
-      throw waits(name + " at " + address + ": " + context.survey().failure(address));
+      throw waits(name + " at " + address + ": " + context.poller().failure(address));
     }
     if (!other.cluster().isEmpty()) {
       throw waits("a leader of the cluster that " + name + " is in");
     }
     if (!other.name().equals(name)
         || !other.charter().members().equals(context.options().members())) {
-      throw Troubles.conflict(
+      throw ReplicationErrors.conflict(
           "members_differ",
-          "at "
+          "the member at "
               + address
-              + " runs "
+              + " is "
               + other.name()
-              + " of "
+              + " with the member list "
               + other.charter().members()
-              + ": all need the same list to begin");
+              + ": all members need the same list to bootstrap");
     }
     return other.holds();
   }
 
   private static ProblemException waits(String what) {
-    return Troubles.unavailable(Troubles.WAITS, "it waits for " + what);
+    return ReplicationErrors.unavailable(ReplicationErrors.WAITS, "waiting for " + what);
   }
 
-  /// Replaces the database by a checkpoint. The member keeps its id and its log, so that needs no
-  /// majority.
+  /// Replaces the database with a checkpoint. The member keeps its voter id and log, so this needs
+  /// no quorum.
   ///
-  /// @param need what is thrown while nobody can send one
+  /// @param need the error to throw while no member can send a checkpoint
   void replace(Problem need) throws IOException {
-    Home.Membership self = Objects.requireNonNull(context.home().membership());
+    MemberDirectory.Membership self = Objects.requireNonNull(context.home().membership());
     Report source =
         context
-            .survey()
+            .poller()
             .in(self.cluster())
             .max(
                 Comparator.comparing((Report other) -> other.state() == Report.State.LEADER)
@@ -183,10 +184,10 @@ record Joining(Context context, AtomicLong received, Consumer<String> copying) {
   }
 
   private Position fetch(Report source, long leastIndex) throws IOException {
-    Home home = context.home();
+    MemberDirectory home = context.home();
     copying.accept(source.name());
     Position position;
-    try (Link link = context.survey().open(source, Topic.CHECKPOINT)) {
+    try (Link link = context.poller().open(source, Topic.CHECKPOINT)) {
       position =
           new CheckpointReceiver(home.incoming(), context.options().database(), received)
               .receive(
@@ -194,16 +195,17 @@ record Joining(Context context, AtomicLong received, Consumer<String> copying) {
                   offered -> {
                     offered.charter().verifyReadable(context.format());
                     if (offered.index() < leastIndex) {
-                      throw waits("a member that is as far as it was itself");
+                      throw waits(
+                          "a member that has applied at least as much of the log as this one had");
                     }
                   });
     }
     try (Replica copy = new Replica(home.incoming(), context.options().engine(), 0)) {
       copy.checkFiles(
           damage -> {
-            throw Troubles.unavailable(
+            throw ReplicationErrors.unavailable(
                 "checkpoint_damaged",
-                "the checkpoint of " + source.name() + " is damaged: " + damage);
+                "the checkpoint from " + source.name() + " is damaged: " + damage);
           });
     }
     home.takeIncoming();

@@ -16,15 +16,15 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 
-/// The tenure of a leader. Its locks, schemas and counters in memory end with it: at the first
-/// proposal that fails, or with its term.
+/// A member's leader role, for one leader term. The role ends when a proposal fails or the Raft
+/// term changes. Its in-memory locks, schemas and counters end with it.
 public final class Leadership extends Tenure {
 
-  /// For so long nothing that it proposes may reach its own disk.
+  /// The leader steps down if its proposals do not reach its own disk for this long.
   private static final int UNSYNCED_SECONDS_MAX = 5;
 
-  /// For so long nothing may be applied: a database holds writes up while it compacts, as it does
-  /// on the others.
+  /// The leader steps down if no proposal is applied for this long. The limit is generous because
+  /// compaction can stall writes, on followers too.
   private static final int UNAPPLIED_SECONDS_MAX = 60;
 
   private final long id = new SecureRandom().nextLong();
@@ -39,7 +39,7 @@ public final class Leadership extends Tenure {
   private volatile long moved;
   private volatile boolean stalled;
 
-  Leadership(Group group, Replica replica, Home home, Dialer dialer) {
+  Leadership(Group group, Replica replica, MemberDirectory home, Dialer dialer) {
     super(home.scratch());
     this.group = group;
     this.replica = replica;
@@ -51,15 +51,15 @@ public final class Leadership extends Tenure {
     return id;
   }
 
-  /// The term of Raft that it is in.
+  /// Returns the Raft term.
   public long term() {
     return term;
   }
 
-  /// Looks, until it ends, whether its proposals get on. A leader whose disk hangs goes on sending
-  /// heartbeats, so nobody else would be elected.
+  /// Monitors the progress of proposals until the role ends, and steps down on a stall. A leader
+  /// with a hung disk keeps sending heartbeats, so no other member would be elected.
   void watch() {
-    // Not by the clock alone: the whole process may have stood still.
+    // Count iterations rather than clock time, because the whole process may have been paused.
     long last = moved;
     int unsynced = 0;
     for (int seconds = 0; !hasEnded(); LockSupport.parkNanos(1_000_000_000)) {
@@ -79,7 +79,7 @@ public final class Leadership extends Tenure {
     return stalled;
   }
 
-  /// Loads the database, once the entry with which this begins is applied.
+  /// Loads the database for writing. Call this after the term's first entry has been applied.
   void load(int format, int underWayMax) {
     database =
         replica.lead(
@@ -106,13 +106,15 @@ public final class Leadership extends Tenure {
     return Objects.requireNonNull(database);
   }
 
-  /// Uses the database. What the body has read, and why it has failed, is linearizable.
+  /// Runs a function on the database. Its reads, and the errors that follow from them, are
+  /// linearizable.
   ///
-  /// @throws ProblemException `not_leader`: what the body has changed may be agreed or not
+  /// @throws ProblemException `not_leader`; the function's changes may or may not have been
+  ///     committed
   public <T extends @Nullable Object> T use(Function<Database, T> body) {
     long start = System.nanoTime();
     if (!enter()) {
-      throw Troubles.notLeader();
+      throw ReplicationErrors.notLeader();
     }
     try {
       return body.apply(database());
@@ -129,7 +131,7 @@ public final class Leadership extends Tenure {
 
   void confirm(long since) {
     if (!isCurrent(since)) {
-      throw Troubles.notLeader();
+      throw ReplicationErrors.notLeader();
     }
   }
 
@@ -138,7 +140,7 @@ public final class Leadership extends Tenure {
     for (;
         rest.size() > Proposal.CONTENT_BYTES_MAX;
         rest = rest.substring(Proposal.CONTENT_BYTES_MAX)) {
-      // If it fails, so does the last part.
+      // If this part fails, the last part fails too.
       CompletableFuture<?> _ =
           append(Proposal.Kind.PART, rest.substring(0, Proposal.CONTENT_BYTES_MAX));
     }
@@ -181,7 +183,7 @@ public final class Leadership extends Tenure {
     for (var unknown = underWay.pollFirstEntry();
         unknown != null;
         unknown = underWay.pollFirstEntry()) {
-      unknown.getValue().completeExceptionally(Troubles.notLeader());
+      unknown.getValue().completeExceptionally(ReplicationErrors.notLeader());
     }
   }
 }

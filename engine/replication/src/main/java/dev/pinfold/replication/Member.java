@@ -17,8 +17,8 @@ import java.util.Set;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.jspecify.annotations.Nullable;
 
-/// One of the processes that keep a database together. A change is acknowledged when a majority has
-/// it on its devices.
+/// A member of a Raft cluster that replicates one database. A change is acknowledged once a
+/// majority of members has it on disk.
 ///
 /// ```java
 /// try (Member member = new Member(options, tenant)) {
@@ -30,27 +30,27 @@ import org.jspecify.annotations.Nullable;
 /// Safe for use by many threads.
 public final class Member implements AutoCloseable {
 
-  /// Who leads, as far as a member knows.
+  /// The leader, as far as a member knows.
   ///
-  /// @param cluster its id
+  /// @param cluster the cluster id
   public record Leader(String name, String address, String cluster, long term) {}
 
   private final MemberOptions options;
   private final int format;
   private final Tenant tenant;
-  private final Home home;
+  private final MemberDirectory home;
   private final Dialer dialer;
-  private final Survey survey;
+  private final PeerPoller poller;
   private final Supervisor supervisor;
 
-  /// Takes the member's directory.
+  /// Creates a member and locks its directory.
   ///
   /// @throws ProblemException `directory_in_use`, `unusable_tls_files`, `format_newer`
   public Member(MemberOptions options, Tenant tenant) {
     this(options, tenant, Engine.FORMAT);
   }
 
-  /// @param format the latest that it says it knows
+  /// @param format the newest database format that the member reports as supported
   Member(MemberOptions options, Tenant tenant, int format) {
     GrpcTlsConfig tls = options.tls() == null ? null : options.tls().read();
     this.options = options;
@@ -58,69 +58,70 @@ public final class Member implements AutoCloseable {
     this.tenant = tenant;
     this.dialer = new Dialer(options.name(), tls);
     try {
-      this.home = new Home(options.directory(), options.database());
+      this.home = new MemberDirectory(options.directory(), options.database());
     } catch (IOException e) {
-      throw Troubles.of(e);
+      throw ReplicationErrors.of(e);
     }
-    this.survey = new Survey(dialer, this::others, this::returned);
+    this.poller = new PeerPoller(dialer, this::others, this::returned);
     LinkService links = new LinkService(options.listen(), tls, home::cluster, this::answer);
     this.supervisor =
-        new Supervisor(new Context(options, format, home, dialer, survey, links), tenant);
+        new Supervisor(new Context(options, format, home, dialer, poller, links), tenant);
   }
 
-  /// Begins to look for the others, and returns.
+  /// Starts the member. It finds the other members in the background.
   ///
   /// @throws ProblemException `cannot_listen`, `member_renamed`
   public void start() {
-    Home.Membership self = home.membership();
+    MemberDirectory.Membership self = home.membership();
     if (self != null) {
       String name = Report.nameOf(self.voter());
       String address = self.position().charter().members().get(name);
       if (!name.equals(options.name()) || (address != null && !address.equals(options.address()))) {
-        throw Troubles.conflict(
+        throw ReplicationErrors.conflict(
             "member_renamed",
             options.directory()
-                + " is that of "
+                + " belongs to member "
                 + name
                 + "="
                 + address
-                + "; under another name or address a member joins with an empty data directory");
+                + "; to join under another name or address, use an empty data directory");
       }
     }
     supervisor.start();
-    survey.start();
+    poller.start();
   }
 
-  /// Its tenure as the leader.
+  /// Returns this member's current leader role.
   ///
   /// @throws ProblemException `not_leader`
   public Leadership leadership() {
-    return session().requireOffice().leadership();
+    return session().requireLeader().leadership();
   }
 
-  /// What it can do as the leader.
+  /// Returns the administration operations of this member as the leader.
   ///
   /// @throws ProblemException `not_leader`
   public Administration administration() {
-    return session().requireOffice().administration();
+    return session().requireLeader().administration();
   }
 
   private Session session() {
     Session session = supervisor.session();
     if (session == null) {
-      throw Troubles.notLeader();
+      throw ReplicationErrors.notLeader();
     }
     return session;
   }
 
-  /// Who leads; null if nobody is known to. A member that is out knows it, too.
+  /// Returns the leader, or null if none is known. Also works while this member is outside the Raft
+  /// group.
   public @Nullable Leader leader() {
     Session session = supervisor.session();
     if (session != null && session.state() != Report.State.JOINING) {
       return session.leader();
     }
-    Report other = survey.leader(home.cluster());
-    // Who has a database of its own does not answer from another one.
+    Report other = poller.leader(home.cluster());
+    // A member with its own standalone database must not forward requests to another database.
     if (other == null || home.holds() == Report.Holds.DATABASE) {
       return null;
     }
@@ -131,21 +132,21 @@ public final class Member implements AutoCloseable {
         other.term());
   }
 
-  /// Opens a link to the leader's tenant.
+  /// Opens a link to the [Tenant] on the leader.
   public Link open(Leader leader) {
     return dialer.open(leader.address(), Topic.TENANT, leader.cluster());
   }
 
-  /// Whether a leader says within a second that it still leads.
+  /// Returns whether a leader confirms its leadership within one second.
   public boolean stillLeads(Leader leader) {
     try (Link link = dialer.open(leader.address(), Topic.END, leader.cluster())) {
-      return link.poll(Readership.PATIENCE) != null;
+      return link.poll(Readership.TIMEOUT) != null;
     } catch (ProblemException _) {
       return false;
     }
   }
 
-  /// How all members are, as of the last second. It waits for nobody.
+  /// Returns the status of all members from their reports of the last second. Does not block.
   public ClusterStatus status() {
     Report self = report();
     List<ClusterStatus.Seen> members = new ArrayList<>();
@@ -160,22 +161,25 @@ public final class Member implements AutoCloseable {
   }
 
   private ClusterStatus.Seen seen(String name, String address, Report self) {
-    Report report = name.equals(self.name()) ? self : survey.of(address);
+    Report report = name.equals(self.name()) ? self : poller.of(address);
     if (report == null) {
-      return new ClusterStatus.Seen(name, address, null, survey.failure(address));
+      return new ClusterStatus.Seen(name, address, null, poller.failure(address));
     }
     if (!report.cluster().isEmpty()
         && !self.cluster().isEmpty()
         && !report.cluster().equals(self.cluster())) {
       return new ClusterStatus.Seen(
-          name, address, null, "it belongs to another cluster, as after a recovery");
+          name,
+          address,
+          null,
+          "it belongs to another cluster, for example after `pinfold cluster recover`");
     }
     return new ClusterStatus.Seen(name, address, report, report.reason());
   }
 
   private Report report() {
     Session session = supervisor.session();
-    Home.Membership self = home.membership();
+    MemberDirectory.Membership self = home.membership();
     String voter = self == null ? "" : self.voter();
     if (session == null) {
       Supervisor.Absence absence = supervisor.absence();
@@ -191,7 +195,7 @@ public final class Member implements AutoCloseable {
           null);
     }
     Report.State state = session.state();
-    String reason = state == Report.State.JOINING ? "it gets its vote when it has caught up" : "";
+    String reason = state == Report.State.JOINING ? "it becomes a voter once it has caught up" : "";
     Report.Progress progress = session.progress();
     return new Report(
         options.name(),
@@ -207,17 +211,17 @@ public final class Member implements AutoCloseable {
 
   private Charter charter() {
     Session session = supervisor.session();
-    Home.Membership self = home.membership();
+    MemberDirectory.Membership self = home.membership();
     if (session != null) {
       return session.charter();
     }
     return self == null ? new Charter(options.members(), 0, 0) : self.position().charter();
   }
 
-  /// The addresses of the members that it knows of, and that those know of.
+  /// Returns the addresses of the other members, including those that only its peers know.
   private Set<String> others() {
     Set<String> addresses = new HashSet<>(charter().members().values());
-    survey
+    poller
         .in(home.cluster())
         .forEach(other -> addresses.addAll(other.charter().members().values()));
     addresses.remove(options.address());
@@ -239,7 +243,7 @@ public final class Member implements AutoCloseable {
     }
   }
 
-  /// Hands the lead on before a stop, if it has it and the others can go on alone.
+  /// Transfers leadership before a shutdown, if this member leads and the others form a majority.
   public void retire() {
     Session session = supervisor.session();
     if (session != null) {
@@ -247,16 +251,16 @@ public final class Member implements AutoCloseable {
     }
   }
 
-  /// Leaves the group.
+  /// Stops the member.
   @Override
   public void close() {
     try (home;
         supervisor;
         dialer;
-        survey) {
+        poller) {
       supervisor.stop();
     } catch (IOException e) {
-      throw Troubles.of(e);
+      throw ReplicationErrors.of(e);
     }
   }
 }

@@ -10,15 +10,15 @@ import java.util.SortedMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// How a member runs.
+/// The configuration of a member.
 ///
-/// @param name its own
-/// @param members `HOST:PORT` by name, its own too: those who found a cluster, or are asked to let
-///     it in. Later the cluster's own list counts
-/// @param tls null if whoever reaches it counts as a member
-/// @param database the directory of its database
-/// @param directory for all else, on the same file system
-/// @param journalBytes of the journal to keep for a backup
+/// @param name the member's name
+/// @param members `HOST:PORT` by member name, including this member. The list is used only to
+///     bootstrap or join; afterwards the cluster's own list applies
+/// @param tls the member's certificates; if null, anyone who can connect is trusted as a member
+/// @param database the database directory
+/// @param directory the directory for all other files, on the same file system as the database
+/// @param journalBytes how much of the journal to retain for backups
 public record MemberOptions(
     String name,
     SortedMap<String, String> members,
@@ -30,20 +30,20 @@ public record MemberOptions(
     long journalBytes,
     Tuning tuning) {
 
-  /// What a member may be called.
+  /// The pattern of valid member names.
   public static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,62}");
 
-  /// The most members. Each has all data, and is sent every change.
+  /// The maximum number of members. Each one stores all data and receives every change.
   public static final int MEMBERS_MAX = 25;
 
-  /// Times and sizes.
+  /// Timeouts and size limits.
   ///
-  /// @param election the least silence of a leader after which another is elected
-  /// @param logBytes to which the log is kept; who has missed more than half of it may need a
-  ///     checkpoint
-  /// @param logAge likewise, in time
-  /// @param checkpointRate in bytes a second
-  /// @param underWay how many groups of commits may be proposed and not yet applied
+  /// @param election the minimum election timeout
+  /// @param logBytes the maximum size of the Raft log; a member that has missed more than half of
+  ///     it may need a checkpoint
+  /// @param logAge the maximum age of the Raft log, with the same consequence
+  /// @param checkpointRate the rate limit for sending checkpoints, in bytes per second
+  /// @param underWay the maximum number of commit groups that are proposed but not yet applied
   public record Tuning(
       Duration election,
       long logBytes,
@@ -52,8 +52,8 @@ public record MemberOptions(
       Duration compareEvery,
       int underWay) {}
 
-  /// Where the others reach it.
+  /// Returns the address at which other members reach this one.
   public String address() {
-    return Objects.requireNonNull(members.get(name), "a member is in its own list");
+    return Objects.requireNonNull(members.get(name), "the member list must include this member");
   }
 }

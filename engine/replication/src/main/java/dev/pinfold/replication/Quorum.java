@@ -16,25 +16,25 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Finds out that no other leader had been elected at some moment: a majority was in this term
-/// after it. No clocks are compared, and nothing is written.
+/// Confirms leadership for linearizable reads. A member was the leader at some time if a majority
+/// was still in its term after that time. The check compares no clocks and writes nothing.
 ///
-/// An entry that is agreed shows it too, so who has changed something does not wait again. The read
-/// index of Ratis is not used: it asks the voters once for each commit, so a leader that stood
-/// still answers from its old state.
+/// A committed entry proves the same, so a caller that has just written does not wait again.
+/// Ratis's read index is not used: it asks the voters only once per commit index, so a leader that
+/// was paused would respond from stale state.
 ///
 /// Safe for use by many threads.
 final class Quorum implements AutoCloseable {
 
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration PAUSE = Duration.ofMillis(100);
   private static final Duration WAIT_MAX = Duration.ofSeconds(10);
 
-  /// What a voter answers.
+  /// A voter's response.
   record Vote(String voter, long term) {}
 
   private final Group group;
-  private final Home.Membership self;
+  private final MemberDirectory.Membership self;
   private final long term;
   private final Dialer dialer;
   private final ReentrantLock lock = new ReentrantLock();
@@ -42,36 +42,37 @@ final class Quorum implements AutoCloseable {
   private final Condition answered = lock.newCondition();
   private final Set<String> asked = new HashSet<>();
 
-  // All times are nanoseconds since this one.
+  // All times are in nanoseconds since this origin.
   private final long origin = System.nanoTime();
 
-  /// When the last question was put that each voter has answered with this term.
+  /// For each voter, the send time of the last request that it answered in this term.
   private final Map<String, Long> heard = new HashMap<>();
 
   private final AtomicLong confirmed = new AtomicLong(Long.MIN_VALUE);
   private long needed;
   private volatile boolean closed;
 
-  Quorum(Group group, Home.Membership self, long term, Dialer dialer) {
+  Quorum(Group group, MemberDirectory.Membership self, long term, Dialer dialer) {
     this.group = group;
     this.self = self;
     this.term = term;
     this.dialer = dialer;
   }
 
-  /// Notes that an entry is agreed that was proposed at that moment.
+  /// Records that an entry proposed at the given time has been committed.
   void agreed(long proposed) {
     confirmed.accumulateAndGet(proposed - origin, Math::max);
   }
 
-  /// Whether this member still led at a moment. Those who wait together share a question.
+  /// Returns whether this member was still the leader at the given time. Concurrent callers share
+  /// one round of requests.
   boolean await(long moment) {
     long since = moment - origin;
     if (confirmed.get() > since) {
       return true;
     }
     long deadline = System.nanoTime() + WAIT_MAX.toNanos();
-    // A request whose time is over is interrupted, and has an answer all the same.
+    // A request that has timed out is interrupted, but still needs this result.
     boolean interrupted = false;
     lock.lock();
     try {
@@ -97,7 +98,7 @@ final class Quorum implements AutoCloseable {
     }
   }
 
-  /// Finds the last moment that a majority vouches for, and has all voters asked.
+  /// Computes the latest time that a majority has confirmed, and starts polling all voters.
   private void count() {
     long now = System.nanoTime() - origin;
     List<Map<String, String>> electorates = group.electorates();
@@ -124,13 +125,13 @@ final class Quorum implements AutoCloseable {
     answered.signalAll();
   }
 
-  /// Asks a voter whenever that is needed, until it fails to answer.
+  /// Polls a voter on demand, until it fails to respond.
   private void ask(String voter, String address) {
     try (Link link = dialer.open(address, Topic.TERM, self.cluster())) {
       for (long last = Long.MIN_VALUE; awaitNeed(last); ) {
         long put = System.nanoTime() - origin;
         link.send(new byte[1]);
-        Vote vote = link.receive(Vote.class, PATIENCE);
+        Vote vote = link.receive(Vote.class, TIMEOUT);
         if (vote.term() <= term && vote.voter().equals(voter)) {
           locked(
               () -> {
@@ -141,7 +142,7 @@ final class Quorum implements AutoCloseable {
         last = put;
       }
     } catch (ProblemException _) {
-      // It does not count, and is asked again. The survey tells why it is away.
+      // The voter is not counted and will be polled again. PeerPoller reports why it is down.
       LockSupport.parkNanos(PAUSE.toNanos());
     } finally {
       locked(() -> asked.remove(voter));

@@ -9,23 +9,23 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The tenure in which a member's database can be read: as long as it is in the group, whoever
-/// leads.
+/// A member's reader role. The database can be read for as long as the member is in the Raft group,
+/// regardless of which member leads.
 public final class Readership extends Tenure {
 
-  static final Duration PATIENCE = Duration.ofSeconds(1);
+  static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private static final Duration LOOK = Duration.ofMillis(1);
 
   private final Replica replica;
   private final LongSupplier leadersEnd;
 
-  /// The last moment of which it has everything; null if there was none yet.
+  /// The latest time up to which this member has all changes, or null if it has never caught up.
   private volatile @Nullable Long fresh;
 
   private CompletableFuture<?> round = CompletableFuture.completedFuture(true);
 
-  /// @param leadersEnd asks the leader for the number of its last entry
+  /// @param leadersEnd asks the leader for the number of its last journal entry
   Readership(Replica replica, Path scratch, LongSupplier leadersEnd) {
     super(scratch);
     this.replica = replica;
@@ -37,7 +37,8 @@ public final class Readership extends Tenure {
     return replica.reader();
   }
 
-  /// How old the oldest change may be that it lacks; null if it has not been up to date yet.
+  /// Returns the maximum age of a change that this member may be missing, or null if it has never
+  /// caught up.
   public @Nullable Duration staleness() {
     Long last = fresh;
     return last == null ? null : Duration.ofNanos(System.nanoTime() - last);
@@ -53,7 +54,7 @@ public final class Readership extends Tenure {
     return true;
   }
 
-  /// Begins to catch up with the leader, unless that is under way.
+  /// Starts catching up with the leader, unless that is already in progress.
   synchronized CompletableFuture<?> refresh() {
     if (round.isDone()) {
       round = CompletableFuture.runAsync(this::catchUp, Thread::startVirtualThread);
@@ -65,8 +66,9 @@ public final class Readership extends Tenure {
     long start = System.nanoTime();
     long end = leadersEnd.getAsLong();
     while (replica.last().number() < end) {
-      if (hasEnded() || System.nanoTime() - start > PATIENCE.toNanos()) {
-        throw Troubles.unavailable("member_stale", "this member is behind its leader");
+      if (hasEnded() || System.nanoTime() - start > TIMEOUT.toNanos()) {
+        throw ReplicationErrors.unavailable(
+            "member_stale", "this member is lagging behind the leader");
       }
       LockSupport.parkNanos(LOOK.toNanos());
     }

@@ -5,15 +5,17 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// How a member is, in its own words.
+/// A member's report of its own status.
 ///
-/// @param reason why it is in that state; empty if it leads or follows
-/// @param cluster the id of the one it belongs to; empty if none
-/// @param voter its id there: its name, and what tells it from earlier members of that name
-/// @param holds what it brings, if it belongs to none
-/// @param format the latest that it can read
-/// @param charter as far as it has applied; before it belongs to a cluster, that of its options
-/// @param progress null while it is not in the group
+/// @param reason why it is in that state; empty for a leader or follower
+/// @param cluster its cluster id, or empty if it has no cluster
+/// @param voter its voter id: its name plus a suffix that distinguishes it from earlier members
+///     with that name
+/// @param holds the data that it has, which matters while it has no cluster
+/// @param format the newest database format that it can read
+/// @param charter the cluster configuration that it has applied or, before it joins, the one from
+///     its options
+/// @param progress its replication progress, or null while it is outside the Raft group
 public record Report(
     String name,
     State state,
@@ -25,38 +27,38 @@ public record Report(
     Charter charter,
     @Nullable Progress progress) {
 
-  /// What a member does. The names are on the wire.
+  /// The state of a member. The constant names are part of the wire format.
   public enum State {
     LEADER,
     FOLLOWER,
-    /// It waits for others, or to be given a vote.
+    /// The member is waiting for other members, or to become a voter.
     JOINING,
-    /// It takes a checkpoint.
+    /// The member is receiving a checkpoint.
     COPYING,
-    /// It has taken itself out.
+    /// The member has left the Raft group because of a failure or a shutdown.
     OUT,
     REMOVED;
 
-    /// Its name for people.
+    /// Returns the name that users see.
     public String word() {
       return name().toLowerCase(Locale.ROOT);
     }
   }
 
-  /// What is in the directory of a member's database.
+  /// The content of a member's database directory.
   public enum Holds {
     NOTHING,
     DATABASE,
     REPLICA
   }
 
-  /// How far a member of the group is.
+  /// The replication progress of a member in the Raft group.
   ///
-  /// @param database its identity
-  /// @param index of the last entry of the log that it has applied
-  /// @param commit the last one that it has
-  /// @param compared the moment of its last comparison, as the charter had it
-  /// @param fingerprint of that moment; empty if there is none
+  /// @param database the identity of its database
+  /// @param index the index of the last Raft log entry that it has applied
+  /// @param commit its last commit number
+  /// @param compared the start time of its last comparison, as in [Charter#compared]
+  /// @param fingerprint its fingerprint in that comparison, or empty if none is available
   public record Progress(
       String database,
       long term,
@@ -67,7 +69,7 @@ public record Report(
       long compared,
       String fingerprint) {}
 
-  /// The name in a voter's id.
+  /// Returns the member name in a voter id.
   static String nameOf(String voter) {
     return voter.substring(0, voter.indexOf('.'));
   }

@@ -7,23 +7,27 @@ import dev.pinfold.replication.log.Position;
 import java.io.IOException;
 import java.util.Objects;
 
-/// Saves how far the log is applied, and keeps it short: by bytes, and by age, as a quiet one never
-/// reaches them.
+/// Saves the applied log position and truncates the Raft log. It truncates by size and also by age,
+/// because an idle log never reaches the size limit.
 ///
-/// For one thread.
+/// Not thread-safe.
 final class Retention {
 
-  private final Home home;
+  private final MemberDirectory home;
   private final Database database;
   private final JournalMachine machine;
   private final MemberOptions.Tuning tuning;
 
-  // What was applied when the last half of the log began.
+  // The applied index, bytes and time at which the newer half of the log began.
   private long index;
   private long bytes;
   private long time = System.nanoTime();
 
-  Retention(Home home, Database database, JournalMachine machine, MemberOptions.Tuning tuning) {
+  Retention(
+      MemberDirectory home,
+      Database database,
+      JournalMachine machine,
+      MemberOptions.Tuning tuning) {
     this.home = home;
     this.database = database;
     this.machine = machine;
@@ -32,9 +36,9 @@ final class Retention {
     this.bytes = -home.log().bytes() / 2;
   }
 
-  /// Does what is due.
+  /// Saves the position and truncates the log if either is due.
   ///
-  /// @param needed whether a checkpoint is on its way, behind which the log will be needed
+  /// @param needed whether a checkpoint is being sent, whose receiver will need the log after it
   void step(Group group, boolean needed) throws IOException {
     Position now = machine.position();
     Position saved = Objects.requireNonNull(home.membership()).position();
@@ -54,10 +58,10 @@ final class Retention {
     }
   }
 
-  /// Takes a Raft snapshot: syncs the database, and notes the position.
+  /// Takes a Raft snapshot: syncs the database and saves the position.
   void save() throws IOException {
     Position now = machine.position();
-    Home.Membership before = Objects.requireNonNull(home.membership());
+    MemberDirectory.Membership before = Objects.requireNonNull(home.membership());
     if (now.index() > before.position().index()) {
       database.sync();
       home.save(before.at(now, false));

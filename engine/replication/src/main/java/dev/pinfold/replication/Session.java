@@ -19,25 +19,25 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/// A member's time in the group: from when its database and its log are opened until anything is
-/// wrong with them.
+/// One period of a member's participation in the Raft group. It starts when the database and log
+/// are opened, and ends when either fails.
 ///
-/// One thread takes the steps; any may ask.
+/// One thread calls [#step]; any thread may query the session.
 final class Session implements JournalMachine.Observer, AutoCloseable {
 
   private static final System.Logger LOG = System.getLogger(Session.class.getName());
   private static final Duration CHORES = Duration.ofMillis(250);
   private static final Duration FRESH = Duration.ofSeconds(1);
 
-  /// For so long a member that is behind may get no entry, before it takes a checkpoint.
+  /// A lagging member fetches a checkpoint if it receives no entry for this long.
   private static final Duration STUCK = Duration.ofSeconds(30);
 
   private final Context context;
-  private final Home.Membership self;
+  private final MemberDirectory.Membership self;
   private final Replica replica;
   private final JournalMachine machine;
   private final Readership readership;
-  private final Tenures tenures;
+  private final RoleManager roles;
   private final Retention retention;
   private final CheckpointSender checkpoints;
   private final Comparison comparison = new Comparison();
@@ -48,18 +48,18 @@ final class Session implements JournalMachine.Observer, AutoCloseable {
   private long lastIndex;
   private int choresStuck;
 
-  /// Joins the group.
+  /// Starts the Raft server.
   ///
-  /// @param replica stays the caller's to close, after this
+  /// @param replica the database; the caller must close it after this session
   Session(Context context, Replica replica, Tenant tenant) throws IOException {
-    Home home = context.home();
+    MemberDirectory home = context.home();
     MemberOptions.Tuning tuning = context.options().tuning();
     this.context = context;
     this.replica = replica;
     this.self = Objects.requireNonNull(home.membership());
     this.machine = new JournalMachine(replica, self.position(), context.format(), this);
     this.readership = new Readership(replica, home.scratch(), this::leadersEnd);
-    this.tenures = new Tenures(context, tenant, replica, readership);
+    this.roles = new RoleManager(context, tenant, replica, readership);
     this.retention = new Retention(home, replica.reader(), machine, tuning);
     this.checkpoints =
         new CheckpointSender(replica.reader(), home.scratch(), tuning.checkpointRate());
@@ -75,7 +75,7 @@ final class Session implements JournalMachine.Observer, AutoCloseable {
 
   @Override
   public void begins(long tenure) {
-    tenures.begins(tenure);
+    roles.begins(tenure);
   }
 
   @Override
@@ -85,7 +85,7 @@ final class Session implements JournalMachine.Observer, AutoCloseable {
 
   @Override
   public void fails() {
-    tenures.fails();
+    roles.fails();
   }
 
   Group group() {
@@ -96,15 +96,15 @@ final class Session implements JournalMachine.Observer, AutoCloseable {
     return readership;
   }
 
-  Tenures.@Nullable Office office() {
-    return tenures.office();
+  RoleManager.@Nullable ActiveLeader activeLeader() {
+    return roles.activeLeader();
   }
 
   Charter charter() {
     return machine.charter();
   }
 
-  /// The leader that Raft knows; null if none.
+  /// Returns the leader according to Raft, or null if none is known.
   Member.@Nullable Leader leader() {
     long term = group.term();
     String voter = group.leader();
@@ -114,7 +114,7 @@ final class Session implements JournalMachine.Observer, AutoCloseable {
   }
 
   Report.State state() {
-    if (office() != null) {
+    if (activeLeader() != null) {
       return Report.State.LEADER;
     }
     return machine.position().voters().containsKey(self.voter())
@@ -135,23 +135,23 @@ final class Session implements JournalMachine.Observer, AutoCloseable {
         compared.fingerprint());
   }
 
-  /// Does what is due.
+  /// Runs the periodic checks and tasks that are due.
   ///
-  /// @throws ProblemException why the member has to leave the group
+  /// @throws ProblemException the reason why the member must leave the group
   void step() throws IOException {
     Throwable failure = machine.failure() == null ? replica.readFailure() : machine.failure();
     if (failure != null) {
-      throw Troubles.of(failure);
+      throw ReplicationErrors.of(failure);
     }
-    tenures.step(group, machine);
+    roles.step(group, machine);
     if (System.nanoTime() - nextChores >= 0) {
       nextChores = System.nanoTime() + CHORES.toNanos();
-      Report leader = context.survey().leader(self.cluster());
+      Report leader = context.poller().leader(self.cluster());
       verifyFit(leader);
       retention.step(group, checkpoints.isSending());
       Duration staleness = readership.staleness();
       if (staleness == null || staleness.compareTo(FRESH) > 0) {
-        // If it fails, the staleness tells.
+        // A failure shows up as growing staleness.
         CompletableFuture<?> _ = readership.refresh();
       }
       if (errand.isDone()) {
@@ -171,11 +171,12 @@ final class Session implements JournalMachine.Observer, AutoCloseable {
       Joining.verifyListed(leader, context.options());
     }
     if (!group.isRunning()) {
-      throw Troubles.unavailable("member_failed", "its server of Raft has ended");
+      throw ReplicationErrors.unavailable("member_failed", "the Raft server has stopped");
     }
-    if (comparison.isOutvoted(context.survey().in(self.cluster()), group.voters().size())) {
+    if (comparison.isOutvoted(context.poller().in(self.cluster()), group.voters().size())) {
       context.home().differs(true);
-      throw Troubles.conflict(Troubles.DIFFERS, "its database differs from that of the majority");
+      throw ReplicationErrors.conflict(
+          ReplicationErrors.DIFFERS, "its database differs from that of the majority");
     }
     choresStuck = behind && index == lastIndex && group.leader() != null ? choresStuck + 1 : 0;
     lastIndex = index;
@@ -184,12 +185,12 @@ final class Session implements JournalMachine.Observer, AutoCloseable {
     }
   }
 
-  /// Does what waits for other members.
+  /// Runs the tasks that block on other members.
   private void runErrand(@Nullable Report leader) {
-    Tenures.Office office = office();
+    RoleManager.ActiveLeader activeLeader = activeLeader();
     try {
-      if (office != null) {
-        office
+      if (activeLeader != null) {
+        activeLeader
             .administration()
             .doWhatIsDue(context.options().tuning().compareEvery(), context.format());
       } else if (leader != null
@@ -197,13 +198,15 @@ final class Session implements JournalMachine.Observer, AutoCloseable {
         Joining.apply(context, leader, self.voter());
       }
     } catch (RuntimeException e) {
-      Problem problem = Troubles.of(e).problem();
+      Problem problem = ReplicationErrors.of(e).problem();
       seldom.say(
           problem.code(),
           more ->
               LOG.log(
                   System.Logger.Level.WARNING,
-                  "a change of the cluster is tried again: " + problem.message() + more));
+                  "cluster configuration change failed and will be retried: "
+                      + problem.message()
+                      + more));
     }
   }
 
@@ -213,24 +216,24 @@ final class Session implements JournalMachine.Observer, AutoCloseable {
       return confirmedEnd();
     }
     try (Link link = context.dialer().open(leader.address(), Topic.END, self.cluster())) {
-      return link.receive(Long.class, Readership.PATIENCE);
+      return link.receive(Long.class, Readership.TIMEOUT);
     }
   }
 
   private long confirmedEnd() {
-    requireOffice().leadership().confirm(System.nanoTime());
+    requireLeader().leadership().confirm(System.nanoTime());
     return replica.last().number();
   }
 
-  Tenures.Office requireOffice() {
-    Tenures.Office office = office();
-    if (office == null) {
-      throw Troubles.notLeader();
+  RoleManager.ActiveLeader requireLeader() {
+    RoleManager.ActiveLeader activeLeader = activeLeader();
+    if (activeLeader == null) {
+      throw ReplicationErrors.notLeader();
     }
-    return office;
+    return activeLeader;
   }
 
-  /// Answers another member.
+  /// Serves a request from another member.
   void answer(Topic topic, Link link) {
     switch (topic) {
       case TERM -> {
@@ -240,18 +243,20 @@ final class Session implements JournalMachine.Observer, AutoCloseable {
       }
       case END -> link.send(Wire.encode(confirmedEnd()));
       case JOIN -> {
-        requireOffice()
+        requireLeader()
             .administration()
             .admit(link.receive(Administration.Application.class, STUCK));
         link.send(Wire.encode(true));
       }
       case CHECKPOINT -> sendCheckpoint(link);
-      case REPORT, TENANT -> throw new IllegalArgumentException(topic + " is for the member");
+      case REPORT, TENANT ->
+          throw new IllegalArgumentException(
+              topic + " is served by the member, not by its session");
     }
   }
 
   private void sendCheckpoint(Link link) {
-    // A checkpoint blocks in native code, and would take a carrier away from requests.
+    // Creating a checkpoint blocks in native code, which would pin a virtual thread's carrier.
     CompletableFuture<?> sent =
         CompletableFuture.runAsync(
             () -> {
@@ -259,7 +264,7 @@ final class Session implements JournalMachine.Observer, AutoCloseable {
                 try {
                   checkpoints.send(machine.position(), link);
                 } catch (IOException | InterruptedException e) {
-                  throw Troubles.of(e);
+                  throw ReplicationErrors.of(e);
                 } finally {
                   readership.leave();
                 }
@@ -269,31 +274,31 @@ final class Session implements JournalMachine.Observer, AutoCloseable {
     try {
       sent.join();
     } catch (CompletionException e) {
-      throw Troubles.of(e);
+      throw ReplicationErrors.of(e);
     }
   }
 
-  /// Spares the next start applying the log again.
+  /// Saves the position, so that a restart need not replay the log.
   void save() throws IOException {
     retention.save();
   }
 
-  /// Spares the others an election.
+  /// Transfers leadership, so that the other members need no election timeout.
   void handOver() {
-    Tenures.Office office = office();
+    RoleManager.ActiveLeader activeLeader = activeLeader();
     try {
-      if (office != null && group.voters().size() > 2) {
-        office.administration().transfer(null);
+      if (activeLeader != null && group.voters().size() > 2) {
+        activeLeader.administration().transfer(null);
       }
     } catch (ProblemException e) {
-      LOG.log(System.Logger.Level.INFO, "the lead is not handed on: " + e.problem().message());
+      LOG.log(System.Logger.Level.INFO, "cannot transfer leadership: " + e.problem().message());
     }
   }
 
   @Override
   public void close() throws IOException {
-    try (tenures) {
-      tenures.endAll();
+    try (roles) {
+      roles.endAll();
       group.close();
     } finally {
       comparison.stop();

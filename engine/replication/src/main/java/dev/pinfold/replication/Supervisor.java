@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// The thread of a member: brings it into the group, takes it out when something is wrong with it,
-/// mends that, and brings it back.
+/// The main thread of a member. It enters the Raft group, leaves it on any failure, repairs the
+/// failure, and enters again.
 final class Supervisor implements AutoCloseable {
 
   private static final System.Logger LOG = System.getLogger(Supervisor.class.getName());
@@ -23,14 +23,14 @@ final class Supervisor implements AutoCloseable {
   private static final Duration PAUSE_MIN = Duration.ofMillis(100);
   private static final Duration PAUSE_MAX = Duration.ofSeconds(10);
 
-  /// Room for the log, beside that for the tables in memory.
+  /// The free disk space required for the Raft log, in addition to that for flushing memtables.
   private static final long ROOM = 16 << 20;
 
-  /// Of what a checkpoint cures a member, beside damage.
-  private static final Set<String> CURED =
-      Set.of("member_behind", "journal_out_of_order", "journal_missing", Troubles.DIFFERS);
+  /// The error codes, other than corruption, that a checkpoint repairs.
+  private static final Set<String> REPAIRED_BY_CHECKPOINT =
+      Set.of("member_behind", "journal_out_of_order", "journal_missing", ReplicationErrors.DIFFERS);
 
-  /// What a member does outside the group, and why.
+  /// The state of a member that is outside the Raft group, and the reason.
   record Absence(Report.State state, String reason) {}
 
   private final Context context;
@@ -42,10 +42,10 @@ final class Supervisor implements AutoCloseable {
   private volatile @Nullable Session session;
   private volatile Absence absence = new Absence(Report.State.JOINING, "it is starting");
 
-  /// Ends listening without Raft; null while it does not.
+  /// Stops the listener that runs while Raft does not; null if that listener is not running.
   private @Nullable Runnable deafen;
 
-  /// Why it has left the group, until that is mended.
+  /// The failure that made the member leave the group, until it is repaired.
   private @Nullable Problem trouble;
 
   Supervisor(Context context, Tenant tenant) {
@@ -55,7 +55,7 @@ final class Supervisor implements AutoCloseable {
         new Joining(
             context,
             new AtomicLong(),
-            from -> tell(Report.State.COPYING, "it takes a checkpoint from " + from));
+            from -> tell(Report.State.COPYING, "it is receiving a checkpoint from " + from));
   }
 
   void start() {
@@ -81,11 +81,11 @@ final class Supervisor implements AutoCloseable {
       long start = System.nanoTime();
       try {
         listen(true);
-        mend();
+        repair();
         attend();
       } catch (IOException | RuntimeException e) {
         if (!closing) {
-          boolean waits = tell(Troubles.of(e)) != Report.State.OUT;
+          boolean waits = tell(ReplicationErrors.of(e)) != Report.State.OUT;
           boolean lasted = System.nanoTime() - start > PAUSE_MAX.toNanos();
           pause = waits || lasted ? PAUSE_MIN.toNanos() : Math.min(2 * pause, PAUSE_MAX.toNanos());
           LockSupport.parkNanos(pause);
@@ -104,34 +104,36 @@ final class Supervisor implements AutoCloseable {
     }
   }
 
-  private void mend() throws IOException {
-    Home home = context.home();
+  private void repair() throws IOException {
+    MemberDirectory home = context.home();
     home.clearScratch();
     if (home.membership() == null) {
       joining.enter();
     } else if (trouble != null) {
-      mend(trouble);
+      repair(trouble);
     }
     trouble = null;
   }
 
-  private void mend(Problem problem) throws IOException {
+  private void repair(Problem problem) throws IOException {
     MemberOptions options = context.options();
-    if (problem.code().equals(LogFiles.DAMAGED) || problem.code().equals(Troubles.REMOVED)) {
+    if (problem.code().equals(LogFiles.DAMAGED)
+        || problem.code().equals(ReplicationErrors.REMOVED)) {
       joining.rejoin(problem);
-    } else if (problem.kind() == Problem.Kind.CORRUPT || CURED.contains(problem.code())) {
+    } else if (problem.kind() == Problem.Kind.CORRUPT
+        || REPAIRED_BY_CHECKPOINT.contains(problem.code())) {
       joining.replace(problem);
-    } else if (problem.code().equals(Troubles.FULL)) {
+    } else if (problem.code().equals(ReplicationErrors.FULL)) {
       long room = ROOM + 2 * options.engine().engine().store().writeBufferBytes();
       if (options.directory().toFile().getUsableSpace() < room) {
-        throw Troubles.unavailable(
-            Troubles.FULL,
-            "its disk is full; it comes back by itself when " + (room >> 20) + " MiB are free");
+        throw ReplicationErrors.unavailable(
+            ReplicationErrors.FULL,
+            "its disk is full; it rejoins automatically when " + (room >> 20) + " MiB are free");
       }
     }
   }
 
-  /// Is in the group for as long as it can.
+  /// Participates in the Raft group until a failure or shutdown.
   private void attend() {
     try (Replica replica = open()) {
       listen(false);
@@ -139,7 +141,7 @@ final class Supervisor implements AutoCloseable {
         attend(begun);
       }
     } catch (IOException | RuntimeException e) {
-      ProblemException failure = Troubles.of(e);
+      ProblemException failure = ReplicationErrors.of(e);
       trouble = failure.problem();
       listen(true);
       throw failure;
@@ -158,43 +160,46 @@ final class Supervisor implements AutoCloseable {
           LOG.log(
               System.Logger.Level.INFO,
               leader == null
-                  ? "no member is known to lead"
-                  : "member " + leader.name() + " leads in term " + leader.term());
+                  ? "no leader is known"
+                  : "member " + leader.name() + " is the leader in term " + leader.term());
         }
         LockSupport.parkNanos(STEP.toNanos());
       }
       absence = new Absence(Report.State.OUT, "it is stopping");
       begun.save();
     } catch (IOException | RuntimeException e) {
-      // At once: closing takes as long as a disk hangs.
-      tell(Troubles.of(e));
+      // Report immediately, because closing blocks for as long as a disk hangs.
+      tell(ReplicationErrors.of(e));
       throw e;
     } finally {
       session = null;
     }
   }
 
-  /// Opens the database, unless it has less than this member had applied.
+  /// Opens the database. Fails if it is older than the position that this member had applied.
   private Replica open() throws IOException {
-    Home home = context.home();
+    MemberDirectory home = context.home();
     MemberOptions options = context.options();
-    Home.Membership self = Objects.requireNonNull(home.membership());
+    MemberDirectory.Membership self = Objects.requireNonNull(home.membership());
     self.position().charter().verifyReadable(context.format());
     home.log().prepare(self.position(), self.foreign());
     if (home.differs() || home.holds() == Report.Holds.NOTHING) {
-      throw Troubles.conflict(
-          Troubles.DIFFERS, "its database is gone, or differs from that of the majority");
+      throw ReplicationErrors.conflict(
+          ReplicationErrors.DIFFERS,
+          "its database is missing or differs from that of the majority");
     }
     if (home.holds() == Report.Holds.DATABASE && self.position().index() >= 0) {
-      throw Troubles.conflict(
+      throw ReplicationErrors.conflict(
           "member_has_data",
           options.database()
-              + " has a database that was put in the place of this member's: move it away");
+              + " contains a database that replaced this member's own: move it elsewhere");
     }
     Replica replica = new Replica(options.database(), options.engine(), options.journalBytes());
     if (replica.last().number() < self.position().entry()) {
       replica.close();
-      throw Troubles.conflict(Troubles.DIFFERS, "its database is older than what it had applied");
+      throw ReplicationErrors.conflict(
+          ReplicationErrors.DIFFERS,
+          "its database is older than the log position that it had applied");
     }
     return replica;
   }
@@ -204,12 +209,16 @@ final class Supervisor implements AutoCloseable {
     if (problem.kind() == Problem.Kind.INTERNAL) {
       seldom.say(
           problem.code(),
-          more -> LOG.log(System.Logger.Level.ERROR, "the member has failed" + more, failure));
+          more ->
+              LOG.log(
+                  System.Logger.Level.ERROR,
+                  "internal error in the cluster member" + more,
+                  failure));
     }
     Report.State state =
         switch (problem.code()) {
-          case Troubles.WAITS -> Report.State.JOINING;
-          case Troubles.REMOVED -> Report.State.REMOVED;
+          case ReplicationErrors.WAITS -> Report.State.JOINING;
+          case ReplicationErrors.REMOVED -> Report.State.REMOVED;
           default -> Report.State.OUT;
         };
     tell(state, problem.message());
@@ -229,7 +238,7 @@ final class Supervisor implements AutoCloseable {
                 "member " + context.options().name() + " is " + state.word() + ": " + reason));
   }
 
-  /// Begins to end.
+  /// Signals the thread to stop, without waiting.
   void stop() {
     closing = true;
     LockSupport.unpark(thread);

@@ -16,26 +16,27 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// A member that is stopped, and is to go on without the others.
+/// Quorum-loss recovery: converts a stopped member into a standalone database when a majority is
+/// permanently lost.
 ///
-/// For one thread.
+/// Not thread-safe.
 public final class Survivor implements AutoCloseable {
 
   private final Path database;
   private final DatabaseOptions options;
-  private final Home home;
+  private final MemberDirectory home;
 
-  /// What it has.
+  /// The data that the member has.
   ///
-  /// @param name its own; empty if it has lost that
-  /// @param others the members that it knew, by name
-  /// @param commit its last, with all that is in its log
-  /// @param time of that
-  /// @param damage why its log may have had more; empty if it is whole
+  /// @param name the member's name, or empty if its membership file is lost
+  /// @param others the addresses of the other members that it knew, by name
+  /// @param commit its last commit after applying its whole log
+  /// @param time the time of that commit
+  /// @param damage why the log may be incomplete, or empty if it is intact
   public record Findings(
       String name, SortedMap<String, String> others, long commit, Instant time, String damage) {}
 
-  /// Takes the directories of [MemberOptions].
+  /// Opens a member's directories, as given in [MemberOptions].
   ///
   /// @throws ProblemException `no_member`, `directory_in_use`
   public Survivor(Path directory, Path database, DatabaseOptions options) {
@@ -44,18 +45,18 @@ public final class Survivor implements AutoCloseable {
           Problem.of(
               Problem.Kind.NOT_FOUND,
               "no_member",
-              database + " is not the database of a member of a cluster"));
+              database + " is not the database of a cluster member"));
     }
     this.database = database;
     this.options = options;
     try {
-      this.home = new Home(directory, database);
+      this.home = new MemberDirectory(directory, database);
     } catch (IOException e) {
-      throw Troubles.of(e);
+      throw ReplicationErrors.of(e);
     }
   }
 
-  /// Tells what it would go on with, and changes nothing.
+  /// Reports what a recovery would keep, without changing the database.
   public Findings examine() {
     Path trial = home.scratch().resolve("trial");
     try {
@@ -67,17 +68,17 @@ public final class Survivor implements AutoCloseable {
       home.clearScratch();
       return findings;
     } catch (IOException e) {
-      throw Troubles.of(e);
+      throw ReplicationErrors.of(e);
     }
   }
 
-  /// Applies all of the log: what was acknowledged need not be known here as agreed.
+  /// Applies the whole log, because an acknowledged entry may not be known here as committed.
   private Findings applyLog(Path copy) throws IOException {
-    Home.Membership self = home.membership();
+    MemberDirectory.Membership self = home.membership();
     try (Replica replica = new Replica(copy, options, 0)) {
       String name = self == null ? "" : Report.nameOf(self.voter());
       SortedMap<String, String> others = new TreeMap<>();
-      String damage = "its log is gone";
+      String damage = "its Raft log is missing";
       if (self != null) {
         JournalMachine machine =
             new JournalMachine(
@@ -109,10 +110,11 @@ public final class Survivor implements AutoCloseable {
     }
   }
 
-  /// Makes its database one of its own, which may found a cluster. A branch begins in it, as others
-  /// may have known later commits. After a crash on the way it is done again.
+  /// Converts the database into a standalone one, from which a new cluster can be bootstrapped. It
+  /// starts a new timeline, because other members may have had later commits. Safe to repeat after
+  /// a crash.
   ///
-  /// @param prepare changes that database before anybody can use it
+  /// @param prepare changes the database before it becomes usable
   public void secede(Consumer<Database> prepare) {
     try {
       applyLog(database);
@@ -121,7 +123,7 @@ public final class Survivor implements AutoCloseable {
       Database.beginBranch(database);
       Replica.release(database, options, prepare);
     } catch (IOException e) {
-      throw Troubles.of(e);
+      throw ReplicationErrors.of(e);
     }
   }
 
@@ -130,7 +132,7 @@ public final class Survivor implements AutoCloseable {
     try {
       home.close();
     } catch (IOException e) {
-      throw Troubles.of(e);
+      throw ReplicationErrors.of(e);
     }
   }
 }

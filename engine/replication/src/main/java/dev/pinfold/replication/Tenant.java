@@ -2,19 +2,22 @@ package dev.pinfold.replication;
 
 import dev.pinfold.replication.link.Link;
 
-/// The program that uses a member's database.
+/// The role listener: the application that uses a member's database. It is notified when the member
+/// takes on a role.
 public interface Tenant {
 
-  /// Takes up the work of a tenure. If that fails otherwise than as `not_leader`, the member takes
-  /// itself out.
+  /// Starts the application's work for a role. If this fails with an error other than `not_leader`,
+  /// the member leaves the Raft group.
   ///
-  /// @return what ends that work; run after the tenure has ended, maybe while the next one begins
+  /// @return an action that stops the work. It runs after the role has ended, possibly while the
+  ///     next role starts
   Runnable begin(Tenure tenure);
 
-  /// Answers a link that the tenant of another member has opened by [Member#open].
+  /// Serves a link that the application on another member opened with [Member#open].
   void answer(Link link);
 
-  /// Whether it adds and removes members itself. Then one that is not listed needs no operator.
+  /// Returns whether the application manages membership itself. If so, a member that is not in the
+  /// member list does not log a request to add it.
   default boolean keepsMembers() {
     return false;
   }

@@ -6,14 +6,14 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 
-/// A time in which a member's database can be used in one way: to lead, or only to read. The
-/// database is open for a thread from [#enter] to [#leave], and for the [Tenant] until its work has
-/// ended.
+/// A member's role: a period in which its database can be used as the leader, or only for reading.
+/// The database stays open for a thread from [#enter] to [#leave], and for the [Tenant] until its
+/// work has stopped.
 ///
 /// Safe for use by many threads.
 public abstract sealed class Tenure permits Leadership, Readership {
 
-  /// For threads to leave by themselves.
+  /// How long threads have to leave before they are interrupted.
   private static final Duration GRACE = Duration.ofSeconds(1);
 
   private final Path scratch;
@@ -26,13 +26,14 @@ public abstract sealed class Tenure permits Leadership, Readership {
 
   public abstract Database database();
 
-  /// Whether what was read here has all changes that were acknowledged anywhere before a
-  /// moment. Waits for other members if need be. A leader is asked after reading, a reader before.
+  /// Returns whether reads here include all changes that any member acknowledged before a given
+  /// time. May wait for other members. Call this after reading on a leader, and before reading on a
+  /// reader.
   ///
-  /// @param since that moment, by [System#nanoTime]
+  /// @param since the time, from [System#nanoTime]
   public abstract boolean isCurrent(long since);
 
-  /// A directory on the file system of the database, for what is of no use after a start.
+  /// Returns a directory for temporary files, on the same file system as the database.
   public Path scratch() {
     return scratch;
   }
@@ -41,16 +42,16 @@ public abstract sealed class Tenure permits Leadership, Readership {
     return ended;
   }
 
-  /// Lets this thread in, once.
+  /// Registers the current thread as a user of the database. Not reentrant.
   ///
-  /// @return false if the tenure has ended
+  /// @return false if the role has ended
   public boolean enter() {
     synchronized (inside) {
       return !ended && inside.add(Thread.currentThread());
     }
   }
 
-  /// Lets this thread out. It may have been interrupted for that, and is not any more.
+  /// Unregisters the current thread. Clears the interrupt that the end of the role may have set.
   public void leave() {
     synchronized (inside) {
       inside.remove(Thread.currentThread());
@@ -65,7 +66,7 @@ public abstract sealed class Tenure permits Leadership, Readership {
     ended = true;
   }
 
-  /// Waits until all have left a tenure that has ended.
+  /// Waits until all threads have left a role that has ended.
   void awaitEmpty() throws InterruptedException {
     long start = System.nanoTime();
     synchronized (inside) {

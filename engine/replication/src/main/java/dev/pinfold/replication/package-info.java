@@ -1,5 +1,5 @@
-/// A database on several machines: see [dev.pinfold.replication.Member], and `DESIGN.md` of this
-/// module.
+/// Raft replication of one database, for high availability with automatic failover. Start with
+/// [dev.pinfold.replication.Member] and this module's `DESIGN.md`.
 @NullMarked
 package dev.pinfold.replication;
 

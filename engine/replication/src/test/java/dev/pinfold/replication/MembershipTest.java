@@ -35,12 +35,12 @@ class MembershipTest extends OnCluster {
     cluster.startAll();
     String address = cluster.place("m4");
     cluster.start("m4");
-    cluster.awaitReason("m4", "is no member");
+    cluster.awaitReason("m4", "is not a member");
     assertRefused("member_exists", () -> cluster.administer(leader -> leader.add("m2", address)));
     cluster.administer(leader -> leader.add("m4", address));
     cluster.awaitWhole();
     cluster.administer(leader -> leader.remove("m1"));
-    cluster.awaitReason("m1", "is no member");
+    cluster.awaitReason("m1", "is not a member");
     put(0, 20);
     cluster.await("the log is gone", () -> cluster.report("m3").progress().logBytes() < 50_000);
     cluster.stopAll();
@@ -60,10 +60,10 @@ class MembershipTest extends OnCluster {
     Database.open(cluster.database("m3")).close();
     cluster.start("m1");
     cluster.start("m2");
-    cluster.awaitReason("m1", "waits for m3");
+    cluster.awaitReason("m1", "waiting for m3");
     cluster.start("m3");
-    cluster.awaitReason("m1", "m1 and m3 have databases");
-    cluster.awaitReason("m3", "m1 and m3 have databases");
+    cluster.awaitReason("m1", "m1 and m3 each have an existing database");
+    cluster.awaitReason("m3", "m1 and m3 each have an existing database");
   }
 
   @Test
@@ -130,7 +130,7 @@ class MembershipTest extends OnCluster {
     cluster.stop("m3");
     cluster.format = old;
     cluster.start("m3");
-    cluster.awaitReason("m3", "use a newer Pinfold");
+    cluster.awaitReason("m3", "upgrade Pinfold");
   }
 
   @Test

@@ -18,7 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The nodes that keep documents together, as a program or an operator uses them.
+/// A client of a sharded cluster, for applications and for administration.
 ///
 /// ```java
 /// try (Cluster cluster = Cluster.connect(List.of("10.0.0.1:9200"), tls)) {
@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
 /// }
 /// ```
 ///
-/// Safe for use by many threads. What needs a shard that takes no requests waits for half a minute,
-/// and fails as `shard_unavailable`.
+/// Safe for use by many threads. A request for an unavailable shard is retried for 30 seconds and
+/// then fails with `shard_unavailable`.
 public final class Cluster implements AutoCloseable {
-  static final Duration PATIENCE = Duration.ofSeconds(30);
+  static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private final Router router;
   private final Runnable close;
@@ -40,10 +40,11 @@ public final class Cluster implements AutoCloseable {
     this.close = close;
   }
 
-  /// Takes the map from any of some nodes. Requests go straight to the leaders of their shards.
+  /// Connects to a cluster by fetching the shard map from the first node that responds. Later
+  /// requests go directly to the shard leaders.
   ///
-  /// @param nodes `HOST:PORT` each
-  /// @param tls null for none
+  /// @param nodes the seed nodes, each as `HOST:PORT`
+  /// @param tls the client's certificates, or null to connect without TLS
   /// @throws ProblemException `cluster_unreachable`
   public static Cluster connect(List<String> nodes, @Nullable MutualTls tls) {
     ShardMap map = new ShardMap();
@@ -57,61 +58,61 @@ public final class Cluster implements AutoCloseable {
         continue;
       }
       if (map.epoch() > 0) {
-        return new Cluster(new Router(map, connections, PATIENCE), connections::close);
+        return new Cluster(new Router(map, connections, TIMEOUT), connections::close);
       }
-      failures.add(node + ": it is in no cluster yet");
+      failures.add(node + ": the node has not joined a cluster yet");
     }
     connections.close();
     throw new ProblemException(
         Problem.of(
             Problem.Kind.UNAVAILABLE,
             "cluster_unreachable",
-            "no node has given its map: " + String.join("; ", failures)));
+            "cannot fetch the shard map from any node: " + String.join("; ", failures)));
   }
 
-  /// Its documents. Closing them closes this.
+  /// Returns the cluster's documents as one database. Closing the database closes this client.
   public Database database() {
     return new ShardedDatabase(router, close);
   }
 
-  /// How it is.
+  /// Returns the status of the nodes and of one page of shards.
   ///
-  /// @param from the least id of the shards that are listed
+  /// @param from the lowest shard id to list
   public Overview overview(int from, int limit) {
-    return router.insist(() -> ask(new Request.Survey(from, limit), Overview.class));
+    return router.retry(() -> ask(new Request.Survey(from, limit), Overview.class));
   }
 
-  /// What the planner would begin now.
+  /// Returns the steps that the planner would start now, without starting them.
   public Plan plan() {
-    return router.insist(() -> ask(new Request.MakePlan(false), Plan.class));
+    return router.retry(() -> ask(new Request.MakePlan(false), Plan.class));
   }
 
-  /// Begins that. The nodes carry it out, also if the caller ends.
+  /// Makes a plan and starts its steps. The nodes complete them even if the caller exits.
   public Plan apply() {
-    return router.insist(() -> ask(new Request.MakePlan(true), Plan.class));
+    return router.retry(() -> ask(new Request.MakePlan(true), Plan.class));
   }
 
-  /// Begins to split a shard.
+  /// Starts to split a shard.
   ///
-  /// @param tier of the new one; null for the same
+  /// @param tier the storage tier of the new shard, or null for the tier of the split shard
   /// @throws ProblemException `shard_not_found`, `shard_busy`, `no_room`
   public Plan split(int shard, @Nullable String tier) {
-    return router.insist(() -> ask(new Request.Divide(shard, tier), Plan.class));
+    return router.retry(() -> ask(new Request.Divide(shard, tier), Plan.class));
   }
 
-  /// Begins to merge a shard into its neighbour.
+  /// Starts to merge a shard into an adjacent one.
   ///
   /// @throws ProblemException `shard_not_found`, `shard_busy`, `invalid_merge`
   public void merge(int shard, int into) {
-    router.insistOn(new Event.Merge(shard, into));
+    router.amendWithRetry(new Event.Merge(shard, into));
   }
 
-  /// Has all copies move away from a node, or ends that. One that has none and is stopped is
-  /// forgotten.
+  /// Starts or cancels moving all replicas off a node. A drained node is removed from the cluster
+  /// once it stops.
   ///
   /// @throws ProblemException `node_not_found`
   public void drain(String node, boolean draining) {
-    router.insistOn(new Event.SetDraining(node, draining));
+    router.amendWithRetry(new Event.SetDraining(node, draining));
   }
 
   private <T> T ask(Request request, Class<T> reply) {

@@ -8,16 +8,16 @@ import dev.pinfold.shards.map.Node;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// How a node runs.
+/// The configuration of a shard node.
 ///
-/// @param self as the others reach it
-/// @param listenHost the address of this machine at which it listens
-/// @param tls null if whoever reaches it may do everything
-/// @param directory for its map
-/// @param engine of each copy
-/// @param tuning of each copy
-/// @param steering counts while this node leads the directory. Its founders are also asked to let
-/// it in
+/// @param self the node's identity and advertised address
+/// @param listenHost the local address to listen on
+/// @param tls the node's certificates; if null, anyone who can connect has full access
+/// @param directory where the node saves its shard map
+/// @param engine the database options of each replica
+/// @param tuning the Raft settings of each replica
+/// @param steering the balancer settings, which apply while this node leads the directory. Its
+///     initial nodes are also the seeds through which this node joins
 public record NodeOptions(
     Node self,
     String listenHost,

@@ -8,17 +8,17 @@ import dev.pinfold.base.Threads;
 import dev.pinfold.documents.storage.SlotHash;
 import dev.pinfold.replication.link.LinkService;
 import dev.pinfold.shards.leader.Host;
-import dev.pinfold.shards.map.Amendment;
 import dev.pinfold.shards.map.Event;
+import dev.pinfold.shards.map.MapUpdate;
 import dev.pinfold.shards.map.Shard;
 import dev.pinfold.shards.map.ShardMap;
 import dev.pinfold.shards.plan.Load;
 import dev.pinfold.shards.router.Router;
 import dev.pinfold.shards.wire.Connections;
 import dev.pinfold.shards.wire.Json;
-import dev.pinfold.shards.wire.Refusals;
 import dev.pinfold.shards.wire.Reply;
 import dev.pinfold.shards.wire.Request;
+import dev.pinfold.shards.wire.RetryableErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -34,8 +34,8 @@ import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// One of the processes that keep documents in shards. It has a map, runs the copies that this
-/// gives it, and takes any request.
+/// A node of a sharded cluster. It caches the shard map, runs the replicas that the map
+/// assigns to it, and can route any request.
 ///
 /// Safe for use by many threads.
 public final class ShardNode implements AutoCloseable {
@@ -43,14 +43,14 @@ public final class ShardNode implements AutoCloseable {
   private static final Duration PAUSE = Duration.ofMillis(200);
   private static final Duration MEASURE_EVERY = Duration.ofSeconds(3);
 
-  /// Without tidings for so long it is out of touch.
+  /// The directory counts as unreachable after this time without a heartbeat response.
   private static final Duration SILENCE = Duration.ofSeconds(10);
 
-  /// How a node is, as far as it knows without asking.
+  /// The status of a node, from local state only.
   ///
-  /// @param loads of the shards that it leads
-  /// @param bytes that the files of its copies take
-  /// @param alerts as the directory last told them
+  /// @param loads the load of each shard that the node leads
+  /// @param bytes the total size of its replicas' files
+  /// @param alerts the alerts from the directory's last heartbeat response
   public record Status(
       long epoch,
       int shards,
@@ -68,19 +68,20 @@ public final class ShardNode implements AutoCloseable {
   private final Connections connections;
   private final Router router;
   private final Host host;
-  private final Copies copies;
-  private final Reception reception;
+  private final ReplicaManager copies;
+  private final RequestDispatcher dispatcher;
   private final Seldom seldom = new Seldom();
   private final List<Thread> threads = new ArrayList<>();
   private @Nullable Runnable deafen;
   private volatile boolean closed;
-  private volatile Reply.Tidings tidings = new Reply.Tidings(List.of(), Map.of(), Map.of());
+  private volatile Reply.HeartbeatAck lastAck =
+      new Reply.HeartbeatAck(List.of(), Map.of(), Map.of());
   private volatile long heard = System.nanoTime();
-  private volatile String trouble = "it is starting";
+  private volatile String trouble = "the node is starting";
   private volatile long bytes;
   private volatile double pressure;
 
-  // For one of its threads each.
+  // Each of these fields is used by only one of the node's threads.
   private boolean joined;
   private long saved;
   private long measured = System.nanoTime();
@@ -89,13 +90,13 @@ public final class ShardNode implements AutoCloseable {
     this.options = options;
     this.connections =
         new Connections(options.self().name(), options.tls(), () -> map.header().cluster());
-    this.router = new Router(map, connections, Cluster.PATIENCE);
-    this.host = new Host(router, () -> tidings.pressures(), new Host.Tally());
-    this.copies = new Copies(options, host);
-    this.reception = new Reception(map, copies);
+    this.router = new Router(map, connections, Cluster.TIMEOUT);
+    this.host = new Host(router, () -> lastAck.pressures(), new Host.Tally());
+    this.copies = new ReplicaManager(options, host);
+    this.dispatcher = new RequestDispatcher(map, copies);
   }
 
-  /// Starts a node. It joins its cluster, or founds it, when others answer.
+  /// Starts a node. It joins or bootstraps its cluster in the background, once other nodes respond.
   ///
   /// @throws ProblemException `cannot_listen`, `node_renamed`, `format_newer`, `storage_failed`
   public static ShardNode start(NodeOptions options) {
@@ -109,8 +110,8 @@ public final class ShardNode implements AutoCloseable {
     }
   }
 
-  /// What a node keeps beside its copies.
-  private record Stored(String node, Amendment map) {}
+  /// The content of `map.json`.
+  private record Stored(String node, MapUpdate map) {}
 
   private Path file() {
     return options.directory().resolve("map.json");
@@ -127,9 +128,9 @@ public final class ShardNode implements AutoCloseable {
                   Problem.Kind.CONFLICT,
                   "node_renamed",
                   options.directory()
-                      + " is that of the node "
+                      + " belongs to node "
                       + stored.node()
-                      + ": under another name a node joins with an empty directory"));
+                      + ": use that name, or join under the new name with an empty directory"));
         }
         map.apply(stored.map());
       }
@@ -139,7 +140,7 @@ public final class ShardNode implements AutoCloseable {
               Problem.Kind.UNAVAILABLE,
               "storage_failed",
               file()
-                  + " cannot be read; without it the node takes the map from the others: "
+                  + " cannot be read (delete it to fetch the shard map from other nodes): "
                   + e.getMessage()),
           e);
     }
@@ -148,7 +149,7 @@ public final class ShardNode implements AutoCloseable {
                 new InetSocketAddress(options.listenHost(), options.self().port()),
                 options.tls() == null ? null : options.tls().read(),
                 () -> map.header().cluster(),
-                reception::answer)
+                dispatcher::answer)
             .listen();
     repeat("shard-heartbeat", this::beat);
     repeat("shard-copies", this::keepCopies);
@@ -188,11 +189,18 @@ public final class ShardNode implements AutoCloseable {
           known.problem().code(),
           more ->
               LOG.log(
-                  Refusals.isPassing(known) ? System.Logger.Level.INFO : System.Logger.Level.ERROR,
-                  "the node waits: " + known.problem().message() + more));
+                  RetryableErrors.isRetryable(known)
+                      ? System.Logger.Level.INFO
+                      : System.Logger.Level.ERROR,
+                  "shard node is waiting: " + known.problem().message() + more));
     } else {
       seldom.say(
-          "", more -> LOG.log(System.Logger.Level.ERROR, "the node tries again" + more, failure));
+          "",
+          more ->
+              LOG.log(
+                  System.Logger.Level.ERROR,
+                  "shard node task failed and will be retried" + more,
+                  failure));
     }
   }
 
@@ -201,23 +209,24 @@ public final class ShardNode implements AutoCloseable {
       findCluster();
     }
     if (!joined || map.node(options.self().name()) == null) {
-      // One that was forgotten while it ran had been drained.
+      // A running node is missing from the map only if it was drained, so it rejoins as draining.
       router.amend(new Event.Join(options.self().with(joined, false)));
       joined = true;
     }
-    Reply.Tidings next =
+    Reply.HeartbeatAck next =
         router.ask(
             Shard.DIRECTORY,
             new Request.Heartbeat(
                 options.self().name(), map.epoch(), copies.loads(), copies.voters(), pressure),
-            Reply.Tidings.class);
+            Reply.HeartbeatAck.class);
     next.amendments().forEach(map::apply);
-    tidings = next;
+    lastAck = next;
     heard = System.nanoTime();
     trouble = "";
   }
 
-  /// The first of the founders makes the cluster when all have said that they are in none.
+  /// Joins an existing cluster. If every initial node reports that it has no cluster, the first of
+  /// them bootstraps one.
   private void findCluster() {
     List<String> founders = options.steering().founders();
     String self = options.self().address();
@@ -228,7 +237,7 @@ public final class ShardNode implements AutoCloseable {
           connections.discover(other).forEach(map::apply);
         }
       } catch (ProblemException e) {
-        silence = Refusals.elsewhere(other + " does not answer: " + e.problem().message());
+        silence = RetryableErrors.elsewhere(other + " is not responding: " + e.problem().message());
       }
     }
     if (map.epoch() > 0) {
@@ -237,7 +246,8 @@ public final class ShardNode implements AutoCloseable {
     if (silence != null || !founders.getFirst().equals(self)) {
       throw silence != null
           ? silence
-          : Refusals.elsewhere(founders.getFirst() + " has not founded the cluster yet");
+          : RetryableErrors.elsewhere(
+              founders.getFirst() + " has not bootstrapped the cluster yet");
     }
     try {
       if (options.volumes().names().stream().anyMatch(name -> name.startsWith("shard-"))) {
@@ -245,24 +255,25 @@ public final class ShardNode implements AutoCloseable {
             Problem.of(
                 Problem.Kind.CONFLICT,
                 "map_lost",
-                "it has copies but no map, so it founds no new cluster: name a node of the old one"));
+                "cannot bootstrap a new cluster: this node has replicas but no shard map; list a node of the existing cluster"));
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
     map.apply(
-        Amendment.first(
+        MapUpdate.first(
             UUID.randomUUID().toString(),
             SlotHash.drawn(new SecureRandom(), true),
             options.self(),
             options.steering().tier()));
   }
 
-  /// The map is on the disk before a copy starts by it, so that a new start finds all copies.
+  /// Applies map changes to the replicas. The map is saved before any replica starts, so a restart
+  /// finds every replica in it.
   private void keepCopies() throws IOException, InterruptedException {
     long epoch = map.epoch();
     if (epoch > saved) {
-      Amendment whole = map.whole();
+      MapUpdate whole = map.whole();
       Disk.replace(file(), Json.encode(new Stored(options.self().name(), whole)));
       if (copies.follow(whole)) {
         saved = whole.header().epoch();
@@ -278,17 +289,17 @@ public final class ShardNode implements AutoCloseable {
     map.awaitAfter(epoch, MEASURE_EVERY);
   }
 
-  /// Its cluster, through its own map.
+  /// Returns a client that shares this node's shard map.
   public Cluster cluster() {
     return new Cluster(router, () -> {});
   }
 
-  /// Whether the cluster has its first shards, and the node knows them.
+  /// Returns whether this node's map contains the cluster's initial shards.
   public boolean hasBegun() {
     return map.header().lastShard() > 0;
   }
 
-  /// Why requests should go to other nodes; null if they may come here.
+  /// Returns why this node is not ready for requests, or null if it is ready.
   public @Nullable String unready() {
     String why = trouble;
     if (!why.isEmpty() && (!hasBegun() || System.nanoTime() - heard > SILENCE.toNanos())) {
@@ -296,13 +307,13 @@ public final class ShardNode implements AutoCloseable {
     }
     return hasBegun() && map.owners().stream().allMatch(shard -> shard.stage() == Shard.Stage.READY)
         ? null
-        : "the cluster begins when all its first nodes have started";
+        : "the cluster is waiting for all initial nodes to start";
   }
 
   public Status status() {
-    Map<String, String> alerts = new LinkedHashMap<>(tidings.alerts());
+    Map<String, String> alerts = new LinkedHashMap<>(lastAck.alerts());
     if (System.nanoTime() - heard > SILENCE.toNanos()) {
-      alerts.put("leader", "this node does not reach the directory: " + trouble);
+      alerts.put("leader", "this node cannot reach the shard directory: " + trouble);
     }
     return new Status(
         map.epoch(),
@@ -317,7 +328,7 @@ public final class ShardNode implements AutoCloseable {
         alerts);
   }
 
-  /// Hands its leads on, and stops.
+  /// Transfers leadership of this node's shards and stops the node.
   @Override
   public void close() {
     closed = true;
@@ -327,7 +338,7 @@ public final class ShardNode implements AutoCloseable {
     if (deafen != null) {
       deafen.run();
     }
-    reception.close();
+    dispatcher.close();
     copies.close();
     connections.close();
   }

@@ -7,20 +7,22 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Where the copies of a node lie, each in a directory of its own. For one thread.
+/// The storage for a node's replicas, with one directory per replica.
+///
+/// Not thread-safe.
 public interface Volumes {
-  /// The directory of a copy, which is made if it is not there.
+  /// Returns the directory of a replica, creating it if necessary.
   ///
-  /// @param tier the kind of storage that it is to lie on
+  /// @param tier the storage tier to create it on
   Path open(String name, String tier) throws IOException;
 
-  /// The names of all copies that are there.
+  /// Returns the names of all stored replicas.
   List<String> names() throws IOException;
 
-  /// Deletes a copy with all its files.
+  /// Deletes a replica and all its files.
   void delete(String name) throws IOException;
 
-  /// Directories within one, whatever their tiers.
+  /// Returns volumes that are subdirectories of one directory. Tiers are ignored.
   static Volumes in(Path directory) {
     return new Volumes() {
       @Override

@@ -1,5 +1,5 @@
-/// Documents over many nodes. Programs begin at [dev.pinfold.shards.Cluster], servers at
-/// [dev.pinfold.shards.ShardNode].
+/// Horizontal sharding of the document database. Applications connect with
+/// [dev.pinfold.shards.Cluster]; servers run a [dev.pinfold.shards.ShardNode].
 @NullMarked
 package dev.pinfold.shards;
 

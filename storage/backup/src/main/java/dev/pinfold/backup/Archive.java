@@ -14,10 +14,11 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/// The backup of one database, on a target.
+/// The backup of one database, stored on a [Target].
 ///
-/// All that uses it may throw a [ProblemException]: `backup_unreachable`, `backup_damaged`,
-/// `backup_key`, `backup_newer`; and a [CancellationException] if its thread is interrupted.
+/// Any operation on an archive may throw a [ProblemException] with the code `backup_unreachable`,
+/// `backup_damaged`, `backup_key` or `backup_newer`. It throws a [CancellationException] if its
+/// thread is interrupted.
 ///
 /// Safe for use by many threads.
 public final class Archive implements AutoCloseable {
@@ -32,31 +33,31 @@ public final class Archive implements AutoCloseable {
   private final LongAdder deletions = new LongAdder();
   private final LongAdder bytesWritten = new LongAdder();
 
-  /// @param target is closed with it
-  /// @param key 32 bytes with which everything is encrypted before it leaves; null for none
+  /// @param target the storage, which is closed with the archive
+  /// @param key a 32-byte key for client-side encryption, or null for no encryption
   public Archive(Target target, byte @Nullable [] key) {
     this.target = target;
     this.seal = new Seal(key);
   }
 
-  /// The calls of the target so far, by what object stores charge for.
+  /// The requests made to the target so far, in the categories that object stores bill.
   public record Traffic(long writes, long reads, long lists, long deletions, long bytesWritten) {}
 
   public Traffic traffic() {
     return new Traffic(writes.sum(), reads.sum(), lists.sum(), deletions.sum(), bytesWritten.sum());
   }
 
-  /// Where it is, for people.
+  /// Returns the location, for messages.
   public String location() {
     return target.location();
   }
 
-  /// The identity of the database whose backup it is; null if nobody has written to it.
+  /// Returns the identity of the backed-up database, or null if the archive is unused.
   public @Nullable String database() {
     return text(DATABASE);
   }
 
-  /// Makes it that of a database, unless it is another's.
+  /// Assigns the archive to a database. Fails if it belongs to another one.
   ///
   /// @throws ProblemException `backup_of_another_database`, `backup_target_unsuitable`
   void claim(String identity) {
@@ -68,7 +69,8 @@ public final class Archive implements AutoCloseable {
           Problem.of(
               Problem.Kind.INVALID,
               "backup_target_unsuitable",
-              location() + " ignores If-None-Match, so it cannot keep a second writer out"));
+              location()
+                  + " ignores If-None-Match, so it cannot prevent concurrent writers: use a store with conditional writes"));
     }
     if (!identity.equals(database())) {
       throw new ProblemException(
@@ -76,17 +78,17 @@ public final class Archive implements AutoCloseable {
               Problem.Kind.CONFLICT,
               "backup_of_another_database",
               location()
-                  + " has the backup of another database: restore that, or name another place for this one"));
+                  + " contains the backup of another database: restore that backup, or choose another location"));
     }
   }
 
-  /// Lists what it has.
+  /// Lists the base backups and journal segments.
   public Timeline timeline() {
-    // Bases first: pieces that follow one are there before it. And pieces twice: a listing may miss
-    // both the parts of a merge and what it makes of them.
-    SortedMap<String, Long> bases = list(Base.FOLDER);
-    SortedMap<String, Long> pieces = list(Piece.FOLDER);
-    pieces.putAll(list(Piece.FOLDER));
+    // List base backups first, because the segments that follow one are written before it. List
+    // segments twice, because one listing can miss both the inputs and the output of a merge.
+    SortedMap<String, Long> bases = list(BaseBackup.FOLDER);
+    SortedMap<String, Long> pieces = list(JournalSegment.FOLDER);
+    pieces.putAll(list(JournalSegment.FOLDER));
     return new Timeline(location(), bases.keySet(), pieces);
   }
 
@@ -116,7 +118,7 @@ public final class Archive implements AutoCloseable {
     return content == null ? null : new String(content, UTF_8);
   }
 
-  /// An object that has to be there.
+  /// Reads an object that must exist.
   byte[] require(String name) {
     byte[] content = get(name);
     if (content == null) {
@@ -155,7 +157,7 @@ public final class Archive implements AutoCloseable {
           Problem.of(
               Problem.Kind.UNAVAILABLE,
               "backup_unreachable",
-              "the backup at " + location() + " cannot be used: " + Disk.reason(e)),
+              "cannot access the backup at " + location() + ": " + Disk.reason(e)),
           e);
     }
   }

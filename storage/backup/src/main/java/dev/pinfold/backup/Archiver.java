@@ -20,44 +20,47 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps a backup of an open database. [#step] archives the journal, and is for one thread, each
-/// second; [#base] copies the tables when that is due, and is for the same or for another one, so
-/// that a long copy holds up no entry. Neither holds up those who write to the database.
+/// Continuously backs up an open database.
 ///
-/// After any failure the next call goes on where the archive ends. Where the journal behind that is
-/// gone, there is a gap, and a base is due.
+/// One thread calls [#step] every second to archive the journal. The same or another thread calls
+/// [#base] to take a base backup when one is due; a separate thread keeps a long copy from delaying
+/// the journal. Neither call blocks writes to the database.
+///
+/// After a failure, the next call resumes where the archive ends. If the journal after that point
+/// is no longer available, the archive has a gap and a base backup becomes due.
 public final class Archiver implements AutoCloseable {
 
-  /// Size of the entries from which a piece takes no further one.
+  /// A journal segment receives no more entries once it has reached this size.
   private static final long PIECE_BYTES_MAX = 16 << 20;
 
-  /// A base is due when the journal behind the last has a quarter of its size, and this at least:
-  /// applying entries takes far longer than copying tables.
+  /// A base backup is due when the journal since the last one exceeds both this size and a quarter
+  /// of that backup. Replaying entries is much slower than copying SST files.
   private static final long JOURNAL_BYTES_LEAST = 64 << 20;
 
-  /// How an archiver works.
+  /// The configuration of an archiver.
   ///
-  /// @param writer the name of this machine, as a second writer is told it
-  /// @param scratch a directory for this alone, on the file system of the database; its parent
-  ///     exists
-  /// @param baseEvery longest time between two bases, while there are changes
-  /// @param lease how long the archive stays that of a writer that is gone
+  /// @param writer this machine's name, which a competing writer sees in its error
+  /// @param scratch a dedicated temporary directory on the database's file system; its parent must
+  ///     exist
+  /// @param baseEvery the maximum interval between base backups while the database changes
+  /// @param lease how long the archive stays reserved for a writer that has disappeared
   public record Options(String writer, Path scratch, Duration baseEvery, Duration lease) {}
 
-  /// How far the archive is.
+  /// The state of the archive.
   ///
-  /// @param entry the number of the last one that it has
-  /// @param commit the last one that it has
-  /// @param time of that entry
-  /// @param base the moment of the base that leads there; null if none does yet
+  /// @param entry the number of the last archived journal entry
+  /// @param commit the last archived commit
+  /// @param time the time of that entry
+  /// @param base the time of the base backup that a restore would start from, or null if none
+  ///     exists yet
   public record Progress(long entry, long commit, Instant time, @Nullable Instant base) {}
 
-  /// A time in which this is the writer, and its pieces follow each other.
+  /// A period in which this archiver holds the lease and writes segments without a gap.
   private static final class Term {
     final long number;
     final AtomicLong bytesSinceBase = new AtomicLong();
     volatile Position archived;
-    volatile @Nullable Base base;
+    volatile @Nullable BaseBackup base;
 
     Term(long number, Position archived) {
       this.number = number;
@@ -71,38 +74,39 @@ public final class Archiver implements AutoCloseable {
   private final InstantSource clock;
   private final Envelope begun;
   private final Lease lease;
-  private final BaseCopy bases;
-  private final Merging merging;
+  private final BaseBackupWriter bases;
+  private final SegmentMerger merger;
   private final AtomicBoolean distrusted = new AtomicBoolean();
   private volatile @Nullable Term term;
   private @Nullable JournalReader journal;
 
-  /// Asks the archive nothing yet.
+  /// Creates an archiver without accessing the archive.
   ///
-  /// @param database one that keeps its journal, which nobody else reads
+  /// @param database a database that retains its journal and has no other journal reader
   public Archiver(Database database, Archive archive, Options options, InstantSource clock) {
     this.database = database;
     this.archive = archive;
     this.baseEvery = options.baseEvery();
     this.clock = clock;
     this.begun = database.beginJournal();
-    // A copy of a database has a branch of its own, so this is the same only after a restart.
+    // A copied database has its own timeline, so only a restart has the same holder name.
     String holder = options.writer() + ", branch " + HexFormat.of().toHexDigits(begun.branch());
     this.lease = new Lease(archive, holder, options.lease(), clock);
-    this.bases = new BaseCopy(database, archive, options.scratch(), clock);
-    this.merging = new Merging(archive);
+    this.bases = new BaseBackupWriter(database, archive, options.scratch(), clock);
+    this.merger = new SegmentMerger(archive);
   }
 
-  /// Archives all that was committed before the call.
+  /// Archives everything that was committed before the call.
   ///
-  /// @throws ProblemException `backup_in_use`, `backup_of_another_database`, and those of [Archive]
+  /// @throws ProblemException `backup_in_use`, `backup_of_another_database`, and the errors of
+  ///     [Archive]
   public void step() {
     long end = Objects.requireNonNull(database.journalEnd()).number();
     boolean done = false;
     try {
       Term now = leased();
       if (now.archived.entry() < end && database.failure() == null) {
-        // Commits that asked for no sync.
+        // Make unsynced commits durable before they are archived.
         database.sync();
       }
       while (archivePiece(now) && Objects.requireNonNull(term).archived.entry() < end) {
@@ -133,7 +137,8 @@ public final class Archiver implements AutoCloseable {
     return now;
   }
 
-  /// Begins a term where the archive ends, if the journal goes on from there; else at its own end.
+  /// Starts a term at the end of the archive if the journal continues from there, and otherwise at
+  /// the end of the journal.
   private Term resume() {
     Timeline timeline = archive.timeline();
     Part last = timeline.at(Moment.NEWEST);
@@ -144,7 +149,7 @@ public final class Archiver implements AutoCloseable {
     }
     Term resumed = new Term(number, last.end());
     resumed.base = isWhole(route.base()) ? route.base() : null;
-    resumed.bytesSinceBase.set(route.pieces().stream().mapToLong(Piece::bytes).sum());
+    resumed.bytesSinceBase.set(route.pieces().stream().mapToLong(JournalSegment::bytes).sum());
     return resumed;
   }
 
@@ -168,7 +173,7 @@ public final class Archiver implements AutoCloseable {
     }
   }
 
-  /// Archives the next entries, and says whether there were any.
+  /// Archives the next entries and returns whether there were any.
   private boolean archivePiece(Term now) {
     List<JournalEntry> entries;
     try {
@@ -182,21 +187,22 @@ public final class Archiver implements AutoCloseable {
     if (entries.isEmpty()) {
       return false;
     }
-    PackedPiece packed = PackedPiece.of(now.number, entries);
-    archive.put(packed.piece().name(), packed.content());
-    now.archived = packed.piece().end();
+    PackedSegment packed = PackedSegment.of(now.number, entries);
+    archive.put(packed.segment().name(), packed.content());
+    now.archived = packed.segment().end();
     now.bytesSinceBase.addAndGet(packed.content().length);
     if (journal != null) {
       journal.release();
     }
-    // The put may have outlasted the lease, and the next writer goes on from the pieces it saw.
+    // The upload may have outlasted the lease. The next writer continues from the segments that it
+    // saw, so they must not be merged.
     if (leased() == now) {
-      merging.add(packed);
+      merger.add(packed);
     }
     return true;
   }
 
-  /// The next entries of one branch, as many as a piece takes.
+  /// Reads the next entries of one timeline, up to the size of a segment.
   private List<JournalEntry> read(Position after) {
     JournalReader reader = journal == null ? database.journal(after.envelope(begun)) : journal;
     journal = reader;
@@ -208,7 +214,7 @@ public final class Archiver implements AutoCloseable {
         break;
       }
       if (!entries.isEmpty() && next.envelope().branch() != entries.getLast().envelope().branch()) {
-        // The next piece reads it again.
+        // This entry is read again for the next segment.
         closeJournal();
         break;
       }
@@ -218,10 +224,10 @@ public final class Archiver implements AutoCloseable {
     return entries;
   }
 
-  /// Makes a base if one is due, and this is the writer.
+  /// Takes a base backup if one is due and this archiver holds the lease.
   ///
-  /// @return whether it made one
-  /// @throws IOException if the scratch directory fails
+  /// @return whether it took one
+  /// @throws IOException if the scratch directory cannot be used
   public boolean base() throws IOException {
     Term now = term;
     if (now == null || !isBaseDue(now)) {
@@ -236,7 +242,7 @@ public final class Archiver implements AutoCloseable {
   }
 
   private boolean isBaseDue(Term now) {
-    Base last = now.base;
+    BaseBackup last = now.base;
     return last == null
         || distrusted.get()
         || now.bytesSinceBase.get() > Math.max(JOURNAL_BYTES_LEAST, last.bytes() / 4)
@@ -244,8 +250,8 @@ public final class Archiver implements AutoCloseable {
             && !clock.instant().isBefore(last.end().moment().plus(baseEvery)));
   }
 
-  /// Looks whether all objects are there that the newest moment needs, and lets a base be due if
-  /// not. For the thread of [#base].
+  /// Checks that all objects for the latest restore point exist, and schedules a base backup if
+  /// they do not. Call this from the thread that calls [#base].
   public void survey() {
     Term now = term;
     if (now != null) {
@@ -260,7 +266,7 @@ public final class Archiver implements AutoCloseable {
     }
   }
 
-  private boolean isWhole(Base base) {
+  private boolean isWhole(BaseBackup base) {
     try {
       return bases.areThere(base.chunks(archive));
     } catch (ProblemException e) {
@@ -271,19 +277,20 @@ public final class Archiver implements AutoCloseable {
     }
   }
 
-  /// Lets a base be due that relies on nothing in the archive, as that was found damaged.
+  /// Schedules a base backup that reuses no chunks. Call this when the archive is found damaged.
   public void distrust() {
     distrusted.set(true);
   }
 
-  /// How far the archive is; null while this is not its writer. For any thread.
+  /// Returns the state of the archive, or null while this archiver is not its writer. Any thread
+  /// may call this.
   public @Nullable Progress progress() {
     Term now = term;
     if (now == null) {
       return null;
     }
     Position archived = now.archived;
-    Base base = distrusted.get() ? null : now.base;
+    BaseBackup base = distrusted.get() ? null : now.base;
     return new Progress(
         archived.entry(),
         archived.commit(),
@@ -298,7 +305,7 @@ public final class Archiver implements AutoCloseable {
     }
   }
 
-  /// Gives up the lease. For the thread of [#step].
+  /// Releases the lease. Call this from the thread that calls [#step].
   @Override
   public void close() {
     closeJournal();

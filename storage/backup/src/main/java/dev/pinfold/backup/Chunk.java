@@ -6,8 +6,8 @@ import java.util.HexFormat;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// A part of a file of a base. Its object is named by its content, so what several bases have is
-/// there once, and tables of two histories are never taken for each other.
+/// A part of a file in a base backup. Chunks are named by their content hash, so base backups share
+/// them and files from different timelines cannot be confused.
 record Chunk(String sha256, long offset, int length, String file) {
 
   static final String FOLDER = "chunks";
@@ -22,14 +22,14 @@ record Chunk(String sha256, long offset, int length, String file) {
       byte[] digest = MessageDigest.getInstance("SHA-256").digest(content);
       return new Chunk(HexFormat.of().formatHex(digest), offset, content.length, file);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("Every Java has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available", e);
     }
   }
 
   static Chunk parse(String line) {
     Matcher parts = LINE.matcher(line);
     if (!parts.matches()) {
-      throw Archive.damaged("a base lists what is no file of a database");
+      throw Archive.damaged("a base backup has an invalid entry in its file list");
     }
     return new Chunk(
         parts.group(1),
@@ -42,7 +42,7 @@ record Chunk(String sha256, long offset, int length, String file) {
     return NAME.matcher(name).matches();
   }
 
-  /// Its line in the list of a base.
+  /// Returns the chunk's line in a base backup's chunk list.
   String line() {
     return sha256 + " " + offset + " " + length + " " + file + "\n";
   }

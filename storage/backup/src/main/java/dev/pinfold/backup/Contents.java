@@ -19,15 +19,15 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// What a database has at one moment, beside its documents.
+/// The metadata in a document backup: collections, indexes and counters.
 ///
-/// @param counters by their names
+/// @param counters the counter values by name
 record Contents(List<Described> collections, Map<String, Long> counters) {
   private static final int FORMAT = 1;
 
-  /// A collection.
+  /// A collection and its indexes.
   ///
-  /// @param number that it had
+  /// @param number the collection's number in the original database
   record Described(String name, int number, Map<IndexDefinition, IndexRule> indexes) {}
 
   static Contents of(Database database, ReadView view) {
@@ -43,9 +43,9 @@ record Contents(List<Described> collections, Map<String, Long> counters) {
     return new Contents(collections, counters);
   }
 
-  /// Makes the collections, without indexes yet.
+  /// Creates the collections, without their indexes.
   ///
-  /// @return their numbers there, by those that they had
+  /// @return the new collection numbers, keyed by the original numbers
   Map<Integer, Integer> begin(Database into) {
     Map<Integer, Integer> numbers = new HashMap<>();
     for (Described each : collections) {
@@ -55,7 +55,7 @@ record Contents(List<Described> collections, Map<String, Long> counters) {
     return numbers;
   }
 
-  /// Makes the indexes that are not there, and gives the counters their values.
+  /// Creates the missing indexes and sets the counters.
   void finish(Database into) {
     for (Described each : collections) {
       Collection collection = into.collection(each.name());
@@ -114,7 +114,7 @@ record Contents(List<Described> collections, Map<String, Long> counters) {
           Problem.of(
               Problem.Kind.INVALID,
               "backup_newer",
-              "a newer version of Pinfold wrote this backup: use that"));
+              "a newer version of Pinfold wrote this backup: upgrade Pinfold to read it"));
     }
     for (int left = in.readInt(); left > 0; left--) {
       Described each = new Described(in.readUTF(), in.readInt(), new LinkedHashMap<>());

@@ -27,15 +27,16 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/// Backups of the documents of any database, on shards or not: each is all that one read view has,
-/// so it has each transaction whole or not at all. It can be restored to other shards, or to none.
+/// Logical backups of the documents in any database, sharded or not. Each backup comes from one
+/// read view, so it is transactionally consistent. It can be restored to a cluster with different
+/// shards, or to an unsharded database.
 ///
 /// ```
-/// documents/MOMENT.N   gzip of: collection, then (id, document in its portable form) for each
+/// documents/MOMENT.N   gzip of: collection, then (id, document in the portable encoding) for each
 /// moments/MOMENT       gzip of: the number of those parts, and the [Contents]; written last
 /// ```
 ///
-/// @param progress receives the number of documents done
+/// @param progress receives the number of documents processed so far
 public record DocumentBackup(LongConsumer progress) {
   private static final String MOMENTS = "moments";
   private static final String PARTS = "documents";
@@ -44,15 +45,15 @@ public record DocumentBackup(LongConsumer progress) {
   private static final int PART_BYTES = 8 << 20;
   private static final int WRITTEN_AT_ONCE = 1_000;
 
-  /// Says which id a document has in a copy of its database; null leaves it out.
+  /// Maps a document's id to its id in a copy of the database.
   public interface Ids {
-    /// The id there.
+    /// Returns the id in the copy, or null to omit the document.
     ///
-    /// @param numbers of the collections in the copy, by those in the original
+    /// @param numbers the collection numbers in the copy, keyed by those in the original
     @Nullable String inCopy(String collection, String id, Map<Integer, Integer> numbers);
   }
 
-  /// A backup that was made or restored.
+  /// The result of a backup or restore.
   public record Done(String moment, long documents) {}
 
   private interface Writing {
@@ -76,14 +77,14 @@ public record DocumentBackup(LongConsumer progress) {
             new GZIPInputStream(new ByteArrayInputStream(archive.require(name)))));
   }
 
-  /// The moments that an archive has whole, the oldest first.
+  /// Returns the names of the complete backups in an archive, oldest first.
   public static List<String> moments(Archive archive) {
     return archive.list(MOMENTS).keySet().stream()
         .map(name -> name.substring(MOMENTS.length() + 1))
         .toList();
   }
 
-  /// Reads all documents, some at a time.
+  /// Reads all documents in batches.
   private long read(
       ReadView view, Contents contents, BiConsumer<String, Map<String, ValueReader>> each) {
     long done = 0;
@@ -104,7 +105,7 @@ public record DocumentBackup(LongConsumer progress) {
     return done;
   }
 
-  /// Makes a backup.
+  /// Creates a backup.
   public Done save(Database database, Archive archive, Clock clock) {
     AtomicInteger parts = new AtomicInteger();
     try (ReadView view = database.readView()) {
@@ -139,7 +140,7 @@ public record DocumentBackup(LongConsumer progress) {
     }
   }
 
-  /// Deletes all but the newest backups, and what was begun before those and never finished.
+  /// Deletes all but the newest `kept` backups, including older ones that were never completed.
   public static void prune(Archive archive, int kept) {
     List<String> moments = moments(archive);
     if (moments.size() >= kept) {
@@ -150,8 +151,8 @@ public record DocumentBackup(LongConsumer progress) {
     }
   }
 
-  /// Puts a backup into a database that nobody else writes to. If that is broken off, it can be
-  /// done again.
+  /// Restores a backup into a database that has no other writers. An interrupted restore can be
+  /// repeated.
   ///
   /// @throws ProblemException `backup_damaged`
   public Done restore(Archive archive, String moment, Database into, Ids ids) {
@@ -175,11 +176,11 @@ public record DocumentBackup(LongConsumer progress) {
       contents.finish(into);
       return new Done(moment, done);
     } catch (IOException e) {
-      throw Archive.damaged(moment + " cannot be read: " + e);
+      throw Archive.damaged("cannot read " + moment + ": " + e);
     }
   }
 
-  /// Likewise, straight from another database.
+  /// Copies documents, indexes and counters directly from another database.
   ///
   /// @return the number of documents
   public long copy(Database from, Database into, Ids ids) {

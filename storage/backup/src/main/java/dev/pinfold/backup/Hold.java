@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/// A mark in an archive under which nothing is pruned: for a restore, and for a base whose chunks
-/// no list names yet. It ends by itself unless it is kept.
+/// A marker in the archive that blocks pruning. It protects a running restore, and the chunks of a
+/// base backup that is not recorded yet. It expires unless it is renewed.
 ///
 /// Safe for use by many threads.
 final class Hold implements AutoCloseable {
@@ -31,8 +31,8 @@ final class Hold implements AutoCloseable {
     keep();
   }
 
-  /// Renews it if a third of its time is over. Who may only read, or finds the target full, goes on
-  /// without: what is pruned meanwhile is then told as missing.
+  /// Renews the hold if a third of its lifetime has passed. If the target is read-only or full, the
+  /// caller continues without a hold, and objects pruned in the meantime are reported as missing.
   synchronized void keep() {
     long now = clock.millis();
     if (Math.abs(now - renewed) > LENGTH / 3) {
@@ -44,13 +44,13 @@ final class Hold implements AutoCloseable {
       } catch (ProblemException e) {
         LOG.log(
             System.Logger.Level.WARNING,
-            "nothing keeps the backup from being pruned meanwhile: " + e.problem().message());
+            "cannot protect the backup from concurrent pruning: " + e.problem().message());
       }
     }
   }
 
-  /// The names of all holds, by whether they are in force. One that ends later than any can is of a
-  /// clock that was wrong.
+  /// Returns the names of all holds, partitioned by whether they are active. A hold that expires
+  /// implausibly late came from a wrong clock and counts as inactive.
   static Map<Boolean, List<String>> all(Archive archive, InstantSource clock) {
     return archive.list(FOLDER).keySet().stream()
         .filter(name -> Names.numbers(name, 2).isPresent())
@@ -69,7 +69,8 @@ final class Hold implements AutoCloseable {
       archive.delete(names);
     } catch (ProblemException e) {
       LOG.log(
-          System.Logger.Level.INFO, "a hold is left to end by itself: " + e.problem().message());
+          System.Logger.Level.INFO,
+          "cannot delete a pruning hold, which will expire instead: " + e.problem().message());
     } finally {
       if (interrupted) {
         Thread.currentThread().interrupt();

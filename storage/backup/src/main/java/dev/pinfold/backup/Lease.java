@@ -11,20 +11,21 @@ import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// The right to write to an archive, which ends by itself.
+/// The exclusive, expiring permission to write to an archive.
 ///
-/// Each grant and each renewal is an object with the next number, put if it is absent: so of two
-/// who want it one gets it. The greatest number counts. A lease has ended when its time is over, or
-/// when it was seen not to be renewed for its length, as the clock of its holder may be ahead.
+/// Each grant and renewal creates an object with the next number by a conditional write, so only
+/// one of two competing writers succeeds. The highest number is the current grant. A lease expires
+/// at its end time. Because the holder's clock may be ahead, it also expires when it has been
+/// observed without renewal for its full length.
 ///
-/// For one thread.
+/// Not thread-safe.
 public final class Lease {
 
   private static final String FOLDER = "lease";
 
-  /// @param until in milliseconds since 1970
-  /// @param length in milliseconds
-  /// @param process tells one start of a holder from the next
+  /// @param until the end time in milliseconds since 1970
+  /// @param length the duration in milliseconds
+  /// @param process distinguishes one run of a holder from the next
   private record Grant(long number, long until, long length, String process, String holder) {}
 
   private final Archive archive;
@@ -33,13 +34,13 @@ public final class Lease {
   private final long length;
   private final InstantSource clock;
 
-  /// The last grant of this process; null if it never had one.
+  /// This process's last grant, or null if it never had one.
   private @Nullable Grant own;
 
   private @Nullable Grant seen;
   private long seenAt;
 
-  /// @param holder who wants it; the same after a restart, which then need not wait
+  /// @param holder the writer's name; it is the same after a restart, which then need not wait
   Lease(Archive archive, String holder, Duration length, InstantSource clock) {
     this.archive = archive;
     this.holder = holder;
@@ -47,9 +48,9 @@ public final class Lease {
     this.clock = clock;
   }
 
-  /// Waits until the lease of a writer that is gone has ended.
+  /// Waits until the lease of a stopped writer has expired.
   ///
-  /// @throws ProblemException `backup_in_use` if the writer is there, and renews it
+  /// @throws ProblemException `backup_in_use` if the writer is running and renews the lease
   public static void awaitEnd(Archive archive) throws InterruptedException {
     Lease watch = new Lease(archive, "", Duration.ZERO, InstantSource.system());
     Grant first = watch.read(watch.numbers());
@@ -63,14 +64,14 @@ public final class Lease {
     }
   }
 
-  /// Whether more than half of it is left.
+  /// Returns whether more than half of the lease remains.
   boolean isFresh() {
     return own != null && Math.abs(own.until - length - clock.millis()) < length / 2;
   }
 
-  /// Takes it, or renews it.
+  /// Acquires or renews the lease.
   ///
-  /// @param beforeTaking runs where it was not this process's all the time
+  /// @param beforeTaking runs first unless this process has held the lease without interruption
   /// @throws ProblemException `backup_in_use`
   void take(Runnable beforeTaking) {
     List<Long> numbers = numbers();
@@ -85,18 +86,18 @@ public final class Lease {
         new Grant(
             last == null ? 1 : last.number + 1, clock.millis() + length, length, process, holder);
     if (!archive.putIfAbsent(Names.of(FOLDER, next.number), text(next))) {
-      throw inUse("it came at the same moment");
+      throw inUse("it acquired the lease at the same time");
     }
     own = next;
     archive.delete(numbers.stream().map(number -> Names.of(FOLDER, number)).toList());
   }
 
-  /// The number of the last grant.
+  /// Returns the number of this process's last grant.
   long number() {
     return Objects.requireNonNull(own).number;
   }
 
-  /// Ends it early, so that the next writer need not wait.
+  /// Ends the lease early, so that the next writer need not wait.
   void release() {
     if (own != null && clock.millis() < own.until) {
       own = new Grant(own.number, 0, length, process, holder);
@@ -130,7 +131,7 @@ public final class Lease {
       if (e.problem().kind() != Problem.Kind.CORRUPT) {
         throw e;
       }
-      // Renewed since it was listed, or damaged: it ends if it stays as it is.
+      // The grant was renewed after the listing, or is damaged. It expires if it does not change.
       return new Grant(number, Long.MAX_VALUE, Math.max(length, 1_000), "", "unknown");
     }
   }
@@ -149,10 +150,10 @@ public final class Lease {
         Problem.of(
             Problem.Kind.BUSY,
             "backup_in_use",
-            "another server writes to "
+            "another server is writing to "
                 + archive.location()
                 + " ("
                 + other
-                + "); if it is gone, its lease ends by itself"));
+                + "); if it has stopped, its lease will expire"));
   }
 }

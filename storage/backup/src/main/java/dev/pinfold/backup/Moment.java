@@ -5,10 +5,10 @@ import java.time.Instant;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
-/// A moment of a database: all that was written by then.
+/// A restore point for point-in-time recovery. It includes everything written up to that point.
 public final class Moment {
 
-  /// The last one that was archived, whatever clocks said.
+  /// The last archived state, regardless of timestamps.
   public static final Moment NEWEST = new Moment(Long.MAX_VALUE, Long.MAX_VALUE, null);
 
   private final long time;
@@ -21,31 +21,31 @@ public final class Moment {
     this.branch = branch;
   }
 
-  /// A time, in the newest history that had begun by then.
+  /// Returns the restore point at a time, in the newest timeline that had started by then.
   public static Moment at(Instant time) {
     return new Moment(time.toEpochMilli(), Long.MAX_VALUE, null);
   }
 
-  /// The moment right behind an entry.
+  /// Returns the restore point immediately after a journal entry.
   static Moment behind(Envelope last) {
     return new Moment(Long.MAX_VALUE, last.number(), HexFormat.of().toHexDigits(last.branch()));
   }
 
-  /// The same in one branch, where two servers have written at the same time.
+  /// Restricts this restore point to one timeline, for times at which two servers were writing.
   ///
-  /// @param id as a [Timeline.Stretch] has it, or its beginning
+  /// @param id the timeline id from a [Timeline.Stretch], or a prefix of it
   public Moment in(String id) {
     return new Moment(time, entry, id);
   }
 
-  /// Whether an entry of its history was written by then.
+  /// Returns whether this restore point includes an entry of its timeline.
   boolean has(Position position) {
     return position.time() <= time && position.entry() <= entry;
   }
 
-  /// Whether it lies in a part, or behind it.
+  /// Returns whether this restore point is within or after a part.
   boolean reaches(Part part) {
-    long first = part instanceof Piece piece ? piece.first() : part.end().entry();
+    long first = part instanceof JournalSegment segment ? segment.first() : part.end().entry();
     return part.from() <= time
         && first <= entry
         && isIn(HexFormat.of().toHexDigits(part.end().branch()));

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// Names of objects that consist of numbers, so that a listing is all the index that an archive
-/// needs. Other names are none of the archive's, and are left alone.
+/// Encodes numbers in object names, so that a listing is the only index that an archive needs.
+/// Objects with other names do not belong to the archive and are ignored.
 final class Names {
 
   private static final Pattern NUMBERS = Pattern.compile("[0-9a-f]{8,16}(-[0-9a-f]{8,16})*");
@@ -20,7 +20,7 @@ final class Names {
         .collect(Collectors.joining("-", folder + "/", ""));
   }
 
-  /// The numbers of a name, if it consists of so many.
+  /// Returns the numbers in a name, if it consists of exactly `count` numbers.
   static Optional<long[]> numbers(String name, int count) {
     return Optional.of(name.substring(name.indexOf('/') + 1))
         .filter(NUMBERS.asMatchPredicate())

@@ -2,25 +2,25 @@ package dev.pinfold.backup;
 
 import java.util.Comparator;
 
-/// A part of a history in an archive.
-sealed interface Part permits Base, Piece {
+/// A base backup or a journal segment in an archive.
+sealed interface Part permits BaseBackup, JournalSegment {
 
-  /// The order in which they came to be in force, whatever clocks said.
+  /// The order in which parts took effect, regardless of timestamps.
   Comparator<Part> ORDER =
       Comparator.comparingLong(Part::term)
           .thenComparingLong(part -> part.end().entry())
-          .thenComparing(part -> part instanceof Base)
+          .thenComparing(part -> part instanceof BaseBackup)
           .thenComparing(Part::name);
 
-  /// The number of the writer's turn at the archive; a later writer has a greater one.
+  /// Returns the writer's term. A later writer has a higher term.
   long term();
 
-  /// The first moment that it has, in milliseconds since 1970.
+  /// Returns the earliest time that the part covers, in milliseconds since 1970.
   long from();
 
-  /// Its last entry.
+  /// Returns the position of the last entry.
   Position end();
 
-  /// The name of its object.
+  /// Returns the object name.
   String name();
 }

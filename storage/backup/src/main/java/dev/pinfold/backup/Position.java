@@ -3,12 +3,12 @@ package dev.pinfold.backup;
 import dev.pinfold.documents.storage.Envelope;
 import java.time.Instant;
 
-/// The place of an entry in the journal.
+/// The position of an entry in the journal.
 ///
-/// @param entry its number
-/// @param checksum its own, without a sign
-/// @param commit the last one up to it
-/// @param time in milliseconds since 1970
+/// @param entry the entry's number
+/// @param checksum the entry's checksum, unsigned
+/// @param commit the last commit up to and including the entry
+/// @param time the time in milliseconds since 1970
 record Position(long entry, long branch, long checksum, long commit, long time) {
 
   static Position of(Envelope envelope) {
@@ -20,9 +20,9 @@ record Position(long entry, long branch, long checksum, long commit, long time) 
         envelope.time());
   }
 
-  /// An envelope with all that a reader of the journal compares.
+  /// Returns an envelope with the fields that a journal reader compares.
   ///
-  /// @param other any envelope of the database
+  /// @param other any envelope of the same database
   Envelope envelope(Envelope other) {
     return new Envelope(
         other.version(),

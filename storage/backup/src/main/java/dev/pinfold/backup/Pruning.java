@@ -13,19 +13,20 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 
-/// A plan to take out of a backup what no moment needs that is to be kept. Making it changes
-/// nothing. It writes nothing and needs no lease, so it also helps a target that is full.
+/// A plan to delete the objects that the retention policy does not need. Creating the plan changes
+/// nothing. Running it needs no writes and no lease, so it also works on a full target.
 public final class Pruning {
 
-  /// What is kept, beside the newest moment.
+  /// The retention policy. The latest restore point is always kept.
   ///
-  /// @param everyMoment for how long before the newest one
-  /// @param bases which of the older bases, without the journal between them
+  /// @param everyMoment the length of the point-in-time recovery window before the latest restore
+  ///     point
+  /// @param bases which older base backups to keep, without the journal between them
   public record Policy(Duration everyMoment, Grid bases) {}
 
-  /// What becomes of a base.
+  /// The retention decision for one base backup.
   ///
-  /// @param why it is kept, or why not
+  /// @param why the reason for keeping or deleting it
   public record Fate(Instant moment, long bytes, boolean kept, String why) {}
 
   private final Archive archive;
@@ -33,29 +34,29 @@ public final class Pruning {
   private final boolean held;
   private final List<Fate> fates = new ArrayList<>();
   private final List<String> bases = new ArrayList<>();
-  private final List<Piece> pieces;
+  private final List<JournalSegment> pieces;
   private final SortedMap<String, Long> chunks;
 
   public Pruning(Archive archive, Policy policy, InstantSource clock) {
     this.archive = archive;
     this.clock = clock;
-    // In this order: a chunk is under a hold until the list of a base names it.
+    // The order matters: until a base backup lists a chunk, a hold protects it.
     this.chunks = archive.list(Chunk.FOLDER);
     this.held = !holds(true).isEmpty();
     Timeline timeline = archive.timeline();
     chunks.keySet().removeIf(name -> timeline.isEmpty() || !Chunk.isName(name));
     Set<Part> needed = needed(timeline, since(timeline, policy.everyMoment().toMillis()));
-    this.pieces = timeline.pieces().stream().filter(piece -> !needed.contains(piece)).toList();
+    this.pieces = timeline.pieces().stream().filter(segment -> !needed.contains(segment)).toList();
     decide(timeline.bases(), needed, policy.bases());
   }
 
-  /// The oldest of the moments that are all kept. The time from one base to the next counts for
-  /// half of the whole at most: a long stop, or a clock that jumped, does not use it up.
+  /// Returns the start of the point-in-time recovery window. The interval between two base backups
+  /// counts for at most half of the window, so a long outage or a clock jump cannot use it up.
   private static long since(Timeline timeline, long length) {
     Part newest = timeline.at(Moment.NEWEST);
     long time = newest == null ? 0 : newest.end().time();
     long left = length;
-    for (Base base : timeline.bases().reversed()) {
+    for (BaseBackup base : timeline.bases().reversed()) {
       long step = Math.clamp(time - base.from(), 0, Math.ceilDiv(length, 2));
       if (step >= left) {
         return time - left;
@@ -66,7 +67,7 @@ public final class Pruning {
     return 0;
   }
 
-  /// All parts with moments since then, and what leads to them.
+  /// Returns all parts that are needed to restore any time from `since` onward.
   private static Set<Part> needed(Timeline timeline, long since) {
     Set<Part> needed = new HashSet<>();
     Moment oldest = Moment.at(Instant.ofEpochMilli(since));
@@ -76,26 +77,26 @@ public final class Pruning {
         continue;
       }
       Part next = part;
-      while (next != null && needed.add(next) && next instanceof Piece piece) {
-        Base base = timeline.baseOf(piece, oldest);
-        next = base != null ? base : timeline.before(piece);
+      while (next != null && needed.add(next) && next instanceof JournalSegment segment) {
+        BaseBackup base = timeline.baseOf(segment, oldest);
+        next = base != null ? base : timeline.before(segment);
       }
     }
     return needed;
   }
 
-  private void decide(List<Base> all, Set<Part> needed, Grid grid) {
+  private void decide(List<BaseBackup> all, Set<Part> needed, Grid grid) {
     List<Retention.Candidate> candidates = new ArrayList<>();
-    for (Base base : all) {
+    for (BaseBackup base : all) {
       candidates.add(
           new Retention.Candidate(
               base.name(),
               base.end().moment(),
               candidates.size(),
-              needed.contains(base) ? "with every moment behind it" : ""));
+              needed.contains(base) ? "needed for point-in-time recovery" : ""));
     }
     for (Retention.Fate fate : Retention.decide(grid, candidates)) {
-      Base base = all.get((int) fate.candidate().order());
+      BaseBackup base = all.get((int) fate.candidate().order());
       fates.add(new Fate(base.end().moment(), base.bytes(), fate.kept(), fate.why()));
       if (fate.kept()) {
         base.chunks(archive).forEach(chunk -> chunks.remove(chunk.name()));
@@ -109,40 +110,40 @@ public final class Pruning {
     return Hold.all(archive, clock).getOrDefault(inForce, List.of());
   }
 
-  /// What becomes of each base, the oldest first.
+  /// Returns the decision for each base backup, oldest first.
   public List<Fate> bases() {
     return List.copyOf(fates);
   }
 
-  /// How many objects go.
+  /// Returns the number of objects to delete.
   public int objects() {
     return bases.size() + pieces.size() + chunks.size();
   }
 
-  /// The room that they take.
+  /// Returns the total size of the objects to delete.
   public long bytes() {
-    return pieces.stream().mapToLong(Piece::bytes).sum()
+    return pieces.stream().mapToLong(JournalSegment::bytes).sum()
         + chunks.values().stream().mapToLong(Long::longValue).sum();
   }
 
-  /// Whether a restore runs, or a base is made.
+  /// Returns whether a restore or a base backup is in progress.
   public boolean isHeld() {
     return held || !holds(true).isEmpty();
   }
 
-  /// Deletes them.
+  /// Deletes the objects.
   ///
-  /// @throws ProblemException `backup_held` if it [is held][#isHeld]
+  /// @throws ProblemException `backup_held` if the archive [is held][#isHeld]
   public void run() {
     if (objects() > 0 && isHeld()) {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.BUSY,
               "backup_held",
-              "nothing is pruned while a restore runs or a base is made; the hold of one that was killed ends within 15 minutes"));
+              "cannot prune while a restore or base backup is in progress; if one was killed, its hold expires within 15 minutes"));
     }
-    // The newest piece first, and chunks last: what is listed can be restored at every step.
-    archive.delete(pieces.reversed().stream().map(Piece::name).toList());
+    // Delete the newest segment first and chunks last, so that whatever is listed stays restorable.
+    archive.delete(pieces.reversed().stream().map(JournalSegment::name).toList());
     archive.delete(bases);
     archive.delete(List.copyOf(chunks.keySet()));
     archive.delete(holds(false));

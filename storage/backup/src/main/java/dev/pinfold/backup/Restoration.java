@@ -25,37 +25,39 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// Makes a database of a backup, as it was at a moment. Every object is checked against its
-/// checksum, and every entry against the one before it.
+/// Restores a database from a backup to a point in time. Every object is verified against its
+/// checksum, and every journal entry against its predecessor.
 ///
-/// @param progress is told the bytes that are done, and all; it may throw
+/// @param progress receives the bytes done and the total bytes; it may throw to cancel
 public record Restoration(Archive archive, InstantSource clock, BiConsumer<Long, Long> progress) {
 
   private static final int FETCHERS = 4;
 
-  /// Enough of the journal for an archiver to go on from where the backup ends.
+  /// The journal retention that lets an archiver resume from the end of the backup.
   private static final long JOURNAL_BYTES = 1L << 30;
 
   public Restoration(Archive archive) {
     this(archive, InstantSource.system(), (_, _) -> {});
   }
 
-  /// What was restored.
+  /// The result of a restore.
   ///
-  /// @param commit the last one that is there
-  /// @param time of the last entry
-  /// @param base the moment of the base
-  /// @param entries of the journal that were applied to it
-  /// @param beforeGap whether the backup lacks what followed, and goes on later
+  /// @param commit the last restored commit
+  /// @param time the time of the last restored entry
+  /// @param base the time of the base backup
+  /// @param entries the number of journal entries replayed on top of it
+  /// @param beforeGap whether the backup has a gap after this point and continues later
   public record Restored(
       long commit, Instant time, Instant base, long entries, boolean beforeGap) {}
 
-  /// Restores. The database begins a branch, with numbers behind all that the archive knows.
+  /// Restores a database. It starts a new timeline, with commit numbers above all those in the
+  /// archive.
   ///
-  /// @param directory one that does not exist, or is empty; it is there when all is done and synced
-  /// @param finish may read and change the database before that
-  /// @throws ProblemException `backup_missing`, `backup_incomplete`, `directory_not_empty`, and
-  ///     those of [Archive]
+  /// @param directory a missing or empty directory; the database appears there only when it is
+  ///     complete and synced
+  /// @param finish may read and change the database before it appears
+  /// @throws ProblemException `backup_missing`, `backup_incomplete`, `directory_not_empty`, and the
+  ///     errors of [Archive]
   public Restored run(Moment moment, Path directory, BiConsumer<Database, Restored> finish)
       throws IOException {
     requireEmpty(directory);
@@ -86,19 +88,19 @@ public record Restoration(Archive archive, InstantSource clock, BiConsumer<Long,
               Problem.of(
                   Problem.Kind.CONFLICT,
                   "directory_not_empty",
-                  "a backup is restored to a new directory, and "
+                  "cannot restore into "
                       + directory
-                      + " has files: move it away, or name another"));
+                      + ", which is not empty: move it elsewhere, or choose another directory"));
         }
       }
     }
   }
 
-  /// Makes an exact copy of a moment in a directory, whose content is lost.
+  /// Restores an exact copy into a directory, whose previous content is deleted.
   ///
-  /// @param inspect gets the copy when it is complete
+  /// @param inspect receives the copy when it is complete
   Restored copy(Moment moment, Path work, Consumer<Replay> inspect) throws IOException {
-    // Before the hold, which would write to a place that has no backup, or with a wrong key.
+    // Validate first: a hold would write to a location without a backup, or with the wrong key.
     archive.timeline().route(moment).base().chunks(archive);
     try (Hold hold = new Hold(archive, clock)) {
       Timeline timeline = archive.timeline();
@@ -109,11 +111,11 @@ public record Restoration(Archive archive, InstantSource clock, BiConsumer<Long,
       Disk.makeDirectory(work);
       fetch(route.base().chunks(archive), work, done);
       try (Replay replay = new Replay(work, StoreOptions.DEFAULT)) {
-        for (Piece piece : route.pieces()) {
-          if (piece.end().entry() > replay.last().number()) {
-            apply(piece, replay, moment);
+        for (JournalSegment segment : route.pieces()) {
+          if (segment.end().entry() > replay.last().number()) {
+            apply(segment, replay, moment);
           }
-          done.add(piece.bytes());
+          done.add(segment.bytes());
         }
         replay.flush();
         inspect.accept(replay);
@@ -129,7 +131,7 @@ public record Restoration(Archive archive, InstantSource clock, BiConsumer<Long,
     }
   }
 
-  /// Counts what is done, and keeps the hold meanwhile.
+  /// Reports progress and renews the hold.
   private static final class Tally {
     private final Hold hold;
     private final BiConsumer<Long, Long> progress;
@@ -181,8 +183,8 @@ public record Restoration(Archive archive, InstantSource clock, BiConsumer<Long,
     return content.length;
   }
 
-  private void apply(Piece piece, Replay replay, Moment moment) throws IOException {
-    read(piece)
+  private void apply(JournalSegment segment, Replay replay, Moment moment) throws IOException {
+    read(segment)
         .read(
             entry -> {
               boolean wanted = moment.has(Position.of(entry.envelope()));
@@ -193,15 +195,15 @@ public record Restoration(Archive archive, InstantSource clock, BiConsumer<Long,
             });
   }
 
-  /// Reads a piece, or the one that it was merged into since it was listed.
-  private PackedPiece read(Piece piece) {
-    byte[] content = archive.get(piece.name());
+  /// Reads a segment, or the segment that it has been merged into since the listing.
+  private PackedSegment read(JournalSegment segment) {
+    byte[] content = archive.get(segment.name());
     return content != null
-        ? new PackedPiece(piece, content)
+        ? new PackedSegment(segment, content)
         : read(
             archive.timeline().pieces().stream()
-                .filter(other -> other.covers(piece) && !piece.covers(other))
+                .filter(other -> other.covers(segment) && !segment.covers(other))
                 .findFirst()
-                .orElseThrow(() -> Archive.damaged(piece.name() + " is missing")));
+                .orElseThrow(() -> Archive.damaged(segment.name() + " is missing")));
   }
 }

@@ -15,16 +15,18 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
-/// The form of every object in an archive: its content, bound to its name by a checksum, and
-/// encrypted if there is a key.
+/// The envelope of every object in an archive. It binds the content to the object's name with a
+/// checksum, and encrypts the content if a key is set.
 ///
 /// ```
 /// format:1 0 content                 crc32c:4
 /// format:1 1 nonce:12 AES-256-GCM…   crc32c:4
 /// ```
 ///
-/// The checksum tells damage from a wrong key. Nonces are random, which is good for 2^32 objects
-/// under one key: a century of a piece a second. Safe for use by many threads.
+/// The checksum distinguishes damage from a wrong key. Nonces are random, which is safe for 2^32
+/// objects per key: a century at one segment per second.
+///
+/// Safe for use by many threads.
 final class Seal {
 
   private static final int FORMAT = 1;
@@ -38,7 +40,7 @@ final class Seal {
 
   Seal(byte @Nullable [] key) {
     if (key != null && key.length != KEY_BYTES) {
-      throw new IllegalArgumentException("a key has " + KEY_BYTES + " bytes");
+      throw new IllegalArgumentException("a backup key must have " + KEY_BYTES + " bytes");
     }
     this.key = key == null ? null : new SecretKeySpec(key, "AES");
   }
@@ -56,34 +58,34 @@ final class Seal {
       try {
         cipher(Cipher.ENCRYPT_MODE, name, out.array()).doFinal(ByteBuffer.wrap(content), out);
       } catch (GeneralSecurityException e) {
-        throw new IllegalStateException("Every Java has AES-GCM", e);
+        throw new IllegalStateException("AES-GCM is not available", e);
       }
     }
     return out.putInt(checksum(name, out.array())).array();
   }
 
-  /// The content of an object.
+  /// Verifies and decrypts an object, and returns its content.
   ///
   /// @throws ProblemException `backup_damaged`, `backup_newer`, `backup_key`
   byte[] open(String name, byte[] object) {
     int end = object.length - Integer.BYTES;
     if (end < HEAD || ByteBuffer.wrap(object).getInt(end) != checksum(name, object)) {
-      throw Archive.damaged(name + " is not as it was written");
+      throw Archive.damaged(name + " has a checksum mismatch");
     }
     if (object[0] != FORMAT) {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.INVALID,
                   "backup_newer",
-                  "a newer version of Pinfold wrote this backup: use that")
+                  "a newer version of Pinfold wrote this backup: upgrade Pinfold to read it")
               .with("format", object[0]));
     }
     boolean encrypted = object[1] != 0;
     if (encrypted != (key != null)) {
       throw wrongKey(
           encrypted
-              ? "the backup is encrypted, and no key is given"
-              : "a key is given, and the backup is not encrypted: an encrypted one needs a new place");
+              ? "the backup is encrypted, but no key was given"
+              : "a key was given, but the backup is not encrypted: use a new location for an encrypted backup");
     }
     if (!encrypted) {
       return Arrays.copyOfRange(object, HEAD, end);
@@ -94,7 +96,7 @@ final class Seal {
     } catch (AEADBadTagException _) {
       throw wrongKey("the backup is encrypted with another key");
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("Every Java has AES-GCM", e);
+      throw new IllegalStateException("AES-GCM is not available", e);
     }
   }
 

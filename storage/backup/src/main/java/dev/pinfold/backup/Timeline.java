@@ -16,56 +16,60 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The index over all bases and pieces of an archive, made of their names. It alone decides which
-/// moments there are and what each needs: for restoring, listing and pruning alike. Pure.
+/// The index of all base backups and journal segments in an archive, built from their names. It
+/// decides which restore points exist and which objects each one needs, for restoring, listing and
+/// pruning. It does no I/O.
 public final class Timeline {
 
-  /// What a piece names of the entry before it.
+  /// The reference from a segment to the preceding entry.
   private record Link(long entry, long checksum) {}
 
-  /// A base, and the pieces behind it in their order.
-  record Route(Base base, List<Piece> pieces) {
+  /// A base backup and the segments to replay on top of it, in order.
+  record Route(BaseBackup base, List<JournalSegment> pieces) {
 
     long bytes() {
-      return base.bytes() + pieces.stream().mapToLong(Piece::bytes).sum();
+      return base.bytes() + pieces.stream().mapToLong(JournalSegment::bytes).sum();
     }
   }
 
-  /// A time of which every moment can be restored.
+  /// A point-in-time recovery window: a period within which any time can be restored.
   ///
-  /// @param branch of its history, as 16 hexadecimal digits
-  /// @param commit the last one
-  /// @param bytes of the journal
+  /// @param branch the timeline id, as 16 hexadecimal digits
+  /// @param commit the last commit
+  /// @param bytes the size of the journal segments
   public record Stretch(
       Instant from, Instant to, String branch, long commit, int bases, int pieces, long bytes) {}
 
   private final String location;
-  private final List<Base> bases;
-  private final List<Piece> pieces;
+  private final List<BaseBackup> bases;
+  private final List<JournalSegment> pieces;
 
-  /// Bases, and pieces that no other one covers, in their order.
+  /// The base backups and the segments that no other segment covers, in [Part#ORDER].
   private final List<Part> parts;
 
-  private final Map<Link, Piece> byEnd = new HashMap<>();
-  private final NavigableMap<Long, List<Base>> byEntry = new TreeMap<>();
+  private final Map<Link, JournalSegment> byEnd = new HashMap<>();
+  private final NavigableMap<Long, List<BaseBackup>> byEntry = new TreeMap<>();
 
   Timeline(String location, Set<String> baseNames, Map<String, Long> pieceSizes) {
     this.location = location;
     this.bases =
-        baseNames.stream().flatMap(name -> Base.parse(name).stream()).sorted(Part.ORDER).toList();
+        baseNames.stream()
+            .flatMap(name -> BaseBackup.parse(name).stream())
+            .sorted(Part.ORDER)
+            .toList();
     this.pieces =
         pieceSizes.entrySet().stream()
-            .flatMap(object -> Piece.parse(object.getKey(), object.getValue()).stream())
+            .flatMap(object -> JournalSegment.parse(object.getKey(), object.getValue()).stream())
             .sorted(
-                Comparator.comparingLong(Piece::term)
-                    .thenComparingLong(Piece::first)
-                    .thenComparingLong(piece -> -piece.end().entry()))
+                Comparator.comparingLong(JournalSegment::term)
+                    .thenComparingLong(JournalSegment::first)
+                    .thenComparingLong(segment -> -segment.end().entry()))
             .toList();
-    List<Piece> whole = new ArrayList<>();
-    for (Piece piece : pieces) {
-      byEnd.putIfAbsent(new Link(piece.end().entry(), piece.end().checksum()), piece);
-      if (whole.isEmpty() || !whole.getLast().covers(piece)) {
-        whole.add(piece);
+    List<JournalSegment> whole = new ArrayList<>();
+    for (JournalSegment segment : pieces) {
+      byEnd.putIfAbsent(new Link(segment.end().entry(), segment.end().checksum()), segment);
+      if (whole.isEmpty() || !whole.getLast().covers(segment)) {
+        whole.add(segment);
       }
     }
     this.parts = Stream.<Part>concat(bases.stream(), whole.stream()).sorted(Part.ORDER).toList();
@@ -73,17 +77,17 @@ public final class Timeline {
         base -> byEntry.computeIfAbsent(base.end().entry(), _ -> new ArrayList<>()).add(base));
   }
 
-  /// Whether there is nothing to begin a restore with.
+  /// Returns whether the archive has no base backup.
   public boolean isEmpty() {
     return bases.isEmpty();
   }
 
-  List<Base> bases() {
+  List<BaseBackup> bases() {
     return bases;
   }
 
-  /// All pieces, also those that others cover.
-  List<Piece> pieces() {
+  /// Returns all segments, including those that a merged segment covers.
+  List<JournalSegment> pieces() {
     return pieces;
   }
 
@@ -91,45 +95,47 @@ public final class Timeline {
     return parts;
   }
 
-  /// The greatest number that a commit has had, in any history.
+  /// Returns the highest commit number in any timeline.
   long greatestCommit() {
     return parts.stream().mapToLong(part -> part.end().commit()).max().orElse(0);
   }
 
-  /// The piece that ends right before another; null if there is none.
-  @Nullable Piece before(Piece piece) {
-    return byEnd.get(new Link(piece.first() - 1, piece.before()));
+  /// Returns the segment that immediately precedes another, or null.
+  @Nullable JournalSegment before(JournalSegment segment) {
+    return byEnd.get(new Link(segment.first() - 1, segment.before()));
   }
 
-  /// The newest base from which a piece goes on; null if there is none.
+  /// Returns the newest base backup that a segment continues from, or null.
   ///
-  /// @param until what the base must not be beyond
-  @Nullable Base baseOf(Piece piece, Moment until) {
-    return leadingTo(piece).filter(base -> until.has(base.end())).max(Part.ORDER).orElse(null);
+  /// @param until a restore point that must include the base backup
+  @Nullable BaseBackup baseOf(JournalSegment segment, Moment until) {
+    return leadingTo(segment).filter(base -> until.has(base.end())).max(Part.ORDER).orElse(null);
   }
 
-  /// The bases from which a piece goes on, the oldest first.
-  private Stream<Base> leadingTo(Piece piece) {
-    return byEntry.subMap(piece.first() - 1, true, piece.end().entry(), true).values().stream()
+  /// Returns the base backups that a segment continues from, oldest first.
+  private Stream<BaseBackup> leadingTo(JournalSegment segment) {
+    return byEntry.subMap(segment.first() - 1, true, segment.end().entry(), true).values().stream()
         .flatMap(List::stream)
-        .filter(base -> piece.follows(base.end()) || piece.has(base.end()));
+        .filter(base -> segment.follows(base.end()) || segment.has(base.end()));
   }
 
-  /// The last part that a moment needs; null if the archive begins later.
+  /// Returns the last part that a restore point needs, or null if the archive starts later.
   @Nullable Part at(Moment moment) {
     return parts.reversed().stream().filter(moment::reaches).findFirst().orElse(null);
   }
 
-  /// What leads to a moment; null if nothing does.
+  /// Returns the objects needed for a restore point, or null if it cannot be restored.
   @Nullable Route find(Moment moment) {
     Part last = at(moment);
-    if (last instanceof Base base) {
+    if (last instanceof BaseBackup base) {
       return new Route(base, List.of());
     }
-    List<Piece> way = new ArrayList<>();
-    for (Piece piece = (Piece) last; piece != null; piece = before(piece)) {
-      way.add(piece);
-      Base base = baseOf(piece, moment);
+    List<JournalSegment> way = new ArrayList<>();
+    for (JournalSegment segment = (JournalSegment) last;
+        segment != null;
+        segment = before(segment)) {
+      way.add(segment);
+      BaseBackup base = baseOf(segment, moment);
       if (base != null) {
         return new Route(base, way.reversed());
       }
@@ -137,7 +143,7 @@ public final class Timeline {
     return null;
   }
 
-  /// What leads to a moment.
+  /// Returns the objects needed for a restore point.
   ///
   /// @throws ProblemException `backup_missing`, `backup_incomplete`
   Route route(Moment moment) {
@@ -154,46 +160,48 @@ public final class Timeline {
               "backup_missing",
               all.isEmpty()
                   ? "there is no backup at " + location
-                  : "the backup does not have that moment; it begins at " + all.getFirst().from()));
+                  : "the backup does not cover that time; it starts at " + all.getFirst().from()));
     }
     throw new ProblemException(
         Problem.of(
             Problem.Kind.CORRUPT,
             "backup_incomplete",
-            "the journal of the backup has a gap before that moment; the last one before the gap is "
+            "the backup's journal has a gap before that time; the last restore point before the gap is "
                 + earlier.getLast().to()));
   }
 
-  /// Whether the archive lacks the entry behind one, and has later ones.
+  /// Returns whether the entry after a position is missing although later entries exist.
   boolean isBeforeGap(Position end) {
     return parts.getLast().end().entry() > end.entry()
         && pieces.stream()
-            .noneMatch(piece -> piece.follows(end) || (piece.has(end) && !piece.end().equals(end)));
+            .noneMatch(
+                segment ->
+                    segment.follows(end) || (segment.has(end) && !segment.end().equals(end)));
   }
 
-  /// The times that can be restored, in the order in which they were archived.
+  /// Returns the recovery windows in the order in which they were archived.
   public List<Stretch> stretches() {
     List<List<Part>> runs = new ArrayList<>();
     Map<Part, List<Part>> runOf = new HashMap<>();
     for (Part part : parts) {
-      if (part instanceof Piece piece) {
-        List<Part> run = runOf.get(before(piece));
-        if (run == null || run.getFirst().end().branch() != piece.end().branch()) {
-          if (run == null && baseOf(piece, Moment.NEWEST) == null) {
+      if (part instanceof JournalSegment segment) {
+        List<Part> run = runOf.get(before(segment));
+        if (run == null || run.getFirst().end().branch() != segment.end().branch()) {
+          if (run == null && baseOf(segment, Moment.NEWEST) == null) {
             continue;
           }
           boolean reached = run != null;
           run = new ArrayList<>();
           runs.add(run);
           if (!reached) {
-            // Its first moment is that of its first base.
-            basesOf(piece).limit(1).forEach(run::add);
+            // The window starts at its first base backup.
+            basesOf(segment).limit(1).forEach(run::add);
           }
         }
         List<Part> own = run;
-        own.add(piece);
-        runOf.put(piece, own);
-        basesOf(piece).filter(base -> runOf.putIfAbsent(base, own) == null).forEach(own::add);
+        own.add(segment);
+        runOf.put(segment, own);
+        basesOf(segment).filter(base -> runOf.putIfAbsent(base, own) == null).forEach(own::add);
       }
     }
     bases.stream()
@@ -205,15 +213,18 @@ public final class Timeline {
         .toList();
   }
 
-  /// The bases of its own branch from which a piece goes on, the oldest first.
-  private Stream<Base> basesOf(Piece piece) {
-    return leadingTo(piece).filter(base -> base.end().branch() == piece.end().branch());
+  /// Returns the base backups in a segment's own timeline that it continues from, oldest first.
+  private Stream<BaseBackup> basesOf(JournalSegment segment) {
+    return leadingTo(segment).filter(base -> base.end().branch() == segment.end().branch());
   }
 
   private static Stretch stretch(List<Part> run) {
     Position end = Collections.max(run, Comparator.comparingLong(part -> part.end().entry())).end();
-    List<Piece> journal =
-        run.stream().filter(Piece.class::isInstance).map(Piece.class::cast).toList();
+    List<JournalSegment> journal =
+        run.stream()
+            .filter(JournalSegment.class::isInstance)
+            .map(JournalSegment.class::cast)
+            .toList();
     return new Stretch(
         Instant.ofEpochMilli(run.getFirst().from()),
         end.moment(),
@@ -221,6 +232,6 @@ public final class Timeline {
         end.commit(),
         Set.copyOf(run).size() - journal.size(),
         journal.size(),
-        journal.stream().mapToLong(Piece::bytes).sum());
+        journal.stream().mapToLong(JournalSegment::bytes).sum());
   }
 }

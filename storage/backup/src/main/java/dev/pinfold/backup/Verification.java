@@ -21,38 +21,40 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// The proof of a backup: it is restored, opened and checked, and compared with the database.
+/// Verifies a backup by restoring it, checking the result, and comparing it with the database.
 ///
-/// @param scratch a directory for this alone, in a parent with room for a copy of the database
+/// @param scratch a dedicated temporary directory, with disk space for a copy of the database
 public record Verification(Restoration restoration, Path scratch) {
 
   private static final String PASSED = "about/verified";
 
-  /// Room for a copy, in sizes of what is fetched: entries are unpacked, and tables compacted.
+  /// The disk space for a restore, as a multiple of the downloaded size. It allows for
+  /// decompression and compaction.
   private static final int GROWTH = 2;
 
-  /// Room that a trial leaves to a database on the same disk.
+  /// The disk space that a test restore leaves free for a database on the same disk.
   private static final long RESERVE = 512L << 20;
 
   private static final StoreOptions SMALL = new StoreOptions(64 << 20, 16 << 20);
 
-  /// A verification that passed.
+  /// A successful verification.
   ///
-  /// @param at when it ended
-  /// @param moment the time of the last entry that was restored
-  /// @param commit the last one that was
+  /// @param at when it finished
+  /// @param moment the time of the last restored entry
+  /// @param commit the last restored commit
   public record Passed(Instant at, Instant moment, long commit, long documents) {}
 
-  /// Verifies the moment of a fingerprint, which the archive has, and notes there that it passed.
+  /// Restores the point at which a fingerprint was taken, compares the result with it, and records
+  /// the success in the archive. That point must already be archived.
   ///
-  /// @throws ProblemException as the other
+  /// @throws ProblemException the same errors as [#run(Moment)]
   public Passed run(Fingerprint original) throws IOException {
     Passed passed =
         run(
             Moment.behind(Objects.requireNonNull(original.last())),
             copy -> {
               if (!copy.fingerprint().equals(original)) {
-                throw Archive.damaged("what comes back is not what the database had");
+                throw Archive.damaged("the restored data differs from the database");
               }
             });
     String note = passed.at + " " + passed.moment + " " + passed.commit + " " + passed.documents;
@@ -60,9 +62,9 @@ public record Verification(Restoration restoration, Path scratch) {
     return passed;
   }
 
-  /// Verifies a moment where there is no database to compare it with.
+  /// Verifies a restore point without comparing it with a database.
   ///
-  /// @throws ProblemException `backup_damaged`, `backup_no_room`, and those of a restore
+  /// @throws ProblemException `backup_damaged`, `backup_no_room`, and the errors of a restore
   public Passed run(Moment moment) throws IOException {
     return run(moment, _ -> {});
   }
@@ -89,7 +91,7 @@ public record Verification(Restoration restoration, Path scratch) {
     }
   }
 
-  /// Checks every document, index entry and file of a database that was restored.
+  /// Checks every document, index entry and file of a restored database.
   ///
   /// @return the number of documents
   /// @throws ProblemException `backup_inconsistent`
@@ -100,7 +102,8 @@ public record Verification(Restoration restoration, Path scratch) {
           Problem.of(
               Problem.Kind.CORRUPT,
               "backup_inconsistent",
-              "what comes back is not well: " + report.findings().getFirst()));
+              "the restored database failed its consistency check: "
+                  + report.findings().getFirst()));
     }
     return report.documents();
   }
@@ -112,17 +115,18 @@ public record Verification(Restoration restoration, Path scratch) {
           Problem.of(
               Problem.Kind.LIMIT,
               "backup_no_room",
-              "a trial restore needs "
+              "a test restore needs "
                   + (bytes >> 20)
                   + " MiB in "
                   + scratch
-                  + ", and "
+                  + ", but only "
                   + (free >> 20)
-                  + " are free"));
+                  + " MiB are free"));
     }
   }
 
-  /// The last one that passed against the database; null if none has, or its note is damaged.
+  /// Returns the last successful comparison with the database, or null if none is recorded or the
+  /// record is damaged.
   public static @Nullable Passed last(Archive archive) {
     String note;
     try {

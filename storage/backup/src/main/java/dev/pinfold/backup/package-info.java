@@ -1,6 +1,8 @@
-/// Backups of databases: an archive elsewhere gets copies of the tables from time to time, and the
-/// journal all the time. From it a database comes back as it was at any moment. No pins, no threads
-/// that outlive a call, no configuration. `DESIGN.md` has the format and the rules.
+/// Continuous backup and point-in-time recovery for databases. An archive receives periodic base
+/// backups and a continuous copy of the journal.
+///
+/// This package knows nothing about pins or server configuration, and starts no thread that
+/// outlives a call. `DESIGN.md` describes the format and the invariants.
 @NullMarked
 package dev.pinfold.backup;
 

@@ -104,7 +104,7 @@ class RestorationTest extends WithLedger {
     ledger.begin();
     pieces(2);
     Path to = directory.resolve("to");
-    for (String folder : List.of(Base.FOLDER, Chunk.FOLDER, Piece.FOLDER)) {
+    for (String folder : List.of(BaseBackup.FOLDER, Chunk.FOLDER, JournalSegment.FOLDER)) {
       assertFalse(target.list(folder).isEmpty());
       for (String name : target.list(folder).keySet()) {
         flip(name);

@@ -74,13 +74,13 @@ class BackupInTroubleTest {
 
         store.cutAt = 2_000;
         pin(server);
-        backup.awaitAlert("archiving", "cannot be used");
+        backup.awaitAlert("archiving", "cannot access the backup");
         store.cutAt = Integer.MAX_VALUE;
         backup.awaitComplete();
 
         store.kill();
         pin(server);
-        backup.awaitAlert("archiving", "cannot be used");
+        backup.awaitAlert("archiving", "cannot access the backup");
         server.admin().get("/health/ready").expect(200);
         assertTrue(
             server
@@ -90,11 +90,11 @@ class BackupInTroubleTest {
                 .contains("pinfold_backup_alert{alert=\"archiving\"} 1"));
         server.stop();
         server.restart();
-        assertRefusesToStart(config, "cannot be used");
+        assertRefusesToStart(config, "cannot access the backup");
         store.start();
         backup.awaitComplete();
 
-        assertRefusesToStart(config, "another server writes");
+        assertRefusesToStart(config, "another server is writing");
         Path copy = directory.resolve("copy");
         Programs.Ended keyless =
             PinfoldCommand.run("restore", config, "--set=backup.key-file=null", "--data=" + copy)
@@ -104,7 +104,7 @@ class BackupInTroubleTest {
         try (ServerProcess second = ServerProcess.start("backup-s3-second", copy, config)) {
           Pinset.of(second).pin(Cids.of("of the second"));
           pin(server);
-          new Backup(second).awaitAlert("archiving", "another server writes");
+          new Backup(second).awaitAlert("archiving", "another server is writing");
         }
 
         backup.run("verify").orFail();
@@ -189,7 +189,7 @@ class BackupInTroubleTest {
           Files.writeString(chunk, "rotten");
         }
       }
-      backup.awaitAlert("verification", "is not as it was written");
+      backup.awaitAlert("verification", "has a checksum mismatch");
       backup.awaitAlert("unverified", "no test restore has succeeded");
       assertAllComesBack(backup);
     }

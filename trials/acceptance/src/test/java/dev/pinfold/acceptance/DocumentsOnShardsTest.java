@@ -164,7 +164,7 @@ class DocumentsOnShardsTest {
     PinfoldCommand.run("cluster", "backup", "--config", config(1), "--to", backup, "--keep", "1")
         .orFail();
     servers.getFirst().kill();
-    assertTrue(cluster(servers.get(1), "drain", "n0").contains("has no copy"));
+    assertTrue(cluster(servers.get(1), "drain", "n0").contains("has no replicas"));
     ended.set(true);
     assertEquals(paid.get(), of(client, "payments").find().into(new ArrayList<>()).size());
     assertShop(client);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Which backup is meant: that of a server's configuration, or one that is named. A mixin.
+/// A mixin with the options that select a backup, either directly or from a server's configuration.
 final class ArchiveOptions {
 
   @Mixin NodeOptions node = new NodeOptions();
@@ -22,19 +22,18 @@ final class ArchiveOptions {
   @Option(
       names = "--from",
       paramLabel = "URL",
-      description =
-          "The backup: a directory, or s3://BUCKET/PREFIX (default: backup.to of the configuration).")
+      description = "Backup location: a directory or s3://BUCKET/PREFIX (default: backup.to).")
   @Nullable String from;
 
   @Option(
       names = "--key-file",
       paramLabel = "FILE",
-      description = "Its key, if it is encrypted (default: backup.key-file).")
+      description = "Encryption key file of the backup (default: backup.key-file).")
   @Nullable String keyFile;
 
-  /// A configuration that has a backup.
+  /// Reads the configuration, which must specify a backup.
   ///
-  /// @param data counts more than the configuration's directory; null for that
+  /// @param data overrides the configured data directory, unless it is null
   NodeConfig read(CommonOptions common, @Nullable String data) {
     Map<String, String> overrides = node.overrides();
     overrides.compute("backup.to", (_, set) -> from == null ? set : from);
@@ -43,7 +42,7 @@ final class ArchiveOptions {
     NodeConfig config = NodeConfig.read(node.file(), overrides);
     if (config.backup() == null) {
       throw common.usage(
-          "name the backup with --from, or a configuration that has backup.to with --config");
+          "no backup specified: use --from, or --config with a file that sets backup.to");
     }
     return config;
   }
@@ -52,7 +51,7 @@ final class ArchiveOptions {
     return Objects.requireNonNull(read(common, null).backup());
   }
 
-  /// A restoration that shows how far it is, and ends when the command is to.
+  /// Returns a restoration that reports progress and stops when the command is interrupted.
   static Restoration restoration(Archive archive, CommonOptions common, Progress progress) {
     common.interruption().watch();
     return new Restoration(

@@ -12,7 +12,7 @@ public final class BackupCommand {
 
   private BackupCommand() {}
 
-  /// The group, for the arguments behind its name.
+  /// Returns the command group, given the arguments after its name.
   public static CommandLine commandLine(List<String> arguments) {
     return CommandGroup.commandLine(
         NAME,
@@ -23,11 +23,11 @@ public final class BackupCommand {
             .with("prune", PruneCommand::new)
             .with("release-unpins", ReleaseCommand::new),
         arguments,
-        "Tells how the continuous backup is, proves it, and prunes it.",
+        "Shows, verifies and prunes the continuous backup.",
         "",
         "Examples:",
         "  pinfold serve --set backup.to=/mnt/backup/pins",
         "  pinfold backup verify",
-        "\"pinfold restore\" is the way back.");
+        "To restore a backup, use \"pinfold restore\".");
   }
 }

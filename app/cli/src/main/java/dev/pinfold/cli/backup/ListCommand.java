@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
 /// `pinfold backup ls`.
 @Command(
     name = "ls",
-    description = "Lists the times of which every moment can be restored.",
+    description = "Lists the point-in-time recovery windows.",
     footer = {
       "",
       "Examples:",
@@ -47,7 +47,7 @@ final class ListCommand implements Callable<Integer> {
               Column.whole("BRANCH"),
               Column.number("BASES"),
               Column.number("JOURNAL"),
-              Column.number("PIECES").wide(),
+              Column.number("SEGMENTS").wide(),
               Column.number("COMMIT").wide())) {
         for (Timeline.Stretch one : all) {
           table.row(

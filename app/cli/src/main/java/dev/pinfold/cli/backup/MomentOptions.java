@@ -10,20 +10,21 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/// Which moment of a backup is meant: a mixin.
+/// A mixin with the options that select a restore point.
 final class MomentOptions {
 
   @Option(
       names = "--to",
       paramLabel = "TIME",
       description =
-          "The moment, such as 2026-12-18T10:15:00Z, or that long ago: 90m (default: the newest).")
+          "Point in time, such as 2026-12-18T10:15:00Z, or an age, such as 90m (default: the latest).")
   @Nullable String to;
 
   @Option(
       names = "--branch",
       paramLabel = "ID",
-      description = "Which history, if \"pinfold backup ls\" has several at that moment.")
+      description =
+          "Timeline to use, if \"pinfold backup ls\" shows several branches at that time.")
   @Nullable String branch;
 
   boolean isGiven() {
@@ -41,7 +42,7 @@ final class MomentOptions {
       return ago == null ? Rfc3339.parse(text.replace(' ', 'T')) : Instant.now().minus(ago);
     } catch (ProblemException _) {
       throw common.usage(
-          "--to is a time with seconds and zone, such as 2026-12-18T10:15:00Z, or how long ago, such as 90m");
+          "--to must be a time with seconds and a zone, such as 2026-12-18T10:15:00Z, or an age, such as 90m");
     }
   }
 }

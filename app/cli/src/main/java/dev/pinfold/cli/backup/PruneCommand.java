@@ -20,20 +20,20 @@ import picocli.CommandLine.Option;
 /// `pinfold backup prune`.
 @Command(
     name = "prune",
-    description = "Tells what of a backup is not to be kept, and deletes it with --yes.",
+    description = "Shows backup data outside the retention policy; deletes it with --yes.",
     footer = {
       "",
       "Examples:",
       "  pinfold backup prune --config /etc/pinfold/pinfold.yaml",
       "  pinfold backup prune --from DIR --set backup.keep-moments=2d --yes",
-      "A server prunes by itself, by backup.keep-moments and backup.keep-bases."
+      "A server prunes automatically, according to backup.keep-moments and backup.keep-bases."
     })
 final class PruneCommand implements Callable<Integer> {
 
   @Mixin CommonOptions common = new CommonOptions();
   @Mixin ArchiveOptions archive = new ArchiveOptions();
 
-  @Option(names = "--yes", description = "Delete it.")
+  @Option(names = "--yes", description = "Delete the data instead of only showing it.")
   boolean yes;
 
   @Override
@@ -46,14 +46,14 @@ final class PruneCommand implements Callable<Integer> {
           output.table(
               Column.whole("BASE"),
               Column.number("SIZE"),
-              Column.whole("FATE"),
-              Column.text("WHY", 12))) {
+              Column.whole("ACTION"),
+              Column.text("REASON", 12))) {
         for (Pruning.Fate base : pruning.bases()) {
           table.row(
               base,
               base.moment().toString(),
               SizeText.of(base.bytes()),
-              base.kept() ? "kept" : "goes",
+              base.kept() ? "keep" : "delete",
               base.why());
         }
       }
@@ -66,8 +66,8 @@ final class PruneCommand implements Callable<Integer> {
       output.note(
           Json.object("objects", pruning.objects(), "bytes", pruning.bytes(), "deleted", yes),
           pruning.objects() == 0
-              ? "nothing is to go"
-              : (yes ? "deleted: " : "--yes deletes ") + amount);
+              ? "nothing to prune"
+              : (yes ? "deleted: " : "--yes would delete ") + amount);
     }
     return ExitCode.DONE.number();
   }

@@ -12,11 +12,11 @@ import picocli.CommandLine.Mixin;
 /// `pinfold backup release-unpins`.
 @Command(
     name = "release-unpins",
-    description = "Lets peers unpin again after a restore.",
+    description = "Resumes unpinning, which is paused after a restore.",
     footer = {
       "",
       "Example:",
-      "  pinfold pin status --filter unpin_queued     what would be unpinned",
+      "  pinfold pin status --filter unpin_queued     list the pending unpins",
       "  pinfold backup release-unpins"
     })
 final class ReleaseCommand implements Callable<Integer> {
@@ -35,8 +35,8 @@ final class ReleaseCommand implements Callable<Integer> {
             answer,
             waiting,
             answer.path("were_held").asBoolean()
-                ? "peers unpin again; " + waiting + " unpins were waiting"
-                : "no unpins were held back");
+                ? "unpinning resumed; " + waiting + " unpins were waiting"
+                : "unpinning was not paused");
     return ExitCode.DONE.number();
   }
 }

@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
 /// `pinfold restore`.
 @Command(
     name = "restore",
-    description = "Brings back a moment of a backup, or a file of \"pinfold export --all\".",
+    description = "Restores a backup to a point in time, or a file from \"pinfold export --all\".",
     footer = {
       "",
       "Examples:",
@@ -45,13 +45,13 @@ import picocli.CommandLine.Parameters;
       "  pinfold restore --from /mnt/backup/pins --to 2h --pins alice,CID",
       "  pinfold restore state.json.gz --data /var/lib/pinfold",
       "  pinfold restore state.json.gz --store cql --cql-hosts db1,db2",
-      "Without --pins the store must be empty, and its server is started afterwards.",
-      "If it was broken off, say the same again."
+      "Without --pins, the store must be empty; start its server after the restore.",
+      "If a restore is interrupted, run the same command again."
     })
 public final class RestoreCommand implements Callable<Integer> {
 
   private static final String NEXT =
-      "Start the server. No peer unpins anything until you say: pinfold backup release-unpins";
+      "Start the server. Unpinning is paused until you run: pinfold backup release-unpins";
 
   @Mixin CommonOptions common = new CommonOptions();
   @Mixin ArchiveOptions archive = new ArchiveOptions();
@@ -62,31 +62,31 @@ public final class RestoreCommand implements Callable<Integer> {
       paramLabel = "DIR|FILE",
       arity = "0..1",
       description =
-          "With --from, --to or --pins: the data directory to make, or to work in. Else an exported"
-              + " state, also packed; - for standard input.")
+          "With --from, --to or --pins: the data directory to create or work in. Otherwise an exported"
+              + " state file, optionally compressed, or - for standard input.")
   @Nullable String place;
 
   @Option(
       names = "--check",
-      description = "Beyond checksums, compare every document with its indexes; takes far longer.")
+      description = "Also check every document against its indexes (much slower).")
   boolean check;
 
   @Option(
       names = "--pins",
       paramLabel = "OWNER|CID",
       split = ",",
-      description = "Only show the requests of these owners and on these CIDs.")
+      description = "Only list the backed-up pin requests of these owners and CIDs.")
   List<String> pins = List.of();
 
   @Option(
       names = "--yes",
-      description = "With --pins: ask the running server for those that their owners lack now.")
+      description = "With --pins: recreate the missing requests on the running server.")
   boolean yes;
 
   @Override
   public Integer call() throws IOException {
     if (yes && pins.isEmpty()) {
-      throw common.usage("--yes belongs to --pins");
+      throw common.usage("--yes requires --pins");
     }
     if (place != null
         && archive.from == null
@@ -100,7 +100,7 @@ public final class RestoreCommand implements Callable<Integer> {
     if (place != null && Files.isRegularFile(Path.of(place))) {
       throw common.usage(
           place
-              + " is a file: an exported state is restored whole, without the options of a backup");
+              + " is a file: backup options do not apply to an exported state, which is always restored completely");
     }
     Moment moment = when.moment(common);
     NodeConfig config = archive.read(common, place);
@@ -151,21 +151,21 @@ public final class RestoreCommand implements Callable<Integer> {
     output.note("  as of    " + restored.time() + ", commit " + restored.commit());
     output.note(
         String.format(
-            "  from     the base of %s and %,d entries of the journal",
+            "  from     the base backup of %s and %,d journal entries",
             restored.base(), restored.entries()));
     output.note(
         "  checked  all checksums, the order of entries"
             + (check ? ", every document and index" : ""));
     if (restored.beforeGap()) {
       output.note(
-          "The backup lacks what followed that moment; \"pinfold backup ls\" tells where it goes on.");
+          "The backup has a gap after this point; \"pinfold backup ls\" shows where it resumes.");
     }
   }
 
   private ExitCode restorePins(NodeConfig config, Archive opened, Moment moment)
       throws IOException {
     Output output = common.output();
-    // Beside the data there is room, which a directory for temporary files may not have.
+    // Prefer the data directory, because the system's temporary directory may be too small.
     Path aside =
         place != null || Files.isWritable(config.data())
             ? Files.createTempDirectory(Files.createDirectories(config.data()), "past-pins-")
@@ -179,7 +179,7 @@ public final class RestoreCommand implements Callable<Integer> {
       }
       try (Database database = Database.open(aside)) {
         ExitCode code =
-            new PinReturn(common, yes ? server.admin() : null)
+            new PinRestorer(common, yes ? server.admin() : null)
                 .run(new PastRequests(database, config), pins);
         tell(restored);
         return code;
@@ -193,10 +193,10 @@ public final class RestoreCommand implements Callable<Integer> {
     Path path = Path.of(file);
     if (!file.equals(Input.STANDARD) && (Files.isDirectory(path) || Files.notExists(path))) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.NOT_FOUND, "file_not_found", "there is no file " + file)
+          Problem.of(Problem.Kind.NOT_FOUND, "file_not_found", "file not found: " + file)
               .with(
                   NextStep.DETAIL,
-                  "a backup is named with --from, a new data directory with --data"));
+                  "use --from for a backup location and --data for a new data directory"));
     }
     common.interruption().watch();
     Output output = common.output();

@@ -15,12 +15,12 @@ import picocli.CommandLine.Mixin;
 /// `pinfold backup status`.
 @Command(
     name = "status",
-    description = "Asks the server how its backup is.",
+    description = "Shows the status of the server's continuous backup.",
     footer = {
       "",
       "Example:",
       "  pinfold backup status",
-      "It ends with 1 if there is an alert, or no backup."
+      "Exits with 1 if an alert is firing or no backup is configured."
     })
 final class StatusCommand implements Callable<Integer> {
 
@@ -50,7 +50,8 @@ final class StatusCommand implements Callable<Integer> {
 
   private static void printBackup(JsonNode backup, Output output) {
     if (!backup.isObject()) {
-      output.line("The server makes no backup; backup.to in its configuration begins one.");
+      output.line(
+          "Continuous backup is off; set backup.to in the server's configuration to enable it.");
       return;
     }
     long commit = backup.path("commit").asLong();
@@ -64,7 +65,7 @@ final class StatusCommand implements Callable<Integer> {
                 ? "nothing by this server"
                 : String.format(
                     Locale.ROOT,
-                    "up to commit %d, all until %.1f s ago",
+                    "up to commit %d, lag %.1f s",
                     commit,
                     backup.path("lag_ms").asLong() / 1e3)));
     output.line("base      " + output.time(backup.path("base").asText("none")));
@@ -84,7 +85,7 @@ final class StatusCommand implements Callable<Integer> {
       output.line(
           "unpins    "
               + restored.path("unpins_waiting").asLong()
-              + " wait for: pinfold backup release-unpins");
+              + " paused until you run: pinfold backup release-unpins");
     }
   }
 }

@@ -28,14 +28,14 @@ import picocli.CommandLine.Spec;
 /// `pinfold backup verify`.
 @Command(
     name = "verify",
-    description = "Restores the backup for a trial, checks it, and compares it with the database.",
+    description = "Verifies the backup with a test restore and compares it with the database.",
     footer = {
       "",
       "Examples:",
       "  pinfold backup verify",
       "  pinfold backup verify --from /mnt/backup/pins --to 3d",
-      "The running server does it. With --from, --config or --to this command does, in",
-      "backup.verify-in or among temporary files, and has nothing to compare with."
+      "By default the running server verifies. With --from, --config or --to, this command restores",
+      "into backup.verify-in or a temporary directory, and skips the comparison."
     })
 final class VerifyCommand implements Callable<Integer> {
 
@@ -106,6 +106,6 @@ final class VerifyCommand implements Callable<Integer> {
             Long.toString(commit),
             String.format(
                 "restored up to commit %d; %,d documents checked%s",
-                commit, documents, compared ? "; every record is as in the database" : ""));
+                commit, documents, compared ? "; every record matches the database" : ""));
   }
 }

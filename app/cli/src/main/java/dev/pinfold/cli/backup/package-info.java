@@ -1,5 +1,5 @@
-/// `pinfold backup` and `pinfold restore`: commands that read an archive by themselves, or ask a
-/// server about its own.
+/// The commands `pinfold backup` and `pinfold restore`. They read an archive directly, or ask a
+/// server about its backup.
 @NullMarked
 package dev.pinfold.cli.backup;
 

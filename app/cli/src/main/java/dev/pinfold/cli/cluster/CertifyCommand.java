@@ -21,12 +21,12 @@ import picocli.CommandLine.Parameters;
 /// `pinfold cluster certify`.
 @Command(
     name = "certify",
-    description = "Makes the certificates by which members know each other.",
+    description = "Creates the mutual TLS certificates for cluster members.",
     footer = {
       "",
       "Example:",
       "  pinfold cluster certify --to tls one=10.0.0.1,two=10.0.0.2,three=10.0.0.3",
-      "Each member gets a directory for --member-tls. The authority is made once, and used again."
+      "Each member gets a directory for --member-tls. The CA is created once and then reused."
     })
 final class CertifyCommand implements Callable<Integer> {
 
@@ -36,14 +36,14 @@ final class CertifyCommand implements Callable<Integer> {
       names = "--to",
       paramLabel = "DIR",
       required = true,
-      description = "Where they are written, beside their authority.")
+      description = "Output directory for the certificates and the CA.")
   Path to = Path.of("");
 
   @Parameters(
       paramLabel = "NAME=HOST",
       arity = "1..*",
       split = ",",
-      description = "The members, as in --cluster.")
+      description = "Members, in the format of --cluster.")
   List<String> members = new ArrayList<>();
 
   @Override
@@ -80,7 +80,7 @@ final class CertifyCommand implements Callable<Integer> {
     Authority made = Authority.make(Instant.now());
     PrivateFile.write(key, made.pair().key());
     PrivateFile.write(certificate, made.pair().certificate());
-    common.output().note("keep " + key + " secret: it makes further members");
+    common.output().note("keep " + key + " secret: it can issue certificates for new members");
     return made;
   }
 }

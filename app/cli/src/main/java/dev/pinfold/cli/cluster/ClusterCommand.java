@@ -12,7 +12,7 @@ public final class ClusterCommand {
 
   private ClusterCommand() {}
 
-  /// The group, for the arguments behind its name.
+  /// Returns the command group, given the arguments after its name.
   public static CommandLine commandLine(List<String> arguments) {
     return CommandGroup.commandLine(
         NAME,
@@ -33,7 +33,7 @@ public final class ClusterCommand {
             .with("restore", ContentCommands.Restore::new)
             .with("load", ContentCommands.Load::new),
         arguments,
-        "Tells how the members of a replicated store or the shards of documents are, and changes them.",
+        "Manages the members of a replicated store and the shards of documents.",
         "",
         "Examples:",
         "  MEMBERS=one=10.0.0.1:9098,two=10.0.0.2:9098,three=10.0.0.3:9098",

@@ -15,12 +15,12 @@ import picocli.CommandLine.Mixin;
 /// `pinfold cluster compare`.
 @Command(
     name = "compare",
-    description = "Has all members read their databases at one moment, and compare them.",
+    description = "Checks that all members have identical data at the same commit.",
     footer = {
       "",
       "Example:",
       "  pinfold cluster compare",
-      "They do that each day by themselves. It ends with 1 unless all have the same."
+      "Members also do this daily. Exits with 1 if they differ or an alert is firing."
     })
 final class CompareCommand implements Callable<Integer> {
 
@@ -42,11 +42,11 @@ final class CompareCommand implements Callable<Integer> {
       return StatusCommand.print(status, common.output());
     }
     String fingerprint = status.at("/members/0/fingerprint").asText();
-    common.output().thing(status, fingerprint, "all members have the same: " + fingerprint);
+    common.output().thing(status, fingerprint, "all members have the same data: " + fingerprint);
     return ExitCode.DONE.number();
   }
 
-  /// Whether all have the result of this comparison, or of a later one.
+  /// Returns whether all members have finished this comparison or a later one.
   private static boolean isOver(JsonNode status, Instant begun) {
     JsonNode last = status.path("comparison");
     return !Instant.parse(last.asText()).isBefore(begun)

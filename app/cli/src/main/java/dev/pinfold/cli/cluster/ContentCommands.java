@@ -27,24 +27,24 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// The commands that take all documents out of shards, and put them in. They speak to the nodes as
-/// a node does, by its configuration.
+/// The commands that back up, restore and load the documents of a sharded cluster. They connect
+/// directly to the nodes, using a node's configuration.
 final class ContentCommands {
   private ContentCommands() {}
 
-  /// What they share.
+  /// The base class of commands that connect to the shard nodes.
   abstract static class OnShards implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
     @Mixin NodeOptions node = new NodeOptions();
 
-    /// Keys that its options set.
+    /// Returns the configuration keys that the command's options override.
     Map<String, String> overrides() {
       return node.overrides();
     }
 
-    /// Does the work.
+    /// Runs the command.
     ///
-    /// @return what is said of the result
+    /// @return the result message
     abstract String run(NodeConfig config, Database shards, DocumentBackup backup);
 
     @Override
@@ -53,7 +53,7 @@ final class ContentCommands {
       ShardsConfig shards = config.shards();
       if (shards == null) {
         throw common.usage(
-            "name the configuration of a node, which has shards.nodes, with --config");
+            "no shard nodes are configured: use --config with a node's file that sets shards.nodes");
       }
       common.interruption().watch();
       String result;
@@ -75,19 +75,17 @@ final class ContentCommands {
 
     Archive archive(NodeConfig config, String option) {
       if (config.backup() == null) {
-        throw common.usage(
-            "name the backup with " + option + ", or a configuration that has backup.to");
+        throw common.usage("no backup specified: use " + option + ", or set backup.to");
       }
       return Archives.open(config.backup());
     }
   }
 
-  /// One that writes.
+  /// The base class of commands that write documents.
   abstract static class Filling extends OnShards {
     @Option(
         names = "--again",
-        description =
-            "Go on where such a command was broken off: documents that are there are replaced.")
+        description = "Repeat an interrupted run; existing documents are overwritten.")
     boolean again;
 
     void requireEmpty(Database shards) {
@@ -97,7 +95,9 @@ final class ContentCommands {
               Problem.of(
                   Problem.Kind.CONFLICT,
                   "shards_not_empty",
-                  "the shards have documents, in " + name + ": take a new cluster, or --again"));
+                  "the cluster already has documents in collection "
+                      + name
+                      + ": use an empty cluster, or add --again"));
         }
       }
     }
@@ -105,25 +105,24 @@ final class ContentCommands {
 
   @Command(
       name = "backup",
-      description = "Saves the documents of all shards as they are at one moment.",
+      description = "Backs up a consistent snapshot of the documents in all shards.",
       footer = {
         "",
         "Example:",
         "  pinfold cluster backup --config pinfold.yaml --to s3://backups/docs --keep 7",
-        "It is encrypted with backup.key-file, if the configuration has one."
+        "The backup is encrypted if the configuration sets backup.key-file."
       })
   static final class Backup extends OnShards {
     @Option(
         names = "--to",
         paramLabel = "URL",
-        description =
-            "A directory, or s3://BUCKET/PREFIX (default: backup.to of the configuration).")
+        description = "Backup location: a directory or s3://BUCKET/PREFIX (default: backup.to).")
     @Nullable String to;
 
     @Option(
         names = "--keep",
         paramLabel = "N",
-        description = "Then delete all but so many backups there (default: keep all).")
+        description = "Afterwards, keep only the newest N backups (default: keep all).")
     @Nullable Integer keep;
 
     @Override
@@ -136,7 +135,7 @@ final class ContentCommands {
     @Override
     String run(NodeConfig config, Database shards, DocumentBackup backup) {
       if (keep != null && keep < 1) {
-        throw common.usage("--keep is 1 or more");
+        throw common.usage("--keep must be at least 1");
       }
       try (Archive archive = archive(config, "--to")) {
         DocumentBackup.Done done = backup.save(shards, archive, Clock.systemUTC());
@@ -144,9 +143,9 @@ final class ContentCommands {
           DocumentBackup.prune(archive, keep);
         }
         return done.documents()
-            + " documents of "
+            + " documents saved as backup "
             + done.moment()
-            + " are in "
+            + " in "
             + archive.location();
       }
     }
@@ -154,25 +153,25 @@ final class ContentCommands {
 
   @Command(
       name = "restore",
-      description = "Puts a backup of documents into shards that have none.",
+      description = "Restores a document backup into an empty sharded cluster.",
       footer = {
         "",
         "Example:",
         "  pinfold cluster restore --config pinfold.yaml --from s3://backups/docs",
-        "The cluster may have other nodes and shards than the one that was saved."
+        "The cluster's nodes and shards may differ from those of the original."
       })
   static final class Restore extends Filling {
     @Option(
         names = "--from",
         paramLabel = "URL",
-        description =
-            "A directory, or s3://BUCKET/PREFIX (default: backup.to of the configuration).")
+        description = "Backup location: a directory or s3://BUCKET/PREFIX (default: backup.to).")
     @Nullable String from;
 
     @Option(
         names = "--moment",
         paramLabel = "MOMENT",
-        description = "As the backup has printed it (default: the newest).")
+        description =
+            "Backup name, as printed by \"pinfold cluster backup\" (default: the latest).")
     @Nullable String moment;
 
     @Override
@@ -194,13 +193,13 @@ final class ContentCommands {
                   "moment_not_found",
                   archive.location()
                       + (moments.isEmpty()
-                          ? " has no backup of documents"
-                          : " has these moments: " + String.join(", ", moments))));
+                          ? " has no document backup"
+                          : " has no such backup; available: " + String.join(", ", moments))));
         }
         DocumentBackup.Done done =
             backup.restore(
                 archive, moment == null ? moments.getLast() : moment, shards, Catalog::idInCopy);
-        return done.documents() + " documents of " + done.moment() + " are restored";
+        return done.documents() + " documents restored from backup " + done.moment();
       }
     }
   }
@@ -208,12 +207,12 @@ final class ContentCommands {
   @Command(
       name = "load",
       description =
-          "Copies a database of documents, with its indexes and users, into shards that have none.",
+          "Copies a document database, with indexes and users, into an empty sharded cluster.",
       footer = {
         "",
         "Example:",
         "  pinfold cluster load --config pinfold.yaml ./documents",
-        "Nobody else may have the database open. It stays as it is."
+        "No other process may have the database open. It is not modified."
       })
   static final class Load extends Filling {
     @Parameters(paramLabel = "DIR", description = "The database directory.")
@@ -223,7 +222,7 @@ final class ContentCommands {
     String run(NodeConfig config, Database shards, DocumentBackup backup) {
       requireEmpty(shards);
       try (Database from = Database.open(directory, DatabaseOptions.DEFAULT.existingOnly())) {
-        return backup.copy(from, shards, Catalog::idInCopy) + " documents are loaded";
+        return backup.copy(from, shards, Catalog::idInCopy) + " documents loaded";
       }
     }
   }

@@ -14,12 +14,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/// The commands that change who is a member, and who leads.
+/// The commands that change cluster membership and leadership.
 final class MemberCommands {
 
   private MemberCommands() {}
 
-  /// What they share.
+  /// The base class of commands that send one change to the admin API.
   abstract static class Change implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
     @Mixin ServerOptions server = new ServerOptions();
@@ -37,12 +37,12 @@ final class MemberCommands {
 
   @Command(
       name = "add",
-      description = "Lets a member join; it votes when it has caught up.",
+      description = "Adds a member; it becomes a voter once it has caught up.",
       footer = {"", "Example:", "  pinfold cluster add four=10.0.0.4:9098"})
   static final class Add extends Change {
     @Parameters(
         paramLabel = "NAME=HOST:PORT",
-        description = "The member, and where the others reach it.")
+        description = "Name and advertised address of the new member.")
     String member = "";
 
     @Override
@@ -60,7 +60,7 @@ final class MemberCommands {
           status,
           added.name(),
           added.name()
-              + " may join, from an empty data directory: --store replicated --cluster "
+              + " was added; start it with an empty data directory and: --store replicated --cluster "
               + all);
     }
   }
@@ -72,10 +72,10 @@ final class MemberCommands {
         "",
         "Example:",
         "  pinfold cluster remove three",
-        "It is refused if the rest would have no majority."
+        "Fails if the remaining members would have no quorum."
       })
   static final class Remove extends Change {
-    @Parameters(paramLabel = "NAME", description = "The member.")
+    @Parameters(paramLabel = "NAME", description = "Member name.")
     String name = "";
 
     @Override
@@ -86,9 +86,9 @@ final class MemberCommands {
           status,
           name,
           name
-              + " is removed and can be stopped; of the "
+              + " was removed and can be stopped; of the "
               + left
-              + " left, "
+              + " remaining members, "
               + (left - 1) / 2
               + " may fail");
     }
@@ -96,15 +96,15 @@ final class MemberCommands {
 
   @Command(
       name = "transfer",
-      description = "Lets another member lead.",
+      description = "Transfers leadership to another member.",
       footer = {"", "Example:", "  pinfold cluster transfer two"})
   static final class Transfer extends Change {
-    @Parameters(paramLabel = "NAME", description = "The member.")
+    @Parameters(paramLabel = "NAME", description = "Member name.")
     String name = "";
 
     @Override
     public Integer call() {
-      return done(ask("POST", "transfer?to=", name, null), name, name + " leads");
+      return done(ask("POST", "transfer?to=", name, null), name, name + " is the leader");
     }
   }
 }

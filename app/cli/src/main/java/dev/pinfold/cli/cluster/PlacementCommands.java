@@ -17,14 +17,14 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// The commands that say where shards should be, and bring them there. The nodes do the work: it
-/// goes on if a command is ended.
+/// The commands that plan and change shard placement. The nodes do the work, so it continues if a
+/// command is interrupted.
 final class PlacementCommands {
   private static final Duration LOOK = Duration.ofSeconds(1);
 
   private PlacementCommands() {}
 
-  /// What they share.
+  /// The base class of commands that use the shard routes of the admin API.
   abstract static class Placing implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
     @Mixin ServerOptions server = new ServerOptions();
@@ -54,7 +54,7 @@ final class PlacementCommands {
       return plan;
     }
 
-    /// Tells what a plan cannot do.
+    /// Prints the steps that are needed but not possible, and returns the exit code.
     int end(JsonNode plan) {
       plan.path("stuck")
           .forEach(
@@ -71,27 +71,27 @@ final class PlacementCommands {
     }
   }
 
-  /// One that waits for the end of what it begins.
+  /// The base class of commands that wait for the work that they start.
   abstract static class Waiting extends Placing {
-    @Option(names = "--no-wait", description = "Only begin it.")
+    @Option(names = "--no-wait", description = "Return without waiting.")
     boolean noWait;
   }
 
   @Command(
       name = "plan",
-      description = "Prints what would be moved, split and merged now. Changes nothing.",
+      description = "Shows the rebalancing plan (moves, splits and merges) without applying it.",
       footer = {
         "",
         "Example:",
         "  pinfold cluster plan",
-        "It ends with 1 if something should be done and cannot."
+        "Exits with 1 if a required step is not possible."
       })
   static final class Plan extends Placing {
     @Override
     public Integer call() {
       JsonNode plan = print(ask("GET", "/plan"));
       if (plan.path("steps").isEmpty()) {
-        common.output().note("there is no step to take now");
+        common.output().note("no steps are planned");
       }
       return end(plan);
     }
@@ -99,12 +99,12 @@ final class PlacementCommands {
 
   @Command(
       name = "apply",
-      description = "Carries out plans, one after the other, until nothing is left to do.",
+      description = "Rebalances the shards by applying plans until no steps remain.",
       footer = {
         "",
         "Example:",
         "  pinfold cluster apply",
-        "It ends with 1 if something should be done and cannot."
+        "Exits with 1 if a required step is not possible."
       })
   static final class Apply extends Waiting {
     @Override
@@ -113,7 +113,7 @@ final class PlacementCommands {
       while (!noWait) {
         boolean calm = look().path("under_way").asInt() == 0;
         if (calm && plan.path("steps").isEmpty() && ask("GET", "/plan").path("steps").isEmpty()) {
-          common.output().note("nothing is left to do");
+          common.output().note("no steps remain");
           break;
         }
         plan = ask("GET", "/plan");
@@ -129,16 +129,17 @@ final class PlacementCommands {
 
   @Command(
       name = "split",
-      description = "Gives half of a shard's documents to a new shard.",
+      description = "Splits a shard, moving half of its data to a new shard.",
       footer = {"", "Example:", "  pinfold cluster split 3"})
   static final class Split extends Waiting {
-    @Parameters(paramLabel = "SHARD", description = "Its number.")
+    @Parameters(paramLabel = "SHARD", description = "Shard id.")
     int shard;
 
     @Option(
         names = "--tier",
         paramLabel = "TIER",
-        description = "Of the new shard: hot, warm or cold (default: the same).")
+        description =
+            "Storage tier of the new shard: hot, warm or cold (default: that of the split shard).")
     @Nullable String tier;
 
     private JsonNode seen() {
@@ -164,26 +165,28 @@ final class PlacementCommands {
           .note(
               split
                   ? "shard " + shard + " is split"
-                  : "the split was undone; the logs of the nodes say why");
+                  : "the split was rolled back; see the node logs for the reason");
       return (split ? ExitCode.DONE : ExitCode.NOT_FOUND).number();
     }
   }
 
   @Command(
       name = "drain",
-      description = "Moves all copies away from a node, running or not.",
+      description = "Moves all replicas off a node, whether or not it is running.",
       footer = {
         "",
         "Examples:",
         "  pinfold cluster drain three",
         "  pinfold cluster drain three --undo",
-        "A node that is drained and stopped is forgotten."
+        "A drained node is removed from the cluster once it stops."
       })
   static final class Drain extends Waiting {
-    @Parameters(paramLabel = "NODE", description = "Its name.")
+    @Parameters(paramLabel = "NODE", description = "Node name.")
     String name = "";
 
-    @Option(names = "--undo", description = "Let it have copies again.")
+    @Option(
+        names = "--undo",
+        description = "Cancel the drain, so that the node accepts replicas again.")
     boolean undo;
 
     private boolean hasCopies(JsonNode status) {
@@ -217,8 +220,10 @@ final class PlacementCommands {
               name,
               name
                   + (undo
-                      ? " may have copies again"
-                      : hasCopies(status) ? " is draining" : " has no copy, and can be stopped"));
+                      ? " accepts replicas again"
+                      : hasCopies(status)
+                          ? " is draining"
+                          : " has no replicas and can be stopped"));
       return ExitCode.DONE.number();
     }
   }

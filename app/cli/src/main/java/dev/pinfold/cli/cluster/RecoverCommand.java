@@ -19,20 +19,20 @@ import picocli.CommandLine.Option;
 /// `pinfold cluster recover`.
 @Command(
     name = "recover",
-    description = "Lets a stopped member go on alone, when a majority is gone for good.",
+    description = "Recovers from permanent quorum loss by making a stopped member standalone.",
     footer = {
       "",
       "Examples:",
-      "  pinfold cluster recover --data DIR           says what may be lost",
+      "  pinfold cluster recover --data DIR           show what may be lost",
       "  pinfold cluster recover --data DIR --yes",
-      "Of several members that are left, take the one with the greatest commit."
+      "If several members survive, use the one with the highest commit number."
     })
 final class RecoverCommand implements Callable<Integer> {
 
   @Mixin CommonOptions common = new CommonOptions();
   @Mixin NodeOptions node = new NodeOptions();
 
-  @Option(names = "--yes", description = "Do it.")
+  @Option(names = "--yes", description = "Perform the recovery instead of only showing its effect.")
   boolean yes;
 
   @Override
@@ -40,13 +40,15 @@ final class RecoverCommand implements Callable<Integer> {
     if (!StandaloneConversion.ofSurvivor(node.read(), this::consent)) {
       throw new ProblemException(
           Problem.of(Problem.Kind.CONFLICT, "not_confirmed", "nothing was changed")
-              .with(NextStep.DETAIL, "if the others are gone for good, say it again with --yes"));
+              .with(
+                  NextStep.DETAIL,
+                  "if the other members are permanently lost, run the command again with --yes"));
     }
     Output output = common.output();
     output.note("This is now the database of a single server. Next:");
     output.note(
-        "  start it with only itself in --cluster; `pinfold cluster add` lets empty members join");
-    output.note("  `pinfold backup release-unpins` when the pins are as they should be");
+        "  start it as the only member in --cluster, then add empty members with `pinfold cluster add`");
+    output.note("  check the pins, then run `pinfold backup release-unpins`");
     return ExitCode.DONE.number();
   }
 
@@ -67,17 +69,17 @@ final class RecoverCommand implements Callable<Integer> {
         Long.toString(found.commit()),
         "This member has all changes up to commit "
             + found.commit()
-            + ", of "
+            + ", written at "
             + found.time()
             + ".");
     output.flush();
     if (!found.damage().isEmpty()) {
-      output.note("It may have had more: " + found.damage() + ".");
+      output.note("It may have lost later changes: " + found.damage() + ".");
     }
     output.note(
-        "What the others have acknowledged after that is lost, and changes that were never acknowledged may stay.");
+        "Later changes that other members acknowledged will be lost, and unacknowledged changes may be kept.");
     output.note(
-        "They must never start with their data again: "
+        "Never restart these members with their old data: "
             + String.join(", ", found.others().keySet()));
     if (yes) {
       found.others().forEach((name, address) -> verifyGone(MemberAddress.of(name + "=" + address)));
@@ -88,10 +90,10 @@ final class RecoverCommand implements Callable<Integer> {
   private static void verifyGone(MemberAddress other) {
     if (other.answers()) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.CONFLICT, "member_runs", other + " is not gone")
+          Problem.of(Problem.Kind.CONFLICT, "member_runs", other + " is still running")
               .with(
                   NextStep.DETAIL,
-                  "stop all members first; if a majority can run, nothing needs recovering"));
+                  "stop all members first; if a majority can run, no recovery is needed"));
     }
   }
 }

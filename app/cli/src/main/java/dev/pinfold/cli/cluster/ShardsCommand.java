@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 /// `pinfold cluster shards`.
 @Command(
     name = "shards",
-    description = "Lists the nodes that keep documents, and their shards.",
+    description = "Lists the document shards or the shard nodes.",
     footer = {
       "",
       "Examples:",
@@ -27,13 +27,13 @@ import picocli.CommandLine.Option;
       "  pinfold serve --set shards.nodes=$NODES --set shards.name=one",
       "  pinfold cluster shards",
       "  pinfold cluster shards --nodes",
-      "It ends with 1 if there is an alert."
+      "Exits with 1 if an alert is firing."
     })
 final class ShardsCommand implements Callable<Integer> {
   @Mixin CommonOptions common = new CommonOptions();
   @Mixin ServerOptions server = new ServerOptions();
 
-  @Option(names = "--nodes", description = "List the nodes instead.")
+  @Option(names = "--nodes", description = "List the nodes instead of the shards.")
   boolean nodes;
 
   static JsonNode ask(ApiClient admin, long from, int limit) {
@@ -70,7 +70,7 @@ final class ShardsCommand implements Callable<Integer> {
             Column.whole("STATE"),
             Column.whole("REGION").wide(),
             Column.whole("ZONE"),
-            Column.number("COPIES"),
+            Column.number("REPLICAS"),
             Column.number("SIZE"),
             Column.number("CAPACITY"))) {
       for (JsonNode node : status.path("nodes")) {
@@ -95,11 +95,11 @@ final class ShardsCommand implements Callable<Integer> {
             Column.whole("SLOTS"),
             Column.whole("STATE"),
             Column.whole("LEADER"),
-            Column.whole("COPIES"),
+            Column.whole("REPLICAS"),
             Column.number("DOCUMENTS"),
             Column.number("SIZE"),
             Column.number("REQ/S"),
-            Column.number("A DAY").wide(),
+            Column.number("GROWTH/DAY").wide(),
             Column.whole("REGION").wide(),
             Column.whole("TIER").wide())) {
       for (JsonNode page = first;

@@ -17,8 +17,8 @@ import picocli.CommandLine.Mixin;
 /// `pinfold cluster status`.
 @Command(
     name = "status",
-    description = "Asks a member how all are; that needs no leader.",
-    footer = {"", "Example:", "  pinfold cluster status", "It ends with 1 if there is an alert."})
+    description = "Shows the status of all members; works without a leader.",
+    footer = {"", "Example:", "  pinfold cluster status", "Exits with 1 if an alert is firing."})
 final class StatusCommand implements Callable<Integer> {
 
   @Mixin CommonOptions common = new CommonOptions();
@@ -33,7 +33,7 @@ final class StatusCommand implements Callable<Integer> {
     return print(ask(server.admin()), common.output());
   }
 
-  /// Prints a status, and returns the exit code for it.
+  /// Prints the cluster status and returns the matching exit code.
   static int print(JsonNode status, Output output) {
     if (output.isJson()) {
       output.json(status);

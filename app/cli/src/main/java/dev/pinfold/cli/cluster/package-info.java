@@ -1,4 +1,4 @@
-/// `pinfold cluster`: the members of a replicated store.
+/// The `pinfold cluster` commands, which manage replicated stores and sharded clusters.
 @NullMarked
 package dev.pinfold.cli.cluster;
 

@@ -80,7 +80,7 @@ class BackupCommandsTest {
     Set<List<Object>> wanted;
     String before;
     try (RunningServer running = start("data", 1)) {
-      assertSays(0, "every record is as in the database", running.run("backup", "verify"));
+      assertSays(0, "every record matches the database", running.run("backup", "verify"));
       Owner alice = running.server().owners().ensure("alice");
       PinService service = running.server().service();
       service
@@ -109,8 +109,8 @@ class BackupCommandsTest {
       String[] back = {
         "restore", "--from", archive(), "--to", before, "--pins", "alice," + KEPT, "--yes"
       };
-      assertSays(0, "2 brought back, 1 still there", running.run(back));
-      assertSays(0, "0 brought back, 3 still there", running.run(back));
+      assertSays(0, "2 restored, 1 already present", running.run(back));
+      assertSays(0, "0 restored, 3 already present", running.run(back));
       assertEquals(wanted, requests(running));
       running.server().owners().ensure("last");
     }
@@ -120,16 +120,19 @@ class BackupCommandsTest {
         0,
         "2 pins restored",
         CommandRun.of("restore", "--from", archive(), "--to", before, "--check", earlier));
-    assertSays(4, "has files", CommandRun.of("restore", "--from", archive(), earlier));
+    assertSays(4, "is not empty", CommandRun.of("restore", "--from", archive(), earlier));
     assertSays(0, "\"bases\":1", CommandRun.of("backup", "ls", "--from", archive(), "--json"));
-    assertSays(0, "nothing is to go", CommandRun.of("backup", "prune", "--from", archive()));
+    assertSays(0, "nothing to prune", CommandRun.of("backup", "prune", "--from", archive()));
 
     try (RunningServer running = start("new-disk", 0)) {
       assertEquals(wanted, requests(running));
       assertNotNull(running.server().owners().find("last"), "a stop in order loses nothing");
-      assertSays(0, "wait for: pinfold backup release-unpins", running.run("backup", "status"));
-      assertSays(0, "peers unpin again", running.run("backup", "release-unpins"));
-      assertSays(0, "no unpins were held back", running.run("backup", "release-unpins"));
+      assertSays(
+          0,
+          "paused until you run: pinfold backup release-unpins",
+          running.run("backup", "status"));
+      assertSays(0, "unpinning resumed", running.run("backup", "release-unpins"));
+      assertSays(0, "unpinning was not paused", running.run("backup", "release-unpins"));
       assertSays(0, "unpins_released", running.run("events"));
     }
   }
@@ -142,6 +145,7 @@ class BackupCommandsTest {
     assertSays(
         2, "zone", CommandRun.of("restore", "--from", archive(), "--to", "2026-12-18T10:15", data));
     assertSays(1, "there is no backup", CommandRun.of("restore", "--from", archive(), data));
-    assertSays(5, "mount it", CommandRun.of("backup", "ls", "--from", archive() + "/below"));
+    assertSays(
+        5, "mount or create it", CommandRun.of("backup", "ls", "--from", archive() + "/below"));
   }
 }

@@ -169,7 +169,7 @@ class LoadCommandTest {
       assertEquals(
           List.of(cid(PINS)),
           store.work("a", PinIntent.HELD, Instant.now(), 9).stream().map(Pin::cid).toList());
-      assertSays(0, "every record is as in the database", running.run("backup", "verify"));
+      assertSays(0, "every record matches the database", running.run("backup", "verify"));
       before = content(running);
     }
     try (RunningServer restored = RunningServer.start(directory.resolve("restored"), backup, 0)) {

@@ -117,7 +117,7 @@ class ClusterCommandsTest {
     List.of("m1", "m3", "m2").forEach(this::start);
     awaitWhole();
     on("m1", "pin", "add", "--no-status", SECOND);
-    assertTrue(until("m1", "cluster", "transfer", "m3").contains("m3 leads"));
+    assertTrue(until("m1", "cluster", "transfer", "m3").contains("m3 is the leader"));
     Path list =
         Files.write(
             directory.resolve("list"),
@@ -155,8 +155,7 @@ class ClusterCommandsTest {
     stop("m1");
     assertTrue(on("m3", "export", "--max-staleness", "1h").contains(FIRST));
     assertRefused("Nothing was changed", running.get("m3").run("export", "--max-staleness", "1ms"));
-    assertTrue(
-        said(1, running.get("m3").run("cluster", "status")).contains("no member is known to lead"));
+    assertTrue(said(1, running.get("m3").run("cluster", "status")).contains("no leader is known"));
 
     String data = directory.resolve("m3").toString();
     assertRefused("stop it first", CommandRun.of("cluster", "recover", "--data", data));
@@ -166,7 +165,7 @@ class ClusterCommandsTest {
     while (!running.get("m1").run("cluster", "status").out().contains("follower")) {
       LockSupport.parkNanos(200_000_000);
     }
-    assertRefused("is not gone", CommandRun.of("cluster", "recover", "--data", data, "--yes"));
+    assertRefused("is still running", CommandRun.of("cluster", "recover", "--data", data, "--yes"));
     stop("m1");
     said(0, CommandRun.of("cluster", "recover", "--data", data, "--yes"));
     keys.put("replicated.members", members.getLast());
@@ -177,7 +176,7 @@ class ClusterCommandsTest {
     start("m1");
     awaitWhole();
     assertTrue(on("m1", "pin", "ls").contains(FIRST));
-    assertTrue(on("m1", "backup", "release-unpins").contains("peers unpin again"));
+    assertTrue(on("m1", "backup", "release-unpins").contains("unpinning resumed"));
   }
 
   @Test

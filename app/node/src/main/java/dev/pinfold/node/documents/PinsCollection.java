@@ -6,7 +6,7 @@ import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.mongo.access.Account;
-import dev.pinfold.mongo.commands.Foreign;
+import dev.pinfold.mongo.commands.VirtualCollection;
 import dev.pinfold.mongo.language.Filters;
 import dev.pinfold.mongo.store.Namespace;
 import dev.pinfold.mongo.values.Values;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Exposes pin requests as the collection `pinfold.pins`. Filters on `_id`, `cid` and `owner` are
 /// pushed down to the store. Other queries scan all pins.
-record PinsCollection(Services services) implements Foreign {
+record PinsCollection(Services services) implements VirtualCollection {
   static final Namespace NAME = new Namespace("pinfold", "pins");
 
   private static final int PAGE = 200;

@@ -5,21 +5,22 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Somebody who has signed in.
+/// An authenticated user.
 ///
-/// @param rights by database; [#ANY] stands for each
-/// @param owner whose rows of a foreign collection it sees; null for everybody's
+/// @param rights the permissions by database name; [#ANY] applies to all databases
+/// @param owner the owner whose rows of a virtual collection the user may see, or null for all
+///     owners
 public record Account(String name, Map<String, Right> rights, @Nullable String owner) {
   public static final String ANY = "*";
 
-  /// Each includes those before it.
+  /// Permission levels. Each includes the lower ones.
   public enum Right {
     READ,
     WRITE,
     ADMINISTER
   }
 
-  /// One that may do everything.
+  /// Returns an account with all permissions.
   public static Account root(String name) {
     return new Account(name, Map.of(ANY, Right.ADMINISTER), null);
   }

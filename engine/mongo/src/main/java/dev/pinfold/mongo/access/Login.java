@@ -11,8 +11,10 @@ import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.Nullable;
 
-/// Who is on one connection. That is looked up for each command, so a token that is revoked or a
-/// password that is changed ends it. Used by one thread.
+/// The authentication state of one connection. The account is looked up for each command, so
+/// revoking a token or changing a password takes effect immediately.
+///
+/// Not thread-safe.
 public final class Login {
   public static final List<String> MECHANISMS = List.of(Scram.NAME);
 
@@ -25,14 +27,14 @@ public final class Login {
   private boolean endsAtOnce;
   private boolean awaitsEnd;
 
-  /// @param tokens finds the holder of a token that comes as the password of PLAIN
+  /// @param tokens returns the account for an API token that is sent as the PLAIN password
   public Login(Users users, Function<String, @Nullable Account> tokens) {
     this.users = users;
     this.tokens = tokens;
     this.account = () -> users.isOpen() ? ANYBODY : null;
   }
 
-  /// Null if nobody is signed in.
+  /// Returns the account, or null if the connection is not authenticated.
   public @Nullable Account account() {
     return account.get();
   }
@@ -50,7 +52,7 @@ public final class Login {
     }
     Code.MECHANISM_UNAVAILABLE.unless(
         command.text("mechanism").equals(Scram.NAME),
-        "Pinfold has SCRAM-SHA-256, and PLAIN for tokens");
+        "unsupported authentication mechanism: use SCRAM-SHA-256, or PLAIN with an API token");
     endsAtOnce = new Fields("options", command.document("options")).flag("skipEmptyExchange");
     conversation = new Scram(payload, users::keys);
     return answer(false, conversation.challenge());

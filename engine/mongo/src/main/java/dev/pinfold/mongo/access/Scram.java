@@ -18,7 +18,7 @@ import javax.crypto.spec.PBEKeySpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.bson.BsonDocument;
 
-/// The server's side of one conversation of SCRAM-SHA-256 (RFC 5802, RFC 7677).
+/// The server side of one SCRAM-SHA-256 exchange (RFC 5802, RFC 7677).
 final class Scram {
   static final String NAME = "SCRAM-SHA-256";
   static final int ITERATIONS = 15_000;
@@ -33,7 +33,7 @@ final class Scram {
   private final String challenge;
   private final String expected;
 
-  /// @param keysOf a user, as [#keys] makes them
+  /// @param keysOf returns a user's stored keys, in the form that [#keys] creates
   Scram(String first, Function<String, BsonDocument> keysOf) {
     Matcher parts = FIRST.matcher(first);
     require(parts.matches());
@@ -58,14 +58,14 @@ final class Scram {
     return keys;
   }
 
-  /// What is kept of a password.
+  /// Derives the salt and keys that are stored for a password.
   static BsonDocument keys(String password) {
-    // SASLprep, as far as it maps characters that people type.
+    // A partial SASLprep that maps the characters people are likely to type.
     String prepared =
         Normalizer.normalize(
             password.replaceAll("[\\u00AD\\u200C\\u200D\\u2060\\uFE00-\\uFE0F\\uFEFF]", ""),
             Normalizer.Form.NFKC);
-    Code.BAD_VALUE.unless(!prepared.isEmpty(), "a password is not empty");
+    Code.BAD_VALUE.unless(!prepared.isEmpty(), "the password must not be empty");
     byte[] salt = random();
     try {
       byte[] salted =
@@ -82,7 +82,7 @@ final class Scram {
           "server",
           sign(salted, "Server Key"));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java has PBKDF2", e);
+      throw new IllegalStateException("PBKDF2 is not available", e);
     }
   }
 
@@ -90,7 +90,7 @@ final class Scram {
     return challenge;
   }
 
-  /// Judges the client's proof, and returns the server's.
+  /// Verifies the client's proof and returns the server's signature.
   String verify(String last) {
     Matcher parts = LAST.matcher(last);
     require(parts.matches() && parts.group(1).equals(expected));
@@ -108,7 +108,7 @@ final class Scram {
     return keys.getBinary(name).getData();
   }
 
-  /// As many bytes as drivers in C expect of a salt.
+  /// Returns random bytes of the salt length that C drivers expect.
   static byte[] random() {
     byte[] bytes = new byte[28];
     RANDOM.nextBytes(bytes);
@@ -121,7 +121,7 @@ final class Scram {
       mac.init(new SecretKeySpec(key, "HmacSHA256"));
       return mac.doFinal(text.getBytes(UTF_8));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java has HmacSHA256", e);
+      throw new IllegalStateException("HmacSHA256 is not available", e);
     }
   }
 
@@ -129,7 +129,7 @@ final class Scram {
     try {
       return MessageDigest.getInstance("SHA-256").digest(bytes);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available", e);
     }
   }
 

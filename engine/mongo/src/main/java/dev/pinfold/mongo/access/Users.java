@@ -18,8 +18,8 @@ import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
-/// The users of a server: `root`, whose password it is started with, and those of `createUser`. A
-/// name is the same in all databases.
+/// The users of a server: `root`, whose password is configured, and those created with
+/// `createUser`. User names are global rather than per database.
 ///
 /// Safe for use by many threads.
 public final class Users {
@@ -34,7 +34,7 @@ public final class Users {
   private volatile boolean open;
   private @Nullable String ofRoot;
 
-  /// @param password of root; null if there is no such user
+  /// @param password the password of `root`, or null for no such user
   public Users(Database database, @Nullable String password) {
     this.users = new KnownRecords<>(database, "users", Users::user);
     this.open = true;
@@ -75,11 +75,12 @@ public final class Users {
             case ROOT -> Account.Right.ADMINISTER;
             default ->
                 throw Code.ROLE_NOT_FOUND.of(
-                    "Pinfold has the roles read, readWrite, dbOwner, readAnyDatabase, readWriteAnyDatabase and root");
+                    "unsupported role: use read, readWrite, dbOwner, readAnyDatabase, readWriteAnyDatabase or root");
           };
       boolean ofAll = role.text("role").matches("root|.*AnyDatabase");
       Code.ROLE_NOT_FOUND.unless(
-          !ofAll || role.text("db").equals("admin"), "a role for all databases is one of admin");
+          !ofAll || role.text("db").equals("admin"),
+          "a role that applies to all databases must have db set to admin");
       rights.merge(
           ofAll ? Account.ANY : Namespace.checked(role.text("db"), ROOT).database(),
           right,
@@ -88,7 +89,7 @@ public final class Users {
     return new User(stored, new Account(name, rights, null));
   }
 
-  /// Whether it has had no user since its start, so that nobody is asked who she is.
+  /// Returns whether authentication is off, which is so until the server has had a user.
   public boolean isOpen() {
     if (open && !users.all().isEmpty()) {
       open = false;
@@ -96,7 +97,7 @@ public final class Users {
     return open;
   }
 
-  /// Those of a user; for any other name, keys that look alike and match no password.
+  /// Returns a user's keys. For an unknown name it returns decoy keys that match no password.
   BsonDocument keys(String name) {
     User user = find(name);
     if (user == null) {
@@ -114,21 +115,21 @@ public final class Users {
         : user.stored().getDocument("keys");
   }
 
-  /// A user's account, as long as she has these keys.
+  /// Returns a user's account, or null if the user was dropped or the keys have changed.
   @Nullable Account account(String name, BsonDocument keys) {
     User user = find(name);
     return user != null && keys.equals(user.stored().get("keys")) ? user.account() : null;
   }
 
-  /// Creates or changes a user by the `pwd` and `roles` of a command.
+  /// Creates or updates a user from the `pwd` and `roles` fields of a command.
   public synchronized void put(String name, String database, Fields command, boolean isNew) {
     users.refresh();
-    Code.USER_EXISTS.unless(!isNew || find(name) == null, "there is a user " + name);
+    Code.USER_EXISTS.unless(!isNew || find(name) == null, "user " + name + " already exists");
     Code.BAD_VALUE.unless(
         name.matches("[^\\s\\p{Cntrl}]{1,128}")
             && !name.equals(ROOT)
             && users.all().size() < USERS_MAX,
-        "this is no name for a user; root has the password that the server is started with");
+        "invalid user name or too many users: a name has 1 to 128 characters without spaces, and root is configured at server startup");
     BsonDocument stored =
         isNew ? Values.document("db", database) : Values.copy(require(name).stored());
     if (isNew || command.has("pwd")) {
@@ -150,7 +151,10 @@ public final class Users {
 
   private User require(String name) {
     return Optional.ofNullable(users.all().get(name))
-        .orElseThrow(() -> Code.USER_NOT_FOUND.of("no user " + name + " was created"));
+        .orElseThrow(
+            () ->
+                Code.USER_NOT_FOUND.of(
+                    "user " + name + " not found among the users created with createUser"));
   }
 
   public synchronized void drop(String name) {
@@ -159,7 +163,7 @@ public final class Users {
     users.put(name, null);
   }
 
-  /// As `usersInfo` has them.
+  /// Returns all users in the format of `usersInfo`.
   public List<BsonDocument> all() {
     users.refresh();
     Map<String, User> all = new TreeMap<>(users.all());

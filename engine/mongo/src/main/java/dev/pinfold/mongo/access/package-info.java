@@ -1,4 +1,4 @@
-/// Who a client is, and what it may do.
+/// Authentication and authorization of MongoDB clients.
 @NullMarked
 package dev.pinfold.mongo.access;
 

@@ -100,7 +100,7 @@ final class CollectionCommands {
 
   private static BsonDocument options(Request request, BsonDocument before) {
     Fields command = request.command;
-    Code.NOT_IMPLEMENTED.unless(!command.flag("capped"), "Pinfold has no capped collections");
+    Code.NOT_IMPLEMENTED.unless(!command.flag("capped"), "capped collections are not supported");
     command.choice("validationLevel", "strict");
     command.choice("validationAction", "error");
     Predicate<BsonDocument> _ =
@@ -198,7 +198,7 @@ final class CollectionCommands {
     return Values.document("nIndexesWas", before.size());
   }
 
-  /// All collections share their files, so each is given their bytes by its number of documents.
+  /// Estimates a size. All collections share files, so each gets a share by its document count.
   private static long bytes(Request request, String table, long documents) {
     Database database = request.server.database;
     long all = request.catalog().all().stream().mapToLong(request.catalog()::count).sum();
@@ -211,7 +211,7 @@ final class CollectionCommands {
             / Math.max(1, request.command.count("scale", 1)));
   }
 
-  /// Those of the command's collection.
+  /// Returns the statistics of the command's collection.
   static BsonDocument statistics(Request request) {
     long count = request.catalog().count(request.namespace());
     long bytes = bytes(request, "documents", count);

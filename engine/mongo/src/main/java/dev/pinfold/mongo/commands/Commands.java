@@ -6,10 +6,10 @@ import dev.pinfold.mongo.access.Login;
 import dev.pinfold.mongo.access.Users;
 import dev.pinfold.mongo.store.Namespace;
 import dev.pinfold.mongo.store.Store;
-import dev.pinfold.mongo.values.Allowance;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.CommandException;
 import dev.pinfold.mongo.values.Fields;
+import dev.pinfold.mongo.values.MemoryBudget;
 import dev.pinfold.mongo.values.Numbers;
 import dev.pinfold.mongo.values.Values;
 import java.time.Clock;
@@ -28,14 +28,15 @@ import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
-/// Answers commands: finds each in its table, checks right, fields and concerns, and runs it in its
-/// session.
+/// Dispatches commands: looks each up in a table, checks permissions, fields and read and write
+/// concerns, and runs it in its session.
 ///
 /// Safe for use by many threads.
 public final class Commands implements AutoCloseable {
   private static final String COMMON =
       " $db lsid txnNumber autocommit startTransaction $clusterTime $readPreference readConcern writeConcern maxTimeMS comment apiVersion apiStrict apiDeprecationErrors recoveryToken ";
-  /// Commands that must know what other servers of the same shards have just changed.
+  /// The commands that first refresh the catalog, because other servers of a sharded cluster may
+  /// have changed it.
   private static final Set<String> OF_CATALOG =
       Set.of(
           "create",
@@ -49,10 +50,10 @@ public final class Commands implements AutoCloseable {
 
   private static final Account NOBODY = new Account("nobody at all", Map.of(), null);
 
-  /// The part of the heap that sorts, groups and transactions share.
+  /// Sorts, groups and transactions may together use the heap size divided by this number.
   private static final int HEAP_SHARE = 3;
 
-  /// Who may give a command.
+  /// The permission that a command requires.
   enum Needs {
     NOTHING,
     AN_ACCOUNT,
@@ -61,13 +62,13 @@ public final class Commands implements AutoCloseable {
     ROOT
   }
 
-  /// @param fields that it knows; null if it passes over others
+  /// @param fields the accepted fields, or null to ignore unknown ones
   private record Entry(Needs needs, @Nullable String fields, Function<Request, BsonDocument> run) {}
 
   final Database database;
   final Store store;
   final Users users;
-  final Map<Namespace, Foreign> foreign;
+  final Map<Namespace, VirtualCollection> foreign;
   final Clock clock;
   final Cursors cursors = new Cursors();
   final Sessions sessions = new Sessions();
@@ -76,13 +77,13 @@ public final class Commands implements AutoCloseable {
 
   private final Map<String, Entry> table = new HashMap<>();
   private final AtomicLong memory =
-      new AtomicLong(Runtime.getRuntime().maxMemory() / HEAP_SHARE / Allowance.ON_HEAP);
+      new AtomicLong(Runtime.getRuntime().maxMemory() / HEAP_SHARE / MemoryBudget.ON_HEAP);
   private volatile boolean closed;
 
   public Commands(
       Database database,
       Users users,
-      Map<Namespace, Foreign> foreign,
+      Map<Namespace, VirtualCollection> foreign,
       IntSupplier connections,
       Clock clock) {
     this.database = database;
@@ -97,7 +98,7 @@ public final class Commands implements AutoCloseable {
     WriteCommands.define(this);
   }
 
-  /// @param names its spellings, with spaces between them
+  /// @param names the command's name and aliases, separated by spaces
   void define(
       String names, Needs needs, @Nullable String fields, Function<Request, BsonDocument> run) {
     for (String name : names.split(" ", -1)) {
@@ -106,11 +107,11 @@ public final class Commands implements AutoCloseable {
     }
   }
 
-  Allowance allowance() {
-    return new Allowance(memory);
+  MemoryBudget memoryBudget() {
+    return new MemoryBudget(memory);
   }
 
-  /// The answer to a command, also if it fails.
+  /// Runs a command and returns its response, which may be an error document.
   public BsonDocument answer(BsonDocument command, Login login) {
     BsonDocument answer;
     try {
@@ -189,27 +190,29 @@ public final class Commands implements AutoCloseable {
     account.require(Account.Right.WRITE, name);
     Code.UNAUTHORIZED.unless(
         foreign.keySet().stream().noneMatch(namespace -> namespace.database().equals(name)),
-        "this database can only be read");
+        "this database is read-only");
   }
 
-  /// Each write is synced before its answer; on shards, by a majority.
+  /// Validates the read and write concerns. Every write is synced before its response, on a
+  /// majority of replicas in a sharded cluster.
   private static void checkConcerns(Request request) {
     BsonValue copies = request.command.document("writeConcern").get("w", Values.of(1));
     Code.UNKNOWN_REPL_WRITE_CONCERN.unless(
         !copies.isString() || Values.text(copies).equals("majority"),
-        "the only mode of writes is majority");
+        "unsupported write concern mode: use majority");
     Code.UNSATISFIABLE_WRITE_CONCERN.unless(
-        copies.isString() || Numbers.count(copies) <= 1, "w is 1 or majority");
+        copies.isString() || Numbers.count(copies) <= 1,
+        "unsupported write concern: use w 1 or majority");
     Fields reading =
         Fields.of("readConcern", request.command.document("readConcern"), "level afterClusterTime");
     Code.NOT_IMPLEMENTED.unless(
         !reading.has("level")
             || !reading.text("level").equals("snapshot")
             || request.isInTransaction(),
-        "Pinfold keeps a snapshot for transactions only");
+        "read concern snapshot is supported only in transactions");
   }
 
-  /// Ends the cursors, transactions and sessions whose time is over.
+  /// Closes expired cursors, transactions and sessions.
   public void sweep() {
     cursors.sweep(clock.instant());
     sessions.sweep(clock.instant());
@@ -219,12 +222,12 @@ public final class Commands implements AutoCloseable {
     return closed;
   }
 
-  /// Makes the commands under way end soon.
+  /// Cancels the commands in flight.
   public void cancel() {
     closed = true;
   }
 
-  /// Called when no command is under way.
+  /// Closes all cursors and sessions. No command may be in flight.
   @Override
   public void close() {
     cursors.sweep(Instant.MAX);

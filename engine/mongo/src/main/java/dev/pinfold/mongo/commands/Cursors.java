@@ -23,7 +23,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
-/// Results that are fetched a batch at a time, by who asked for them.
+/// The open cursors. Only the user who opened a cursor can fetch its batches.
 ///
 /// Safe for use by many threads.
 final class Cursors {
@@ -36,10 +36,10 @@ final class Cursors {
   private static final int OF_ONE_MAX = 2_000;
   private static final int BATCH_BYTES = 1 << 20;
 
-  /// Where a cursor's documents come from.
+  /// The source of a cursor's documents.
   ///
-  /// @param next null if there is none, or none yet
-  /// @param changes null unless it is a change stream
+  /// @param next returns the next document, or null if none is available
+  /// @param changes the change stream, or null for other cursors
   record Results(
       String namespace, Supplier<@Nullable BsonDocument> next, @Nullable ChangeStream changes) {
     static Results of(Object namespace, Stream<BsonDocument> documents) {
@@ -56,7 +56,7 @@ final class Cursors {
     return cursors.size();
   }
 
-  /// The first batch of a command that has its size in `cursor`.
+  /// Opens a cursor for a command that gives its batch size in the field `cursor`.
   BsonDocument open(Request request, Results results) {
     return open(
         request,
@@ -65,7 +65,7 @@ final class Cursors {
         false);
   }
 
-  /// @param single whether there is to be no other batch
+  /// @param single whether to close the cursor after the first batch
   BsonDocument open(Request request, Results results, long size, boolean single) {
     Cursor cursor = new Cursor(request, results);
     BsonArray batch = cursor.batch(size, single ? Values.DOCUMENT_BYTES_MAX : BATCH_BYTES, 0);
@@ -94,7 +94,7 @@ final class Cursors {
     try {
       Code.UNAUTHORIZED.unless(
           cursor.request.account.equals(request.account),
-          "the rights have changed since the cursor was opened");
+          "the user's permissions have changed since the cursor was opened");
       cursor.request.startClock(true);
       long size = request.command.count("batchSize", 0);
       BsonArray batch =
@@ -136,7 +136,7 @@ final class Cursors {
         List.of());
   }
 
-  /// One that is being read ends by its reader, or with its time.
+  /// Closes a cursor. One that is being read is closed by its reader or when it expires.
   private void end(long id, Cursor cursor) {
     cursor.request.cancel();
     if (cursor.lock.tryLock()) {

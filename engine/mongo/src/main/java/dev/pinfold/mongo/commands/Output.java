@@ -18,17 +18,18 @@ import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
-/// `$out` and `$merge`: the results of a pipeline go into a collection, in one transaction.
+/// The stages `$out` and `$merge`, which write a pipeline's results to a collection in one
+/// transaction.
 record Output(Request request, Pipeline pipeline) {
   static boolean ends(List<BsonValue> stages) {
     return !stages.isEmpty() && Values.onlyName(stages.getLast()).matches("\\$(out|merge)");
   }
 
-  /// Writes them, and leaves none for the client.
+  /// Writes the results and returns an empty stream for the client.
   Stream<BsonDocument> write(List<BsonValue> stages) {
     String name = Values.onlyName(stages.getLast());
     Code.OPERATION_NOT_SUPPORTED_IN_TRANSACTION.unless(
-        !request.isInTransaction(), name + " has no place in a transaction");
+        !request.isInTransaction(), name + " cannot be used in a transaction");
     BsonValue given = Values.at(stages.getLast(), List.of(name));
     boolean merges = name.equals("$merge");
     Fields options =
@@ -43,7 +44,7 @@ record Output(Request request, Pipeline pipeline) {
     request.server.requireWritable(request.account, into.database());
     Consumer<BsonDocument> check = Statements.validator(request, into, pipeline.context());
     try (Transaction transaction =
-        new Transaction(request.server.store, request.server.allowance())) {
+        new Transaction(request.server.store, request.server.memoryBudget())) {
       if (!merges) {
         transaction
             .candidates(

@@ -4,10 +4,10 @@ import dev.pinfold.documents.query.Explanation;
 import dev.pinfold.mongo.access.Account;
 import dev.pinfold.mongo.commands.Commands.Needs;
 import dev.pinfold.mongo.language.Context;
+import dev.pinfold.mongo.language.LazyStreams;
+import dev.pinfold.mongo.language.PathResolver;
 import dev.pinfold.mongo.language.Pipeline;
 import dev.pinfold.mongo.language.Projection;
-import dev.pinfold.mongo.language.Pulled;
-import dev.pinfold.mongo.language.Reach;
 import dev.pinfold.mongo.language.Selection;
 import dev.pinfold.mongo.store.ChangeStream;
 import dev.pinfold.mongo.store.Namespace;
@@ -26,7 +26,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
-/// `find`, `aggregate` and their like.
+/// The commands that read documents, such as `find` and `aggregate`.
 final class ReadCommands {
   private static final Set<String> OF_CHANGES =
       Set.of("$match", "$project", "$set", "$addFields", "$unset", "$replaceRoot", "$replaceWith");
@@ -73,7 +73,7 @@ final class ReadCommands {
     Fields command = request.command;
     Code.NOT_IMPLEMENTED.unless(
         !command.flag("tailable") && !command.flag("returnKey") && !command.flag("showRecordId"),
-        "Pinfold has no tailable, returnKey or showRecordId");
+        "tailable, returnKey and showRecordId are not supported");
     Namespace namespace = request.namespace();
     Selection selection = selection(command, request.context(command));
     UnaryOperator<BsonDocument> projection =
@@ -115,13 +115,13 @@ final class ReadCommands {
     Context context = request.context(request.command);
     List<String> path = Values.path(request.command.text("key"));
     Set<BsonValue> values = new TreeSet<>(context.collation());
-    // Which of some equal texts is told depends on their order.
+    // Of several strings that collate equally, the first is returned, so the order matters.
     BsonDocument order = context.collation().equals(Collation.SIMPLE) ? null : new BsonDocument();
     request
         .find(
             request.namespace().collection(),
             new Selection(request.command.document("query"), order, Selection.ALL, context))
-        .flatMap(document -> Reach.elements(document, path))
+        .flatMap(document -> PathResolver.elements(document, path))
         .filter(value -> !Values.isMissing(value) && values.add(value))
         .forEach(context.memory()::hold);
     return Values.document("values", values);
@@ -174,11 +174,11 @@ final class ReadCommands {
     Code.INVALID_OPTIONS.unless(
         stages.stream().map(Values::onlyName).allMatch(OF_CHANGES::contains)
             && !request.isInTransaction(),
-        "a change stream has stages that take one event at a time, and no transaction");
+        "a change stream cannot run in a transaction, and allows only stages that filter or reshape single events");
     Code.NOT_IMPLEMENTED.unless(
         request.server.foreign.keySet().stream()
             .noneMatch(foreign -> foreign.database().equals(request.database)),
-        "this database has no change streams");
+        "change streams are not supported on this database");
     Namespace watched =
         request.subject().isString()
             ? request.namespace()
@@ -188,7 +188,8 @@ final class ReadCommands {
     ChangeStream changes = new ChangeStream(request.server.store, watched, options);
     Supplier<@Nullable BsonDocument> next =
         () -> {
-          BsonDocument event = rest.apply(Pulled.stream(changes::next)).findFirst().orElse(null);
+          BsonDocument event =
+              rest.apply(LazyStreams.stream(changes::next)).findFirst().orElse(null);
           Code.CHANGE_STREAM_FATAL_ERROR.unless(
               event == null || changes.token().equals(event.get("_id")),
               "a stage has changed the _id of an event, which is its resume token");
@@ -201,7 +202,7 @@ final class ReadCommands {
   }
 
   private static BsonDocument explain(Request request, BsonDocument explained) {
-    Code.BAD_VALUE.unless(!explained.isEmpty(), "explain takes a command");
+    Code.BAD_VALUE.unless(!explained.isEmpty(), "explain requires a command");
     Fields command = new Fields(explained.getFirstKey(), explained);
     Namespace namespace = Namespace.checked(request.database, command.text(command.of()));
     Context context = request.context(command);

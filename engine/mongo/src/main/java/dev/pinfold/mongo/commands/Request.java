@@ -4,27 +4,27 @@ import dev.pinfold.mongo.access.Account;
 import dev.pinfold.mongo.access.Login;
 import dev.pinfold.mongo.language.Context;
 import dev.pinfold.mongo.language.Selection;
+import dev.pinfold.mongo.store.AutoCommitWorkspace;
 import dev.pinfold.mongo.store.Catalog;
-import dev.pinfold.mongo.store.Direct;
 import dev.pinfold.mongo.store.Namespace;
 import dev.pinfold.mongo.store.Store;
 import dev.pinfold.mongo.store.Transaction;
 import dev.pinfold.mongo.store.Workspace;
-import dev.pinfold.mongo.values.Allowance;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Collation;
 import dev.pinfold.mongo.values.Fields;
+import dev.pinfold.mongo.values.MemoryBudget;
 import dev.pinfold.mongo.values.Values;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
-/// One command with all that it holds, until it is answered or its cursor has ended.
+/// A command and its resources, which live until it has responded or its cursor is closed.
 ///
-/// Used by one thread at a time.
+/// For use by one thread at a time.
 final class Request implements AutoCloseable {
-  /// How long the work for one batch of a read may take, unless the client says.
+  /// The time limit for one batch of a read, unless the client sets `maxTimeMS`.
   private static final Duration READING_MAX = Duration.ofMinutes(10);
 
   final Commands server;
@@ -33,14 +33,14 @@ final class Request implements AutoCloseable {
   final Fields command;
   final String database;
 
-  private final Allowance memory;
-  private Direct direct;
+  private final MemoryBudget memory;
+  private AutoCommitWorkspace autoCommit;
   private Workspace workspace;
   private long begunNanos;
   private long allowedMillis;
   private volatile boolean closed;
 
-  /// Whether a cursor has taken it over.
+  /// Whether a cursor now owns this request.
   boolean lives;
 
   Request(Commands server, Login login, Account account, Fields command) {
@@ -49,9 +49,9 @@ final class Request implements AutoCloseable {
     this.account = account;
     this.command = command;
     this.database = command.text("$db");
-    this.memory = server.allowance();
-    this.direct = new Direct(server.store, null);
-    this.workspace = direct;
+    this.memory = server.memoryBudget();
+    this.autoCommit = new AutoCommitWorkspace(server.store, null);
+    this.workspace = autoCommit;
     startClock(false);
   }
 
@@ -63,7 +63,7 @@ final class Request implements AutoCloseable {
 
   void tick() {
     Code.CURSOR_NOT_FOUND.unless(
-        !closed && !server.isClosed(), "the cursor or the server has ended");
+        !closed && !server.isClosed(), "the cursor was closed or the server is shutting down");
     Code.MAX_TIME_M_S_EXPIRED.unless(
         allowedMillis == 0 || (System.nanoTime() - begunNanos) / 1_000_000 < allowedMillis,
         "operation exceeded time limit");
@@ -74,8 +74,8 @@ final class Request implements AutoCloseable {
   }
 
   void with(Store.Receipt receipt) {
-    direct = new Direct(server.store, receipt);
-    workspace = direct;
+    autoCommit = new AutoCommitWorkspace(server.store, receipt);
+    workspace = autoCommit;
   }
 
   boolean isInTransaction() {
@@ -90,17 +90,17 @@ final class Request implements AutoCloseable {
     return server.store.catalog();
   }
 
-  /// The value of the command's first member.
+  /// Returns the value of the command's first field.
   BsonValue subject() {
     return command.value(command.of());
   }
 
   Namespace namespace() {
-    Code.INVALID_NAMESPACE.unless(subject().isString(), "the name of a collection is a string");
+    Code.INVALID_NAMESPACE.unless(subject().isString(), "the collection name must be a string");
     return Namespace.checked(database, Values.text(subject()));
   }
 
-  /// The context of the command or one of its statements, whose hint must name an index.
+  /// Returns the evaluation context of the command or of one of its statements. Validates the hint.
   Context context(Fields statement) {
     Namespace namespace =
         new Namespace(database, subject().isString() ? Values.text(subject()) : "");
@@ -110,7 +110,8 @@ final class Request implements AutoCloseable {
         && !Values.isOperator(hint)
         && catalog().has(namespace)) {
       Code.BAD_VALUE.unless(
-          server.store.indexes().find(namespace, hint).isPresent(), "the hint names no index");
+          server.store.indexes().find(namespace, hint).isPresent(),
+          "the hint does not correspond to an existing index");
     }
     Fields collated =
         statement.has("collation")
@@ -124,27 +125,27 @@ final class Request implements AutoCloseable {
         this::tick);
   }
 
-  /// Documents of a collection of its database, to be closed.
+  /// Finds documents in a collection of the command's database. The caller must close the stream.
   Stream<BsonDocument> find(String collection, Selection selection) {
     Namespace namespace = Namespace.checked(database, collection);
-    Foreign foreign = server.foreign.get(namespace);
+    VirtualCollection foreign = server.foreign.get(namespace);
     return foreign == null
         ? workspace.find(namespace, selection)
         : selection.among(foreign.find(account, selection.filter()));
   }
 
   void sync() {
-    direct.sync();
+    autoCommit.sync();
   }
 
-  /// Makes its work end soon; any thread may.
+  /// Cancels the command. Any thread may call this.
   void cancel() {
     closed = true;
   }
 
   @Override
   public void close() {
-    direct.close();
+    autoCommit.close();
     memory.close();
   }
 }

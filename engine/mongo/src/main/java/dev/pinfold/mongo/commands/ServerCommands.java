@@ -15,19 +15,19 @@ import java.util.function.Function;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
-/// What clients ask at their start, and commands on users and sessions.
+/// The handshake commands, and the commands for users and sessions.
 public final class ServerCommands {
-  /// The largest message: a document with its command. Drivers divide their batches by it.
+  /// The maximum message size: one document plus its command. Drivers split batches by it.
   public static final int MESSAGE_BYTES_MAX = Values.DOCUMENT_BYTES_MAX + (1 << 20);
 
-  /// The release of MongoDB whose commands these are.
+  /// The MongoDB version that the server reports.
   private static final String VERSION = "7.0.0";
 
   private static final int WIRE_VERSION = 21;
 
   private ServerCommands() {}
 
-  /// A command that has nothing to say but that it is done.
+  /// Wraps a command whose response has no fields other than `ok`.
   static Function<Request, BsonDocument> doing(Consumer<Request> work) {
     return request -> {
       work.accept(request);
@@ -77,7 +77,7 @@ public final class ServerCommands {
         "featureCompatibilityVersion",
         _ -> Values.document("featureCompatibilityVersion", Values.document("version", "7.0")));
     commands.define("serverStatus", Needs.AN_ACCOUNT, null, request -> status(request, started));
-    // Their session does the work.
+    // Sessions does the actual work of these commands.
     commands.define(
         "commitTransaction abortTransaction", Needs.AN_ACCOUNT, "", _ -> new BsonDocument());
     commands.define(
@@ -122,8 +122,8 @@ public final class ServerCommands {
         });
   }
 
-  /// It says that it is a router. Drivers then use transactions and change streams, and keep to the
-  /// address that they were given, whatever is between.
+  /// Reports the server as a mongos router. Drivers then enable transactions and change streams,
+  /// and keep using the address that they were given, even through a proxy.
   private static BsonDocument hello(Request request) {
     return Values.document(
         request.command.of().equals("hello") ? "isWritablePrimary" : "ismaster",

@@ -19,8 +19,8 @@ import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
-/// The sessions that number their writes: each number is one transaction, or one write that a
-/// driver may send again.
+/// The logical sessions that use transaction numbers. Each number identifies one transaction or one
+/// retryable write.
 ///
 /// Safe for use by many threads.
 final class Sessions {
@@ -45,7 +45,7 @@ final class Sessions {
 
   private static String id(Request request, BsonValue lsid) {
     byte[] id = lsid.asDocument().getBinary("id").getData();
-    Code.BAD_VALUE.unless(id.length == 16, "the id of a session is a UUID");
+    Code.BAD_VALUE.unless(id.length == 16, "a session id must be a UUID");
     return HexFormat.of().formatHex(id) + request.account.name();
   }
 
@@ -54,7 +54,7 @@ final class Sessions {
     if (!command.has("autocommit")) {
       Code.INVALID_OPTIONS.unless(
           !ENDINGS.contains(command.of()) && !command.has("startTransaction"),
-          "this belongs to a transaction");
+          "this command is valid only in a transaction");
       if (!command.has("txnNumber")) {
         return work.get();
       }
@@ -107,7 +107,7 @@ final class Sessions {
     }
   }
 
-  /// Used under its lock.
+  /// One session, guarded by its lock.
   private static final class Session {
     private final ReentrantLock lock = new ReentrantLock();
     private long number;
@@ -116,7 +116,7 @@ final class Sessions {
     private @Nullable Transaction transaction;
     private @Nullable SoftReference<BsonDocument> answer;
 
-    /// @param number of its last write that is on the disk
+    /// @param number the transaction number of the session's last durable write
     Session(long number, Instant now) {
       this.number = number;
       this.committed = true;
@@ -125,7 +125,7 @@ final class Sessions {
 
     BsonDocument run(Request request, Store.Receipt receipt, Supplier<BsonDocument> work) {
       Code.TRANSACTION_TOO_OLD.unless(
-          receipt.number() >= number, "the session has begun something newer");
+          receipt.number() >= number, "the session has already used a higher transaction number");
       boolean isNew = receipt.number() > number;
       if (isNew) {
         endTransaction();
@@ -138,7 +138,7 @@ final class Sessions {
         return write(request, receipt, isNew, work);
       }
       if (isNew && request.command.flag("startTransaction")) {
-        transaction = new Transaction(request.server.store, request.server.allowance());
+        transaction = new Transaction(request.server.store, request.server.memoryBudget());
       }
       try {
         return inTransaction(request, receipt, work);
@@ -154,7 +154,7 @@ final class Sessions {
       if (first == null) {
         Code.INCOMPLETE_TRANSACTION_HISTORY.unless(
             isNew || request.server.store.lastReceipt(receipt.session()) != number,
-            "this write was made, at least in part, but its answer was lost: it is not made again");
+            "cannot retry the write: it was applied at least in part, and its response is no longer available");
         request.with(receipt);
         first = work.get();
         answer = new SoftReference<>(first);
@@ -167,7 +167,7 @@ final class Sessions {
       String name = request.command.of();
       boolean commits = name.equals("commitTransaction");
       if (committed) {
-        Code.TRANSACTION_COMMITTED.unless(commits, "the transaction is committed");
+        Code.TRANSACTION_COMMITTED.unless(commits, "the transaction has already been committed");
         return new BsonDocument();
       }
       Transaction open = transaction;
@@ -177,11 +177,11 @@ final class Sessions {
       }
       if (open == null) {
         throw Code.NO_SUCH_TRANSACTION.of(
-            "the transaction was aborted, or has taken more than a minute");
+            "the transaction was aborted or exceeded its time limit of one minute");
       }
       Code.OPERATION_NOT_SUPPORTED_IN_TRANSACTION.unless(
           IN_TRANSACTIONS.contains(name) || ENDINGS.contains(name),
-          name + " has no place in a transaction");
+          name + " cannot be used in a transaction");
       request.within(open);
       BsonDocument result = work.get();
       if (commits) {

@@ -22,19 +22,20 @@ import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
-/// Runs the statements of a write on one collection, and counts what they do. Documents are found
-/// in a read view, and matched again under their locks.
+/// Runs the statements of a write command on one collection, and counts their effects. Documents
+/// are found in a read view and then matched again under their locks.
 ///
-/// Used by one thread.
+/// Not thread-safe.
 final class Statements {
-  /// Candidates that one search keeps, as others may take the first.
+  /// The number of candidates that one search keeps, because concurrent writers may change the
+  /// first.
   private static final int CANDIDATES = 16;
 
   private final Request request;
   private final Namespace namespace;
   private final @Nullable Consumer<BsonDocument> validator;
 
-  /// Documents that were inserted or matched.
+  /// The number of documents inserted or matched.
   int count;
 
   int modified;
@@ -45,7 +46,8 @@ final class Statements {
     this.validator = validator(request, namespace, request.context(request.command));
   }
 
-  /// Refuses what a collection may not have; null if it takes all.
+  /// Returns a check that rejects documents failing the collection's validator, or null if no
+  /// validation applies.
   static @Nullable Consumer<BsonDocument> validator(
       Request request, Namespace namespace, Context context) {
     BsonValue filter = request.catalog().options(namespace).get("validator");
@@ -69,7 +71,7 @@ final class Statements {
     };
   }
 
-  /// Inserts all or none, and returns them with their ids.
+  /// Inserts documents atomically and returns them with their ids.
   List<BsonDocument> insert(List<? extends BsonValue> given) {
     List<BsonDocument> documents =
         given.stream().map(document -> Ids.identified(document.asDocument())).toList();
@@ -81,12 +83,12 @@ final class Statements {
     return documents;
   }
 
-  /// Updates or deletes one document, or all if `sort` is null.
+  /// Updates or deletes one document, or all matches if `sort` is null.
   ///
-  /// @param update null to delete
-  /// @param statement the command itself if the client gets the document, which then is locked
-  ///     whole
-  /// @return the last change; null if nothing matched
+  /// @param update the update, or null to delete
+  /// @param statement the statement; if it is the command itself, the client receives the document,
+  ///     so the whole document is locked
+  /// @return the last change, or null if nothing matched
   @Nullable Change edit(
       BsonDocument filter,
       @Nullable BsonDocument sort,
@@ -108,7 +110,7 @@ final class Statements {
     try {
       return new Change(null, insert(List.of(update.inserted())).getFirst(), false);
     } catch (CommandException e) {
-      // Another may have inserted it meanwhile.
+      // Another client may have inserted the document in the meantime.
       change = e.code() == Code.DUPLICATE_KEY ? edit(selection, edit) : null;
       if (change == null) {
         throw e;

@@ -26,7 +26,7 @@ final class WriteCommands {
 
   private static final int INSERTED_AT_ONCE = 256;
 
-  /// Further errors of a command are told by their codes alone.
+  /// Write errors beyond this number are reported by code only, without a message.
   private static final int TOLD_MAX = 1_000;
 
   private final Request request;
@@ -66,7 +66,7 @@ final class WriteCommands {
     BsonArray given = request.command.array(name);
     Code.BAD_VALUE.unless(
         !given.isEmpty() && given.size() <= STATEMENTS_MAX,
-        "a write has 1 to " + STATEMENTS_MAX + " statements");
+        "a write command must have 1 to " + STATEMENTS_MAX + " statements");
     return given;
   }
 
@@ -77,7 +77,7 @@ final class WriteCommands {
             && !request.isInTransaction());
   }
 
-  /// Runs statements, each with an outcome of its own.
+  /// Runs a range of statements and records each one's error separately.
   private void each(int from, int to, IntConsumer statement) {
     for (int index = from; index < to && goesOn(); index++) {
       request.tick();
@@ -93,7 +93,7 @@ final class WriteCommands {
     }
   }
 
-  /// A failure for which a statement is to blame; any other ends the command.
+  /// Returns the error if it is specific to a statement. Throws any other, which ends the command.
   private static CommandException ofStatement(RuntimeException thrown) {
     CommandException failure = CommandException.of(thrown);
     return switch (failure.code()) {
@@ -134,7 +134,7 @@ final class WriteCommands {
       statements.insert(documents);
       return true;
     } catch (RuntimeException e) {
-      // One by one, it shows whose it is.
+      // The caller retries the documents one by one to find the failing one.
       CommandException _ = ofStatement(e);
       return false;
     }
@@ -159,7 +159,7 @@ final class WriteCommands {
               new Update(statement.value("u"), filter, statement.array("arrayFilters"), context);
           Code.FAILED_TO_PARSE.unless(
               !statement.flag("multi") || !update.isReplacement(),
-              "a replacement is for one document");
+              "a replacement document cannot be used with multi");
           Change change =
               statements.edit(
                   filter,
@@ -187,7 +187,7 @@ final class WriteCommands {
         index -> {
           Fields statement = deletes.get(index);
           long limit = Numbers.count(statement.value("limit"));
-          Code.FAILED_TO_PARSE.unless(limit <= 1, "the limit of a delete is 0 or 1");
+          Code.FAILED_TO_PARSE.unless(limit <= 1, "the limit of a delete must be 0 or 1");
           statements.edit(
               statement.value("q").asDocument(),
               limit == 0 ? null : new BsonDocument(),
@@ -201,7 +201,8 @@ final class WriteCommands {
   private BsonDocument findAndModify() {
     Fields command = request.command;
     Code.FAILED_TO_PARSE.unless(
-        command.flag("remove") != command.has("update"), "findAndModify either updates or removes");
+        command.flag("remove") != command.has("update"),
+        "findAndModify requires exactly one of update and remove");
     Context context = request.context(command);
     BsonDocument filter = command.document("query");
     UnaryOperator<BsonDocument> projection =

@@ -1,4 +1,4 @@
-/// The commands, with their sessions and cursors; begin with [dev.pinfold.mongo.commands.Commands].
+/// The MongoDB commands, sessions and cursors. Start with [dev.pinfold.mongo.commands.Commands].
 @NullMarked
 package dev.pinfold.mongo.commands;
 

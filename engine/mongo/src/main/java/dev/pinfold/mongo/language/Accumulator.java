@@ -16,9 +16,11 @@ import org.bson.BsonNull;
 import org.bson.BsonNumber;
 import org.bson.BsonValue;
 
-/// Makes one value of many. Used by one thread.
+/// An aggregation accumulator, which reduces many values to one.
+///
+/// Not thread-safe.
 interface Accumulator {
-  /// Takes a value, and returns whether it holds more memory for it.
+  /// Adds a value, and returns whether the accumulator now uses more memory.
   boolean add(BsonValue value);
 
   BsonValue result();
@@ -38,11 +40,11 @@ interface Accumulator {
       case "$push" -> new Gathered(new ArrayList<>());
       case "$addToSet" -> new Gathered(new TreeSet<>(order));
       case "$mergeObjects" -> new Merged(new BsonDocument());
-      default -> throw Code.INVALID_PIPELINE_OPERATOR.of("Pinfold knows no accumulator " + name);
+      default -> throw Code.INVALID_PIPELINE_OPERATOR.of("unsupported accumulator: " + name);
     };
   }
 
-  /// An array of the values.
+  /// Collects the values into an array.
   record Gathered(Collection<BsonValue> values) implements Accumulator {
     @Override
     public boolean add(BsonValue value) {
@@ -55,7 +57,7 @@ interface Accumulator {
     }
   }
 
-  /// A document with the members of all.
+  /// Merges the fields of all documents.
   record Merged(BsonDocument result) implements Accumulator {
     @Override
     public boolean add(BsonValue value) {
@@ -67,7 +69,7 @@ interface Accumulator {
     }
   }
 
-  /// One value that each further one changes.
+  /// Folds the values with a binary operator.
   final class Folded implements Accumulator {
     private final Predicate<BsonValue> counts;
     private final UnaryOperator<BsonValue> taken;
@@ -99,8 +101,8 @@ interface Accumulator {
     }
   }
 
-  /// Sum, mean and deviation of the numbers among the values. Doubles are summed with compensation,
-  /// the deviation is Welford's.
+  /// Computes the sum, mean and standard deviation of the numeric values. Uses compensated
+  /// summation for doubles and Welford's algorithm for the deviation.
   final class Moments implements Accumulator {
     private final String name;
     private final DoubleSummaryStatistics reals = new DoubleSummaryStatistics();

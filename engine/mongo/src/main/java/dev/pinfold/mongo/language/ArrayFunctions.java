@@ -110,7 +110,7 @@ final class ArrayFunctions {
     return at >= 0 && at < array.size() ? array.get((int) at) : Values.MISSING;
   }
 
-  /// @param bounds how many from the beginning, or the end if negative; or from where, and how many
+  /// @param bounds a count from the start (from the end if negative), or a position and a count
   static BsonArray slice(List<BsonValue> array, List<BsonValue> bounds) {
     long first = Numbers.whole(bounds.getFirst());
     long start = first < 0 ? array.size() + first : first;
@@ -126,7 +126,7 @@ final class ArrayFunctions {
           pair.isArray()
               ? pair.asArray()
               : Stream.of("k", "v").map(Fields.of("$arrayToObject", pair, "k v")::value).toList();
-      Code.BAD_VALUE.unless(both.size() == 2, "$arrayToObject takes pairs");
+      Code.BAD_VALUE.unless(both.size() == 2, "$arrayToObject requires key-value pairs");
       object.put(Values.text(both.getFirst()), both.getLast());
     }
     return object;

@@ -1,8 +1,8 @@
 package dev.pinfold.mongo.language;
 
-import dev.pinfold.mongo.values.Allowance;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Collation;
+import dev.pinfold.mongo.values.MemoryBudget;
 import dev.pinfold.mongo.values.Values;
 import java.time.Instant;
 import java.util.HashMap;
@@ -10,20 +10,21 @@ import java.util.Map;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
-/// What a filter or an expression is compiled in. Used by one thread at a time.
+/// The environment in which filters and expressions are compiled and run. For use by one thread at
+/// a time.
 ///
-/// @param variables by name; operators such as `$map` set theirs while they run
-/// @param tick is called between steps of long work, and throws if that is to end
+/// @param variables the variables by name; operators such as `$map` set theirs while they run
+/// @param tick is called between the steps of long work, and throws to cancel it
 public record Context(
-    Collation collation, Map<String, Variable> variables, Allowance memory, Runnable tick) {
-  /// The place of a variable's value.
+    Collation collation, Map<String, Variable> variables, MemoryBudget memory, Runnable tick) {
+  /// The mutable value of a variable.
   public static final class Variable {
     BsonValue value = Values.MISSING;
   }
 
-  /// One with `$$NOW`, `$$REMOVE`, and the variables of a command's `let`.
+  /// Returns a context with `$$NOW`, `$$REMOVE` and the variables of a command's `let`.
   public static Context of(
-      Collation collation, BsonDocument let, Instant now, Allowance memory, Runnable tick) {
+      Collation collation, BsonDocument let, Instant now, MemoryBudget memory, Runnable tick) {
     Context context =
         new Context(
             collation, Map.of("NOW", new Variable(), "REMOVE", new Variable()), memory, tick);
@@ -31,14 +32,14 @@ public record Context(
     return let.isEmpty() ? context : context.binding(let, new BsonDocument());
   }
 
-  /// One with more variables, which are yet to be set.
+  /// Returns a context with additional, unset variables.
   Context with(Iterable<String> names) {
     Map<String, Variable> more = new HashMap<>(variables);
     names.forEach(name -> more.put(name, new Variable()));
     return new Context(collation, more, memory, tick);
   }
 
-  /// One with more variables, which have what some expressions make of a document.
+  /// Returns a context with additional variables, set by evaluating expressions on a document.
   Context binding(BsonDocument let, BsonDocument document) {
     Context inner = with(let.keySet());
     let.forEach((name, given) -> inner.set(name, Expressions.compile(given, this).of(document)));
@@ -48,7 +49,7 @@ public record Context(
   Variable variable(String name) {
     Variable variable = variables.get(name);
     if (variable == null) {
-      throw Code.FAILED_TO_PARSE.of("there is no variable " + name);
+      throw Code.FAILED_TO_PARSE.of("undefined variable: " + name);
     }
     return variable;
   }

@@ -21,7 +21,7 @@ import org.bson.types.ObjectId;
 
 /// `$convert` and its short forms.
 final class Conversions {
-  /// Longer texts are no numbers, and would take long to be read as such.
+  /// Longer strings are rejected as numbers, because parsing them would be slow.
   private static final int NUMBER_CHARS_MAX = 400;
 
   private Conversions() {}
@@ -45,7 +45,7 @@ final class Conversions {
                 : convert(a.get(0), type(a.get(1)), a.get(2)));
   }
 
-  /// The type of a name or number.
+  /// Returns the BSON type with a given name or number.
   static BsonType type(BsonValue name) {
     return Stream.of(BsonType.values())
         .filter(
@@ -54,7 +54,7 @@ final class Conversions {
                     ? Values.typeName(type).equals(Values.text(name))
                     : (byte) type.getValue() == Numbers.whole(name))
         .findAny()
-        .orElseThrow(() -> Code.BAD_VALUE.of("there is no such type"));
+        .orElseThrow(() -> Code.BAD_VALUE.of("unknown BSON type"));
   }
 
   private static Object convert(BsonValue value, BsonType to, BsonValue onError) {
@@ -85,7 +85,7 @@ final class Conversions {
       case DOUBLE -> Numbers.real(number(value));
       case DECIMAL128 -> Numbers.multiply(Numbers.decimal(BigDecimal.ONE), number(value));
       case DATE_TIME -> date(value);
-      default -> throw Code.CONVERSION_FAILURE.of("nothing is converted to this type");
+      default -> throw Code.CONVERSION_FAILURE.of("conversion to this type is not supported");
     };
   }
 

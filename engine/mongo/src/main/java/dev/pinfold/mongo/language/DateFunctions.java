@@ -112,7 +112,7 @@ final class DateFunctions {
 
   private static ChronoUnit unit(Functions.Arguments arguments) {
     return Optional.ofNullable(UNITS.get(arguments.text(2)))
-        .orElseThrow(() -> Code.BAD_VALUE.of("Pinfold knows no unit " + arguments.text(2)));
+        .orElseThrow(() -> Code.BAD_VALUE.of("unsupported time unit: " + arguments.text(2)));
   }
 
   private static ZonedDateTime truncated(BsonValue date, Functions.Arguments arguments) {
@@ -146,20 +146,20 @@ final class DateFunctions {
             found -> {
               Code.BAD_VALUE.unless(
                   PATTERNS.containsKey(found.group(1)),
-                  "Pinfold knows no " + found.group() + " in formats of dates");
+                  "unsupported date format specifier: " + found.group());
               return DateTimeFormatter.ofPattern(
                       PATTERNS.getOrDefault(found.group(1), ""), Locale.ROOT)
                   .format(time);
             });
   }
 
-  /// A date, perhaps with a time, perhaps with a zone.
+  /// Parses a date with an optional time and an optional zone offset.
   static Instant parse(String text) {
     String timed = text.contains(":") ? text.replace(' ', 'T') : text + "T00:00";
     return OffsetDateTime.parse(timed.matches(".*T[\\d:.]+") ? timed + "Z" : timed).toInstant();
   }
 
-  /// The sum of two numbers, or a date so many milliseconds later.
+  /// Adds two numbers, or a number of milliseconds to a date.
   static BsonValue add(BsonValue a, BsonValue b) {
     if (a.isDateTime()) {
       return new BsonDateTime(

@@ -7,7 +7,7 @@ import org.bson.BsonValue;
 /// A compiled expression of a pipeline.
 @FunctionalInterface
 interface Expression {
-  /// Its value for a document; may be missing.
+  /// Evaluates the expression for a document. The result may be the missing value.
   BsonValue of(BsonDocument document);
 
   default boolean holds(BsonDocument document) {

@@ -20,8 +20,8 @@ import org.bson.BsonNull;
 import org.bson.BsonString;
 import org.bson.BsonValue;
 
-/// Compiles expressions: paths, variables, and the operators that choose what they evaluate. All
-/// others are [Functions].
+/// Compiles aggregation expressions: paths, variables, and the operators that evaluate their
+/// arguments lazily. All other operators are in [Functions].
 final class Expressions {
   static final Map<String, IntPredicate> COMPARISONS =
       Map.of(
@@ -57,7 +57,7 @@ final class Expressions {
     };
   }
 
-  /// An array of values, which is refused as soon as it is too large.
+  /// Collects values into an array, and fails as soon as it is too large.
   static BsonArray array(Stream<? extends BsonValue> values) {
     BsonArray array = new BsonArray();
     AtomicLong size = new AtomicLong();
@@ -65,7 +65,7 @@ final class Expressions {
         value -> {
           Code.B_S_O_N_OBJECT_TOO_LARGE.unless(
               size.addAndGet(Values.size(value)) <= Values.DOCUMENT_BYTES_MAX,
-              "an array is larger than a document may be");
+              "an array exceeds the maximum document size");
           array.add(Values.orNull(value));
         });
     return array;
@@ -90,7 +90,8 @@ final class Expressions {
 
   private static Expression path(List<String> path, Context context) {
     String first = path.getFirst();
-    Code.FAILED_TO_PARSE.unless(!path.contains(""), "a path has an empty name");
+    Code.FAILED_TO_PARSE.unless(
+        !path.contains(""), "a field path must not contain an empty field name");
     if (!first.startsWith("$")) {
       return document -> follow(document, path, 0);
     }
@@ -130,7 +131,7 @@ final class Expressions {
       }
       case "$ifNull" -> {
         List<Expression> parts = list(given, context);
-        Code.FAILED_TO_PARSE.unless(parts.size() > 1, "$ifNull takes two arguments or more");
+        Code.FAILED_TO_PARSE.unless(parts.size() > 1, "$ifNull requires at least two arguments");
         yield document ->
             parts.stream()
                 .map(part -> part.of(document))
@@ -158,7 +159,7 @@ final class Expressions {
 
   private static Expression condition(BsonValue given, Context context) {
     List<Expression> parts = list(given, context);
-    Code.FAILED_TO_PARSE.unless(parts.size() == 3, "$cond takes three arguments");
+    Code.FAILED_TO_PARSE.unless(parts.size() == 3, "$cond requires three arguments");
     return document -> parts.get(parts.getFirst().holds(document) ? 1 : 2).of(document);
   }
 
@@ -178,8 +179,7 @@ final class Expressions {
         branches.stream()
             .filter(branch -> branch.getFirst().holds(document))
             .findFirst()
-            .orElseThrow(
-                () -> Code.BAD_VALUE.of("no branch of $switch holds, and it has no default"))
+            .orElseThrow(() -> Code.BAD_VALUE.of("$switch has no matching branch and no default"))
             .getLast()
             .of(document);
   }

@@ -30,7 +30,7 @@ public record Filters(Context context) {
 
   /// A condition on the values at a path.
   private interface Condition {
-    /// @param opens whether an array stands for its elements, too
+    /// @param opens whether the elements of an array are tested as well as the array itself
     boolean holds(List<BsonValue> ends, boolean opens);
 
     default Condition negated() {
@@ -48,7 +48,7 @@ public record Filters(Context context) {
         : document -> all.stream().allMatch(part -> part.test(document));
   }
 
-  /// The conditions of a filter that all must hold, with those within `$and`.
+  /// Returns the conditions of a filter that must all be true, flattening `$and`.
   public static Stream<Map.Entry<String, BsonValue>> conjuncts(BsonValue filter) {
     return filter.asDocument().entrySet().stream()
         .flatMap(
@@ -58,7 +58,8 @@ public record Filters(Context context) {
                     : Stream.of(member));
   }
 
-  /// The values of which a condition wants one; null if it is not of that kind.
+  /// Returns the values that an equality or `$in` condition accepts, or null for any other
+  /// condition.
   public static @Nullable List<BsonValue> wanted(BsonValue condition) {
     if (!Values.isOperator(condition)) {
       return condition.isRegularExpression() ? null : List.of(condition);
@@ -77,15 +78,14 @@ public record Filters(Context context) {
     if (!name.startsWith("$")) {
       List<String> path = Values.path(name);
       Condition condition = condition(given);
-      return document -> condition.holds(Reach.ends(document, path), true);
+      return document -> condition.holds(PathResolver.ends(document, path), true);
     }
     return switch (name) {
       case "$comment" -> _ -> true;
       case "$expr" -> Expressions.compile(given, context)::holds;
       case "$and", "$or", "$nor" -> {
         Code.BAD_VALUE.unless(
-            given.isArray() && !given.asArray().isEmpty(),
-            name + " takes an array that is not empty");
+            given.isArray() && !given.asArray().isEmpty(), name + " requires a non-empty array");
         List<Predicate<BsonDocument>> parts = given.asArray().stream().map(this::compile).toList();
         yield name.equals("$and")
             ? document -> parts.stream().allMatch(part -> part.test(document))
@@ -97,10 +97,10 @@ public record Filters(Context context) {
   }
 
   private static CommandException unknown(String operator) {
-    return Code.BAD_VALUE.of("Pinfold knows no operator " + operator + " in filters");
+    return Code.BAD_VALUE.of("unsupported query operator: " + operator);
   }
 
-  /// A test of one element of an array, as `$elemMatch` and `$pull` have it.
+  /// Compiles a test of one array element, as `$elemMatch` and `$pull` use it.
   Predicate<BsonValue> element(BsonValue given, boolean opens) {
     if (given.isDocument()
         && (!Values.isOperator(given) || OF_DOCUMENTS.contains(given.asDocument().getFirstKey()))) {
@@ -161,13 +161,13 @@ public record Filters(Context context) {
               ? (_, _) -> false
               : all(given.asArray().stream().map(this::condition).toList());
       case "$options" -> {
-        Code.BAD_VALUE.unless(beside.containsKey("$regex"), "$options goes with $regex");
+        Code.BAD_VALUE.unless(beside.containsKey("$regex"), "$options requires $regex");
         yield all(List.of());
       }
       case "$not" -> {
         Code.BAD_VALUE.unless(
             Values.isOperator(given) || given.isRegularExpression(),
-            "$not takes operators or a regular expression");
+            "$not requires operators or a regular expression");
         yield condition(given).negated();
       }
       case "$size" -> {
@@ -183,7 +183,7 @@ public record Filters(Context context) {
   }
 
   private static BsonArray array(String operator, BsonValue given) {
-    Code.BAD_VALUE.unless(given.isArray(), operator + " takes an array");
+    Code.BAD_VALUE.unless(given.isArray(), operator + " requires an array");
     return given.asArray();
   }
 
@@ -200,7 +200,7 @@ public record Filters(Context context) {
 
   private Predicate<BsonValue> among(BsonArray given) {
     Code.BAD_VALUE.unless(
-        given.stream().noneMatch(Values::isOperator), "$in takes values, not operators");
+        given.stream().noneMatch(Values::isOperator), "$in must contain values, not operators");
     Set<BsonValue> values = context.collation().set(given);
     List<Predicate<BsonValue>> patterns =
         given.stream()
@@ -227,7 +227,7 @@ public record Filters(Context context) {
   private static Predicate<BsonValue> remainder(BsonArray given) {
     Code.BAD_VALUE.unless(
         given.size() == 2 && (long) Numbers.real(given.getFirst()) != 0,
-        "$mod takes a divisor that is not 0, and a remainder");
+        "$mod requires a non-zero divisor and a remainder");
     long divisor = (long) Numbers.real(given.getFirst());
     long remainder = (long) Numbers.real(given.getLast());
     return value ->

@@ -26,12 +26,12 @@ import org.bson.BsonNull;
 import org.bson.BsonNumber;
 import org.bson.BsonValue;
 
-/// The operators of expressions that evaluate all their arguments.
+/// The expression operators that evaluate all their arguments.
 final class Functions {
   static final int ANY = 1_000;
   static final Functions ALL = new Functions();
 
-  /// The arguments of a call, by their places.
+  /// The positional arguments of a call.
   record Arguments(List<BsonValue> all, Context context) {
     BsonValue get(int place) {
       return place < all.size() ? all.get(place) : Values.MISSING;
@@ -50,7 +50,7 @@ final class Functions {
     }
   }
 
-  /// Gives a value of Java or BSON.
+  /// An operator's implementation, which returns a Java or BSON value.
   interface Body extends Function<Arguments, Object> {}
 
   private final Map<String, BiFunction<BsonValue, Context, Expression>> byName = new HashMap<>();
@@ -75,13 +75,12 @@ final class Functions {
   Expression compile(String name, BsonValue given, Context context) {
     BiFunction<BsonValue, Context, Expression> compiler = byName.get(name);
     if (compiler == null) {
-      throw Code.INVALID_PIPELINE_OPERATOR.of(
-          "Pinfold knows no operator " + name + " in expressions");
+      throw Code.INVALID_PIPELINE_OPERATOR.of("unsupported expression operator: " + name);
     }
     return compiler.apply(given, context);
   }
 
-  /// Defines one that takes any values.
+  /// Defines an operator that also receives null and missing arguments.
   void total(String name, int least, int most, Body body) {
     byName.put(
         name,
@@ -89,12 +88,12 @@ final class Functions {
           List<Expression> arguments = Expressions.list(given, context);
           Code.FAILED_TO_PARSE.unless(
               arguments.size() >= least && arguments.size() <= most,
-              name + " takes " + least + " to " + most + " arguments");
+              name + " requires " + least + " to " + most + " arguments");
           return call(arguments, context, body);
         });
   }
 
-  /// Defines one that is null if an argument is null or missing.
+  /// Defines an operator that returns null if any argument is null or missing.
   void strict(String name, int least, int most, Body body) {
     total(
         name,
@@ -103,7 +102,7 @@ final class Functions {
         a -> a.all().stream().anyMatch(Values::isNothing) ? BsonNull.VALUE : body.apply(a));
   }
 
-  /// Defines one whose arguments have names; the first may stand alone.
+  /// Defines an operator with named arguments. The first may also be given without its name.
   void named(String name, String names, Body body) {
     byName.put(
         name,
@@ -121,7 +120,7 @@ final class Functions {
         });
   }
 
-  /// A body that is null if its first argument is null or missing.
+  /// Wraps an implementation to return null if its first argument is null or missing.
   static Body ofSomething(Body body) {
     return a -> Values.isNothing(a.get(0)) ? BsonNull.VALUE : body.apply(a);
   }
@@ -219,7 +218,7 @@ final class Functions {
         2,
         2,
         a -> {
-          Code.BAD_VALUE.unless(!a.text(1).isEmpty(), "$split takes a separator");
+          Code.BAD_VALUE.unless(!a.text(1).isEmpty(), "$split requires a non-empty separator");
           return Expressions.array(
               Stream.of(a.text(0).split(Pattern.quote(a.text(1)), Values.DOCUMENT_BYTES_MAX / 8))
                   .map(Values::of));
@@ -241,7 +240,7 @@ final class Functions {
                 && Filters.regex(a.get(1), a.get(2)).test(a.get(0).asString()));
   }
 
-  /// MongoDB changes the case of ASCII alone.
+  /// Changes the case of ASCII letters only, as MongoDB does.
   private static String shifted(BsonValue text, char from, char to) {
     return text(
         Conversions.text(text)

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
-/// `$group`. Groups come in the order of their ids.
+/// The `$group` stage. Groups are returned in the order of their ids.
 final class Grouping implements Pipeline.Stage {
   private record Column(String name, String accumulator, Expression value) {}
 
@@ -38,7 +38,7 @@ final class Grouping implements Pipeline.Stage {
     List<Accumulator> _ = accumulators();
   }
 
-  /// Whether its result is the same for each order of the documents.
+  /// Returns whether the result is independent of the input order.
   static boolean isOrderless(BsonDocument given) {
     return given.entrySet().stream()
         .allMatch(
@@ -63,7 +63,7 @@ final class Grouping implements Pipeline.Stage {
               groups.computeIfAbsent(
                   Values.orNull(id.of(document)),
                   key -> {
-                    // Accumulators take about as much as their description.
+                    // The accumulators use about as much memory as their specification.
                     context.memory().hold(given);
                     context.memory().hold(key);
                     return accumulators();

@@ -16,7 +16,8 @@ import org.bson.BsonNumber;
 import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
 
-/// What each operator of an update makes of the value at its path. Either may be missing.
+/// Compiles update operators into functions from the old value at a path to the new one. Either
+/// value may be missing.
 record Modifiers(Context context) {
   UnaryOperator<BsonValue> compile(String operator, BsonValue given) {
     return switch (operator) {
@@ -37,14 +38,13 @@ record Modifiers(Context context) {
                   .element(given, given.isDocument() || given.isRegularExpression()));
       case "$pullAll" -> without(context.collation().set(given.asArray())::contains);
       case "$pop" -> pop(Numbers.whole(given));
-      default ->
-          throw Code.FAILED_TO_PARSE.of("Pinfold knows no operator " + operator + " in updates");
+      default -> throw Code.FAILED_TO_PARSE.of("unsupported update operator: " + operator);
     };
   }
 
   private static UnaryOperator<BsonValue> arithmetic(
       BsonValue given, BinaryOperator<BsonValue> operation) {
-    Code.TYPE_MISMATCH.unless(given instanceof BsonNumber, "$inc and $mul take numbers");
+    Code.TYPE_MISMATCH.unless(given instanceof BsonNumber, "$inc and $mul require numbers");
     return old -> {
       BsonValue result = operation.apply(Values.isMissing(old) ? Numbers.ZERO : old, given);
       Code.BAD_VALUE.unless(
@@ -58,7 +58,7 @@ record Modifiers(Context context) {
     String type =
         given.isBoolean() ? "date" : Fields.of("$currentDate", given, "$type").text("$type");
     Code.BAD_VALUE.unless(
-        type.matches("date|timestamp"), "$currentDate makes a date or a timestamp");
+        type.matches("date|timestamp"), "the $type of $currentDate must be date or timestamp");
     long millis = context.variable("NOW").value.asDateTime().getValue();
     return _ ->
         type.equals("date")
@@ -78,7 +78,7 @@ record Modifiers(Context context) {
   private static List<BsonValue> elements(BsonValue old) {
     Code.BAD_VALUE.unless(
         old.isArray() || Values.isMissing(old),
-        "an array is needed, not a value of type " + Values.typeName(old.getBsonType()));
+        "expected an array, but found a value of type " + Values.typeName(old.getBsonType()));
     return old.isArray() ? new ArrayList<>(old.asArray()) : new ArrayList<>();
   }
 
@@ -115,7 +115,7 @@ record Modifiers(Context context) {
   }
 
   private static UnaryOperator<BsonValue> pop(long end) {
-    Code.FAILED_TO_PARSE.unless(Math.abs(end) == 1, "$pop takes 1 or -1");
+    Code.FAILED_TO_PARSE.unless(Math.abs(end) == 1, "$pop requires 1 or -1");
     return old ->
         Values.isMissing(old) || old.asArray().isEmpty()
             ? old

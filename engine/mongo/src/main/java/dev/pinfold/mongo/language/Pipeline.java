@@ -16,10 +16,10 @@ import org.bson.BsonDocument;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
 
-/// Runs the stages of an aggregation. Documents pass one at a time; what must be gathered counts
-/// against the context's memory.
+/// Runs an aggregation pipeline. Documents are streamed, and those that a stage must buffer count
+/// against the context's memory budget.
 ///
-/// @param collections of the same database, by name
+/// @param collections reads the collections of the same database by name
 public record Pipeline(
     Context context, BiFunction<String, Selection, Stream<BsonDocument>> collections) {
   private static final int STAGES_MAX = 200;
@@ -27,10 +27,10 @@ public record Pipeline(
   /// A compiled stage.
   public interface Stage extends UnaryOperator<Stream<BsonDocument>> {}
 
-  /// What the collection is asked for, and the stages that remain.
+  /// The query for the collection, and the remaining stages.
   public record Split(Selection selection, List<BsonValue> rest) {}
 
-  /// Leaves the first `$match` and `$sort` to the collection, which may have indexes.
+  /// Moves leading `$match` and `$sort` stages into the collection query, which can use indexes.
   public Split split(List<BsonValue> stages) {
     List<BsonValue> filters =
         stages.stream()
@@ -56,7 +56,7 @@ public record Pipeline(
         rest);
   }
 
-  /// The results for a collection, to be closed.
+  /// Runs the stages on a collection. The caller must close the stream.
   public Stream<BsonDocument> run(String collection, List<BsonValue> stages) {
     Split split = split(stages);
     Stage rest = compile(split.rest());
@@ -72,7 +72,7 @@ public record Pipeline(
     return Values.at(stage, List.of(Values.onlyName(stage)));
   }
 
-  /// How many documents some stages look at.
+  /// Returns how many input documents the stages need at most.
   private static long wanted(List<BsonValue> stages) {
     boolean skips = begins(stages, "$skip");
     List<BsonValue> rest = stages.subList(skips ? 1 : 0, stages.size());
@@ -86,7 +86,7 @@ public record Pipeline(
 
   public Stage compile(List<BsonValue> stages) {
     Code.FAILED_TO_PARSE.unless(
-        stages.size() <= STAGES_MAX, "a pipeline has up to " + STAGES_MAX + " stages");
+        stages.size() <= STAGES_MAX, "a pipeline can have at most " + STAGES_MAX + " stages");
     List<Stage> all =
         IntStream.range(0, stages.size())
             .mapToObj(
@@ -112,7 +112,7 @@ public record Pipeline(
           documents -> new Sorting(given.asDocument(), context).first(wanted(rest), documents);
       case "$skip" -> documents -> documents.skip(Numbers.count(given));
       case "$limit" -> {
-        Code.BAD_VALUE.unless(Numbers.count(given) > 0, "a limit is greater than 0");
+        Code.BAD_VALUE.unless(Numbers.count(given) > 0, "$limit must be positive");
         yield documents -> documents.limit(Numbers.count(given));
       }
       case "$count" ->
@@ -153,7 +153,7 @@ public record Pipeline(
     };
   }
 
-  /// A stage that makes one document of each.
+  /// Compiles a stage that transforms each document into one document.
   static UnaryOperator<BsonDocument> reshaping(String name, BsonValue given, Context context) {
     return switch (name) {
       case "$project" -> Projection.of(given.asDocument(), null, context);
@@ -170,11 +170,13 @@ public record Pipeline(
         Expression root = Expressions.compile(given, context);
         yield document -> root.of(document).asDocument();
       }
-      default -> throw Code.UNKNOWN_STAGE.of("Pinfold knows no stage " + name + " at this place");
+      default ->
+          throw Code.UNKNOWN_STAGE.of(
+              "pipeline stage " + name + " is unsupported or not allowed at this position");
     };
   }
 
-  /// The first by a random key.
+  /// Samples by sorting on a random key.
   private Stage sample(long size) {
     Sorting byChance = new Sorting(Values.document("key", 1), context);
     return documents ->
@@ -211,10 +213,10 @@ public record Pipeline(
       List<BsonValue> stages = new ArrayList<>(given.array("pipeline"));
       if (joins) {
         List<BsonValue> keys =
-            Reach.elements(document, Values.path(given.text("localField")))
+            PathResolver.elements(document, Values.path(given.text("localField")))
                 .filter(key -> !Values.isMissing(key))
                 .toList();
-        // Not $in, which would take a stored pattern for one to search by.
+        // $in cannot be used for a stored regular expression, which it would treat as a pattern.
         BsonDocument any =
             keys.stream().anyMatch(BsonValue::isRegularExpression)
                 ? Values.document(

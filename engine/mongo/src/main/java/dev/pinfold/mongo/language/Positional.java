@@ -8,7 +8,8 @@ import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
-/// Finds the element that `$` stands for: the first that meets a filter's conditions on its array.
+/// Resolves the positional operator `$` to the first array element that matches the filter's
+/// conditions on that array.
 record Positional(BsonDocument filter, Context context) {
   int in(BsonDocument document, List<String> path) {
     String prefix = String.join(".", path) + ".";
@@ -22,7 +23,7 @@ record Positional(BsonDocument filter, Context context) {
             .toList();
     List<BsonValue> elements =
         Values.at(document, path) instanceof BsonArray array ? array : List.of();
-    // Where different elements meet them, the last conditions count.
+    // If no element matches all conditions, the later conditions take precedence.
     for (int from = 0; from < conditions.size(); from++) {
       for (int at = 0; at < elements.size(); at++) {
         BsonDocument alone =
@@ -33,6 +34,6 @@ record Positional(BsonDocument filter, Context context) {
       }
     }
     throw Code.BAD_VALUE.of(
-        "the filter has matched no element that " + prefix + "$ could stand for");
+        "the filter matched no array element for the positional operator in " + prefix + "$");
   }
 }

@@ -15,8 +15,8 @@ import org.bson.BsonNumber;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps, drops and computes the members of documents: the projection of `find`, `$project`,
-/// `$set` and `$unset`.
+/// Includes, excludes and computes fields, for the projection of `find` and for `$project`, `$set`
+/// and `$unset`.
 public final class Projection implements UnaryOperator<BsonDocument> {
   private sealed interface Rule {}
 
@@ -29,7 +29,7 @@ public final class Projection implements UnaryOperator<BsonDocument> {
     }
   }
 
-  /// What stays of a member, given it and the whole document.
+  /// Computes the retained part of a field from its value and the whole document.
   private record Kept(BiFunction<BsonValue, BsonDocument, BsonValue> part) implements Rule {}
 
   private record Computed(Expression value) implements Rule {}
@@ -48,9 +48,9 @@ public final class Projection implements UnaryOperator<BsonDocument> {
     this.filter = filter;
   }
 
-  /// Compiles one that includes or excludes.
+  /// Compiles an inclusion or exclusion projection.
   ///
-  /// @param filter that of a `find`; null in a pipeline
+  /// @param filter the filter of a `find`, or null in a pipeline
   public static UnaryOperator<BsonDocument> of(
       BsonDocument given, @Nullable BsonDocument filter, Context context) {
     if (given.isEmpty()) {
@@ -60,7 +60,7 @@ public final class Projection implements UnaryOperator<BsonDocument> {
     leaves("", given, projection::choose);
     Code.BAD_VALUE.unless(
         !projection.includes || !projection.excludes,
-        "a projection either includes or excludes, apart from _id");
+        "a projection cannot mix inclusion and exclusion, except for _id");
     projection.includes |= !projection.excludes && KEEP.equals(projection.top.rules().get("_id"));
     projection.top.rules().putIfAbsent("_id", KEEP);
     return projection;
@@ -141,7 +141,7 @@ public final class Projection implements UnaryOperator<BsonDocument> {
     List<String> path = Values.path(dotted);
     Code.BAD_VALUE.unless(
         path.stream().noneMatch(name -> name.isEmpty() || name.startsWith("$")),
-        "this is no path: " + dotted);
+        "invalid field path: " + dotted);
     Rule at = top;
     for (String name : path.subList(0, path.size() - 1)) {
       at =
@@ -184,7 +184,7 @@ public final class Projection implements UnaryOperator<BsonDocument> {
     return includes ? Values.MISSING : value;
   }
 
-  /// @param value made by [#keep], and so its own
+  /// @param value a copy made by [#keep], which may be modified
   private static BsonValue compute(Below rules, BsonValue value, BsonDocument whole) {
     if (value instanceof BsonArray array) {
       return Expressions.array(array.stream().map(each -> compute(rules, each, whole)));

@@ -6,10 +6,10 @@ import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.Nullable;
 
-/// Which documents of a collection are wanted.
+/// A query on a collection: filter, sort and limit.
 ///
-/// @param sort empty for the usual order; null if the order does not matter
-/// @param wanted how many of the first are looked at
+/// @param sort the sort; empty for the default order, or null if the order does not matter
+/// @param wanted the maximum number of results that the caller reads
 public record Selection(
     BsonDocument filter, @Nullable BsonDocument sort, long wanted, Context context) {
   public static final long ALL = Long.MAX_VALUE;
@@ -18,7 +18,7 @@ public record Selection(
     return sort != null && !sort.isEmpty();
   }
 
-  /// Those of some documents that match.
+  /// Returns the documents that match the filter.
   public Stream<BsonDocument> matching(Stream<BsonDocument> documents) {
     Predicate<BsonDocument> matches = new Filters(context).compile(filter);
     return documents.filter(
@@ -28,7 +28,7 @@ public record Selection(
         });
   }
 
-  /// The same, sorted in memory.
+  /// Returns the documents that match the filter, sorted in memory.
   public Stream<BsonDocument> among(Stream<BsonDocument> documents) {
     return sorts()
         ? new Sorting(Objects.requireNonNull(sort), context)

@@ -13,8 +13,8 @@ import org.bson.BsonNull;
 import org.bson.BsonNumber;
 import org.bson.BsonValue;
 
-/// Sorts in memory. What is missing counts as null, and an array as its least element, or its
-/// greatest where the sort descends. Equal documents keep their order.
+/// A stable in-memory sort. A missing value sorts as null. An array sorts as its smallest element,
+/// or as its largest in a descending sort.
 public final class Sorting {
   private static final int KEYS_MAX = 32;
 
@@ -37,11 +37,11 @@ public final class Sorting {
   private static Comparator<BsonValue> directed(BsonValue direction, Context context) {
     Code.BAD_VALUE.unless(
         direction instanceof BsonNumber && Math.abs(Numbers.real(direction)) == 1,
-        "a sort takes 1 or -1 for each path");
+        "a sort direction must be 1 or -1");
     return Numbers.real(direction) > 0 ? context.collation() : context.collation().reversed();
   }
 
-  /// The order of elements: by themselves, or by paths in them.
+  /// Returns a comparator for array elements, by value or by paths in them.
   static Comparator<BsonValue> ofElements(BsonValue given, Context context) {
     if (!given.isDocument()) {
       return directed(given, context);
@@ -64,8 +64,8 @@ public final class Sorting {
   }
 
   private static BsonValue valueOf(BsonDocument document, Key key) {
-    // An empty array comes before null.
-    return Reach.ends(document, key.path()).stream()
+    // An empty array sorts before null.
+    return PathResolver.ends(document, key.path()).stream()
         .map(
             end ->
                 end.isArray()
@@ -75,7 +75,7 @@ public final class Sorting {
         .orElse(BsonNull.VALUE);
   }
 
-  /// The first documents in order; no others are kept.
+  /// Returns the first documents in sort order, keeping no others in memory.
   public Stream<BsonDocument> first(long wanted, Stream<BsonDocument> documents) {
     TreeSet<Keyed> kept =
         new TreeSet<>(

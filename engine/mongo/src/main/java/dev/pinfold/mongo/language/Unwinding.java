@@ -16,17 +16,17 @@ import org.bson.BsonInt64;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
 
-/// `$unwind`, a document at a time: the iterator of a `flatMap` would gather all that one makes.
+/// The `$unwind` stage. It avoids `flatMap`, whose iterator would buffer all output of one input.
 record Unwinding(Fields given, Context context) implements Pipeline.Stage {
   @Override
   public Stream<BsonDocument> apply(Stream<BsonDocument> documents) {
     Code.FAILED_TO_PARSE.unless(
-        given.text("path").startsWith("$"), "the path of $unwind begins with $");
+        given.text("path").startsWith("$"), "the path of $unwind must start with $");
     List<String> path = Values.path(given.text("path").substring(1));
     Iterator<BsonDocument> source = documents.iterator();
     AtomicReference<Iterator<BsonDocument>> made =
         new AtomicReference<>(Collections.emptyIterator());
-    return Pulled.stream(
+    return LazyStreams.stream(
         () -> {
           context.tick().run();
           Iterator<BsonDocument> some = Objects.requireNonNull(made.get());

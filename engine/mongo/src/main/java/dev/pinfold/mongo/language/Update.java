@@ -17,12 +17,12 @@ import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
-/// A compiled update: operators, a pipeline, or a document that takes another's place.
+/// A compiled update: update operators, a pipeline, or a replacement document.
 public final class Update {
   private static final Set<String> STAGES =
       Set.of("$set", "$addFields", "$project", "$unset", "$replaceRoot", "$replaceWith");
 
-  /// @param change of the document as it was before all steps
+  /// @param change returns the change, given the document as it was before all steps
   private record Step(
       List<String> path, String operator, Function<BsonDocument, UnaryOperator<BsonValue>> change) {
     boolean onInsert() {
@@ -36,7 +36,7 @@ public final class Update {
   private final Map<String, Predicate<BsonValue>> elementFilters =
       new HashMap<>(Map.of("$[]", _ -> true));
 
-  /// By their paths, with U+0000 behind each name: new members come in the order of their names.
+  /// The steps by path, with U+0000 after each name, so that new fields are added in name order.
   private final TreeMap<String, Step> steps = new TreeMap<>();
 
   private final List<UnaryOperator<BsonDocument>> stages = new ArrayList<>();
@@ -49,13 +49,14 @@ public final class Update {
     if (given.isArray()) {
       for (BsonValue stage : given.asArray()) {
         String name = Values.onlyName(stage);
-        Code.INVALID_OPTIONS.unless(STAGES.contains(name), name + " is no stage of an update");
+        Code.INVALID_OPTIONS.unless(
+            STAGES.contains(name), name + " is not allowed in an update pipeline");
         stages.add(Pipeline.reshaping(name, Values.at(stage, List.of(name)), context));
       }
     } else if (isReplacement()) {
       Code.DOLLAR_PREFIXED_FIELD_NAME.unless(
           given.asDocument().keySet().stream().noneMatch(name -> name.startsWith("$")),
-          "a replacement has no name that begins with $");
+          "field names in a replacement document must not start with $");
       stages.add(_ -> given.asDocument());
     } else {
       given
@@ -64,7 +65,7 @@ public final class Update {
               (operator, paths) -> {
                 Code.FAILED_TO_PARSE.unless(
                     operator.startsWith("$") && paths.isDocument(),
-                    operator + " is no operator with a document of paths");
+                    operator + " must be an update operator with a document of field paths");
                 paths.asDocument().forEach((path, value) -> addStep(operator, path, value));
               });
     }
@@ -72,7 +73,7 @@ public final class Update {
       Code.FAILED_TO_PARSE.unless(
           name.equals("$[]")
               || steps.values().stream().anyMatch(step -> step.path().contains(name)),
-          "no path has " + name);
+          "the array filter for " + name + " is not used in the update");
     }
   }
 
@@ -86,7 +87,7 @@ public final class Update {
         pathsOf(condition).map(path -> path.isEmpty() ? "" : path.getFirst()).distinct().toList();
     Code.FAILED_TO_PARSE.unless(
         names.size() == 1 && !elementFilters.containsKey("$[" + names.getFirst() + "]"),
-        "each array filter has one name of its own");
+        "each array filter must have exactly one identifier, which must be unique");
     elementFilters.put(
         "$[" + names.getFirst() + "]",
         element -> matches.test(new BsonDocument(names.getFirst(), element)));
@@ -104,8 +105,8 @@ public final class Update {
               before -> {
                 BsonValue moved = Values.at(before, path);
                 Code.BAD_VALUE.unless(
-                    Reach.ends(before, path).equals(List.of(moved)),
-                    "$rename does not reach into arrays");
+                    PathResolver.ends(before, path).equals(List.of(moved)),
+                    "the source of $rename must not be inside an array");
                 return old -> Values.isMissing(moved) ? old : moved;
               }));
     }
@@ -113,13 +114,14 @@ public final class Update {
 
   private void add(Step step) {
     for (String name : step.path()) {
-      Code.EMPTY_FIELD_NAME.unless(!name.isEmpty(), "a path of the update has an empty name");
+      Code.EMPTY_FIELD_NAME.unless(
+          !name.isEmpty(), "an update path must not contain an empty field name");
       Code.BAD_VALUE.unless(
           !name.startsWith("$[") || elementFilters.containsKey(name),
           "there is no array filter for " + name);
     }
     Code.DOLLAR_PREFIXED_FIELD_NAME.unless(
-        !step.path().getFirst().startsWith("$"), "a path of the update begins with $");
+        !step.path().getFirst().startsWith("$"), "an update path must not start with $");
     String key = String.join("\0", step.path()) + "\0";
     String before = steps.floorKey(key);
     String behind = steps.ceilingKey(key);
@@ -130,8 +132,8 @@ public final class Update {
     steps.put(key, step);
   }
 
-  /// The paths that it may change, each up to where an array may begin. The empty one stands for
-  /// the whole document.
+  /// Returns the paths that the update may change, each cut off where an array may begin. An empty
+  /// path means the whole document.
   public List<List<String>> written() {
     return stages.isEmpty()
         ? steps.values().stream()
@@ -142,7 +144,7 @@ public final class Update {
         : List.of(List.of());
   }
 
-  /// The paths that its filter depends on, likewise.
+  /// Returns the paths that the filter reads, in the same form as [#written].
   public List<List<String>> read() {
     return pathsOf(filter).map(Update::beforeArrays).toList();
   }
@@ -165,7 +167,7 @@ public final class Update {
                 });
   }
 
-  /// What it makes of a document.
+  /// Returns the updated document.
   public BsonDocument apply(BsonDocument before) {
     return apply(before, false);
   }
@@ -179,7 +181,7 @@ public final class Update {
       if (inserts || !step.onInsert()) {
         context.tick().run();
         after =
-            new Place(
+            new UpdatePath(
                     resolved(step.path(), before),
                     elementFilters,
                     step.change().apply(before),
@@ -193,7 +195,7 @@ public final class Update {
     }
     Code.IMMUTABLE_FIELD.unless(
         Collation.SIMPLE.compare(id, after.get("_id", stages.isEmpty() ? Values.MISSING : id)) == 0,
-        "the update would change _id");
+        "the update would change the immutable field _id");
     BsonDocument withId = new BsonDocument("_id", id);
     after.forEach(withId::putIfAbsent);
     return withId;
@@ -204,14 +206,16 @@ public final class Update {
     if (at < 0) {
       return path;
     }
-    Code.BAD_VALUE.unless(at == path.lastIndexOf("$"), "a path has one $ at most");
+    Code.BAD_VALUE.unless(
+        at == path.lastIndexOf("$"), "a path can contain at most one positional operator $");
     List<String> resolved = new ArrayList<>(path);
     resolved.set(
         at, String.valueOf(new Positional(filter, context).in(document, path.subList(0, at))));
     return resolved;
   }
 
-  /// The document of an upsert: what the filter fixes, updated.
+  /// Returns the document that an upsert inserts: the filter's equality fields with the update
+  /// applied.
   public BsonDocument inserted() {
     BsonDocument seed = new BsonDocument();
     for (Map.Entry<String, BsonValue> condition :

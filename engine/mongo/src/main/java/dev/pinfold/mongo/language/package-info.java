@@ -1,5 +1,5 @@
-/// MongoDB's language over documents in memory: filters, expressions, updates, pipelines. Each is
-/// compiled once, which finds its mistakes. Nothing here changes a value that it is given.
+/// The MongoDB query language, evaluated on documents in memory: filters, expressions, updates and
+/// pipelines. Each is validated when it is compiled. No code here modifies its input values.
 @NullMarked
 package dev.pinfold.mongo.language;
 

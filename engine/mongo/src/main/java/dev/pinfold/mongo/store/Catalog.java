@@ -13,9 +13,9 @@ import java.util.Objects;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.Nullable;
 
-/// The collections. The engine says which there are, and which indexes they have; what it does not
-/// know of them, such as a validator or the directions of an index, is in records under the
-/// collection's number, which a rename keeps and a drop ends.
+/// The catalog of collections. The engine knows which collections and indexes exist.
+/// MongoDB-specific metadata, such as validators and index directions, is stored in records keyed
+/// by the collection number, which survives a rename but not a drop.
 ///
 /// Safe for use by many threads.
 public final class Catalog {
@@ -31,10 +31,10 @@ public final class Catalog {
     this.notes = new KnownRecords<>(database, NOTES, (_, note) -> note);
   }
 
-  /// The id that a document has in a copy of its database, where collections have other numbers;
-  /// null if it has no place there.
+  /// Returns a document's id in a copy of its database, where collections have different numbers.
+  /// Returns null if the document should be omitted.
   ///
-  /// @param numbers those in the copy, by those in the original
+  /// @param numbers the collection numbers in the copy, keyed by those in the original
   public static @Nullable String idInCopy(
       String collection, String id, Map<Integer, Integer> numbers) {
     if (!collection.equals("$" + NOTES)) {
@@ -45,7 +45,7 @@ public final class Catalog {
     return number == null ? null : number + id.substring(end);
   }
 
-  /// Takes what other servers have changed until now.
+  /// Loads the changes that other servers have made.
   public void refresh() {
     notes.refresh();
   }
@@ -61,7 +61,7 @@ public final class Catalog {
         .toList();
   }
 
-  /// @throws CommandException if there is none
+  /// @throws CommandException if the collection does not exist
   Collection require(Namespace namespace) {
     if (!has(namespace)) {
       throw Code.NAMESPACE_NOT_FOUND.of("ns does not exist: " + namespace);
@@ -77,7 +77,7 @@ public final class Catalog {
     return database.collectionNumber(namespace.stored()) + "/" + about;
   }
 
-  /// @param about the name of an index; empty for the collection
+  /// @param about an index name, or empty for the collection itself
   @Nullable BsonDocument note(Namespace namespace, String about) {
     Map<String, BsonDocument> all = notes.all();
     return all.isEmpty() ? null : all.get(noteId(namespace, about));
@@ -87,12 +87,12 @@ public final class Catalog {
     notes.put(noteId(namespace, about), value);
   }
 
-  /// Those of `create`.
+  /// Returns the collection options, as given to `create`.
   public BsonDocument options(Namespace namespace) {
     return Objects.requireNonNullElseGet(note(namespace, ""), BsonDocument::new);
   }
 
-  /// Whether the events of a collection have its documents before and after.
+  /// Returns whether a collection's change events include pre- and post-images.
   boolean keepsImages(Namespace namespace) {
     return Values.isTrue(
         Values.at(options(namespace), List.of("changeStreamPreAndPostImages", "enabled")));
@@ -103,7 +103,7 @@ public final class Catalog {
     note(namespace, "", options);
   }
 
-  /// Makes a collection, unless it is there.
+  /// Creates a collection if it does not exist.
   public void ensure(Namespace namespace) {
     if (!has(namespace)) {
       synchronized (this) {
@@ -118,7 +118,7 @@ public final class Catalog {
     }
   }
 
-  /// Makes an index, unless another server has just made it.
+  /// Creates an index, unless another server has just created it.
   static void ensureIndex(Collection collection, String name, IndexRule rule, Path path) {
     try {
       collection.createIndex(name, rule, path);
@@ -149,7 +149,7 @@ public final class Catalog {
   public synchronized void rename(Namespace from, Namespace to, boolean replaces) {
     Collection collection = require(from);
     Code.NAMESPACE_EXISTS.unless(
-        !from.equals(to) && (replaces || !has(to)), "there is a collection " + to);
+        !from.equals(to) && (replaces || !has(to)), "collection " + to + " already exists");
     drop(to);
     collection.rename(to.stored());
     changes.record("rename", from, to);

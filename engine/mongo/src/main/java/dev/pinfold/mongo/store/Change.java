@@ -8,7 +8,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
-/// A document before and after a write; null where there is none.
+/// A document before and after a write. A null means that the document does not exist.
 public record Change(
     @Nullable BsonDocument before, @Nullable BsonDocument after, boolean replaces) {
   public boolean isNone() {
@@ -17,7 +17,7 @@ public record Change(
         : Collation.areIdentical(before, after);
   }
 
-  /// As a change stream tells it, without its place there.
+  /// Returns the change stream event, without its resume token.
   BsonDocument event(Namespace namespace, boolean withImages) {
     BsonDocument event =
         Values.document(

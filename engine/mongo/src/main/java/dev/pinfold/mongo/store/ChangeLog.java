@@ -17,16 +17,17 @@ import org.bson.BsonDocument;
 import org.bson.types.ObjectId;
 import org.jspecify.annotations.Nullable;
 
-/// The events of change streams. The engine's feed gives their order, but has no values. So for a
-/// day after anybody has watched, each write puts its events into its own commit. The events of
-/// other commits, such as those of expiry, are made from the feed and the documents as they are.
+/// The source of change stream events. The engine's change feed orders commits but has no values.
+/// So for a day after a stream was last active, each write also stores its events in its own
+/// commit. Events for other commits, such as TTL deletions, are built from the feed and the current
+/// documents.
 ///
 /// Safe for use by many threads.
 public final class ChangeLog {
   private static final Duration KEPT = Duration.ofDays(1);
   private static final String WATCHED = "watched";
 
-  /// A larger event would not fit a record.
+  /// The maximum event size that fits in a record.
   private static final int EVENT_BYTES_MAX = 3 << 20;
 
   private final Database database;
@@ -42,9 +43,10 @@ public final class ChangeLog {
     this.recordsUntil = watched == null ? 0 : watched.getInt64("until").getValue();
   }
 
-  /// Notes that somebody watches.
+  /// Records that a change stream is active.
   synchronized void watch() {
-    Code.NOT_IMPLEMENTED.unless(!database.isSharded(), "Pinfold has no change streams on shards");
+    Code.NOT_IMPLEMENTED.unless(
+        !database.isSharded(), "change streams are not supported on a sharded cluster");
     if (recordsUntil < clock.millis() + KEPT.toMillis()) {
       long until = clock.millis() + KEPT.plusHours(1).toMillis();
       events.letEnd();
@@ -66,7 +68,7 @@ public final class ChangeLog {
     }
   }
 
-  /// Records what has happened to a collection or database.
+  /// Records an operation on a whole collection or database.
   void record(String operation, Namespace namespace, @Nullable Namespace to) {
     if (clock.millis() < recordsUntil) {
       database.transact(
@@ -95,7 +97,7 @@ public final class ChangeLog {
     events.put(transaction, new ObjectId().toHexString(), event, clock.instant().plus(KEPT));
   }
 
-  /// The events of a commit, each read when it is asked for.
+  /// Returns the events of a commit. Each is read on demand.
   List<Supplier<BsonDocument>> of(CommittedChanges commit) {
     List<Supplier<BsonDocument>> recorded = new ArrayList<>();
     Map<List<String>, String> operations = new LinkedHashMap<>();
@@ -118,7 +120,7 @@ public final class ChangeLog {
                             .orElseThrow(
                                 () ->
                                     Code.CHANGE_STREAM_HISTORY_LOST.of(
-                                        "changes are kept for a day")));
+                                        "the change event has expired: events are kept for one day")));
               } else if (!change.collection().contains("$")
                   && database.collectionNumber(change.collection()) >= 0) {
                 operations.merge(

@@ -17,8 +17,11 @@ import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
-/// Follows the changes of a collection, a database or all. A token is the database, the last commit
-/// that was told whole, and how many events of the next one were. Used by one thread at a time.
+/// A change stream on a collection, a database or all databases. A resume token consists of the
+/// database identity, the last fully delivered commit, and the number of events delivered from the
+/// next commit.
+///
+/// For use by one thread at a time.
 public final class ChangeStream {
   private static final Pattern TOKEN =
       Pattern.compile("(\\p{XDigit}{16})([0-7]\\p{XDigit}{15})([0-7]\\p{XDigit}{7})(01)?");
@@ -34,10 +37,10 @@ public final class ChangeStream {
   private @Nullable BsonDocument invalidation;
   private boolean ended;
 
-  /// @param watched with an empty name for all collections, or all databases
+  /// @param watched the namespace; an empty name means all collections or all databases
   public ChangeStream(Store store, Namespace watched, Fields options) {
     Code.NOT_IMPLEMENTED.unless(
-        !options.flag("showExpandedEvents"), "Pinfold has no expanded events");
+        !options.flag("showExpandedEvents"), "showExpandedEvents is not supported");
     this.store = store;
     this.watched = watched;
     this.before = options.choice("fullDocumentBeforeChange", "off", "whenAvailable", "required");
@@ -53,10 +56,10 @@ public final class ChangeStream {
         Matcher token = TOKEN.matcher(new Fields(name, options.document(name)).text("_data"));
         Code.CHANGE_STREAM_FATAL_ERROR.unless(
             token.matches() && token.group(1).equals(store.database.identity()),
-            "the token is not of this server");
+            "the resume token is invalid or from another database");
         Code.INVALID_RESUME_TOKEN.unless(
             token.group(4) == null || name.equals("startAfter"),
-            "behind an invalidate only startAfter goes on");
+            "cannot use resumeAfter after an invalidate event: use startAfter");
         position = Long.parseLong(token.group(2), 16);
         told = Integer.parseInt(token.group(3), 16);
       }
@@ -64,7 +67,7 @@ public final class ChangeStream {
     load();
   }
 
-  /// With which a new stream goes on where this one is.
+  /// Returns the resume token for the current position.
   public BsonDocument token() {
     return Values.document(
         "_data",
@@ -74,7 +77,7 @@ public final class ChangeStream {
             + (ended ? "01" : ""));
   }
 
-  /// Whether what it watches is gone, and it has said so.
+  /// Returns whether the stream has delivered its `invalidate` event.
   public boolean hasEnded() {
     return ended;
   }
@@ -86,7 +89,7 @@ public final class ChangeStream {
     }
   }
 
-  /// The next event; null if there is none yet.
+  /// Returns the next event, or null if none is available yet.
   public @Nullable BsonDocument next() {
     if (invalidation != null) {
       boolean wasTold = ended;
@@ -146,11 +149,12 @@ public final class ChangeStream {
     return whole;
   }
 
-  /// Shows a recorded image under its name, if it is wanted.
+  /// Moves a recorded pre- or post-image to its public field, if the client asked for it.
   private static void image(BsonDocument event, String recorded, String shown, String wanted) {
     BsonValue image = event.remove(recorded);
     Code.NO_MATCHING_DOCUMENT.unless(
-        image != null || !wanted.equals("required"), "the image of this change was not kept");
+        image != null || !wanted.equals("required"),
+        "the required pre- or post-image of this change was not recorded");
     if (wanted.matches("whenAvailable|required")) {
       event.put(shown, Objects.requireNonNullElse(image, BsonNull.VALUE));
     }

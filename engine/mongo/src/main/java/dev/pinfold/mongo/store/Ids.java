@@ -21,9 +21,9 @@ import org.bson.BsonValue;
 import org.bson.types.ObjectId;
 import org.jspecify.annotations.Nullable;
 
-/// The `_id` of a document in the engine, whose ids are texts in no order. A string is its own id;
-/// any other value becomes a text behind `$:` that equal values share. The value itself is the
-/// member `$id`, whose index gives documents their order.
+/// Maps MongoDB's `_id` to the engine's ids, which are unordered strings. A string is its own id.
+/// Any other value becomes `$:` followed by an encoding that equal values share. The original value
+/// is stored in the field `$id`, whose index orders the documents.
 public final class Ids {
   static final String MEMBER = "$id";
   static final String INDEX = "_id_";
@@ -43,12 +43,12 @@ public final class Ids {
     };
   }
 
-  /// Whether a document can have it.
+  /// Returns whether a key is within the engine's size limit for ids.
   static boolean fits(String key) {
     return key.getBytes(UTF_8).length <= EngineOptions.DEFAULT.idBytesMax();
   }
 
-  /// The same value with each number in the narrowest type that has it.
+  /// Converts each number in a value to the narrowest type that represents it exactly.
   private static BsonValue plainest(BsonValue value) {
     return switch (value) {
       case BsonNumber number ->
@@ -66,7 +66,7 @@ public final class Ids {
     };
   }
 
-  /// The id of a document that is gone.
+  /// Reconstructs an `_id` from a key, for example for a deleted document.
   static BsonValue of(String key) {
     Matcher made = MADE.matcher(key);
     if (!made.matches()) {
@@ -81,20 +81,20 @@ public final class Ids {
     return document.get("_id", Values.MISSING);
   }
 
-  /// A new document with its id first, which is made if it has none.
+  /// Returns a document for insertion with `_id` first, generating the id if it is missing.
   public static BsonDocument identified(BsonDocument document) {
     BsonValue id = document.containsKey("_id") ? of(document) : new BsonObjectId();
     Code.INVALID_ID_FIELD.unless(
         !id.isArray() && !id.isRegularExpression() && !Values.isMissing(id),
-        "an _id is no array, regular expression or undefined");
+        "_id must not be an array, a regular expression or undefined");
     Code.DOLLAR_PREFIXED_FIELD_NAME.unless(
-        !Values.isOperator(id), "an _id has no name that begins with $");
+        !Values.isOperator(id), "field names in _id must not start with $");
     return renamed(document, "_id", "_id", id);
   }
 
   static byte[] write(BsonDocument document) {
     Code.DOLLAR_PREFIXED_FIELD_NAME.unless(
-        !document.containsKey(MEMBER), "the name $id is Pinfold's at the top of a document");
+        !document.containsKey(MEMBER), "the top-level field name $id is reserved");
     return StoredJson.write(renamed(document, "_id", MEMBER, of(document)));
   }
 
@@ -104,7 +104,7 @@ public final class Ids {
     }
     BsonDocument stored = StoredJson.read(json).asDocument();
     BsonValue id = stored.get(MEMBER);
-    // Who writes JSON may mean something else by it, as JSON Schema does.
+    // A client that writes plain JSON may use $id for something else, as JSON Schema does.
     return id != null && key(id).equals(key)
         ? renamed(stored, MEMBER, "_id", id)
         : renamed(stored, "_id", "_id", of(key));
@@ -121,7 +121,7 @@ public final class Ids {
     return renamed;
   }
 
-  /// A path as the engine has it.
+  /// Converts a path to the engine's form.
   static Path path(List<String> names) {
     String[] stored = names.toArray(String[]::new);
     if (stored.length > 0 && stored[0].equals("_id")) {

@@ -21,15 +21,15 @@ import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
-/// MongoDB's indexes as the engine's. One that only finds may have more entries than was asked for;
-/// one that refuses or deletes is made exactly so, or not at all.
+/// Maps MongoDB indexes to engine indexes. An ordinary index may have more entries than requested.
+/// A unique or TTL index is created exactly as specified, or rejected.
 public record Indexes(Catalog catalog) {
   private static final int INDEXES_MAX = 64;
 
-  /// Behind the name of the engine's second index, by which documents end.
+  /// The name suffix of the additional engine index that implements a TTL.
   private static final String ENDS = "$ends";
 
-  /// As `listIndexes` has them.
+  /// Returns the indexes in the format of `listIndexes`.
   public List<BsonDocument> of(Namespace namespace) {
     Collection collection = catalog.require(namespace);
     List<BsonDocument> all =
@@ -56,7 +56,7 @@ public record Indexes(Catalog catalog) {
     return all;
   }
 
-  /// The index of a name or a key.
+  /// Finds an index by name or key pattern.
   public Optional<BsonDocument> find(Namespace namespace, BsonValue which) {
     return of(namespace).stream()
         .filter(
@@ -85,7 +85,7 @@ public record Indexes(Catalog catalog) {
                 wanted.putIfAbsent(name, value);
               }
             });
-    // Of two that come at once, the second finds the first.
+    // Serialize concurrent requests, so that the second one finds the first one's index.
     synchronized (catalog.require(namespace).schema()) {
       BsonDocument known =
           find(namespace, index.value("name"))
@@ -98,7 +98,7 @@ public record Indexes(Catalog catalog) {
         throw (index.value("name").equals(known.get("name"))
                 ? Code.INDEX_KEY_SPECS_CONFLICT
                 : Code.INDEX_OPTIONS_CONFLICT)
-            .of("there is another index of this name or key: " + known.toJson());
+            .of("a different index with this name or key already exists: " + known.toJson());
       }
     }
   }
@@ -108,7 +108,7 @@ public record Indexes(Catalog catalog) {
     String name = index.text("name");
     Code.CANNOT_CREATE_INDEX.unless(
         collection.indexes().size() < INDEXES_MAX && !name.isEmpty() && !name.endsWith(ENDS),
-        "there are too many indexes, or this is no name for one");
+        "invalid index name, or the collection has too many indexes");
     List<Path> paths = new ArrayList<>();
     index
         .document("key")
@@ -116,24 +116,25 @@ public record Indexes(Catalog catalog) {
             (path, kind) -> {
               Code.CANNOT_CREATE_INDEX.unless(
                   (kind.isNumber() || kind.equals(Values.of("hashed"))) && !path.contains("$"),
-                  "Pinfold has no text, geospatial or wildcard indexes");
+                  "text, geospatial and wildcard indexes are not supported");
               paths.add(Ids.path(Values.path(path)));
             });
     if (!index.flag("unique")) {
-      // Two paths into one array would be refused as parallel; the first finds well enough.
+      // Two paths into one array would be rejected as parallel arrays. The first is selective
+      // enough.
       Set<Path.Segment> members = new HashSet<>();
       paths.removeIf(path -> !members.add(path.segments().getFirst()));
     }
     boolean sparse = isSparse(namespace, index);
     catalog.note(namespace, name, index.all());
-    // What an interrupted build has left. The index is listed only when both are whole.
+    // Remove leftovers of an interrupted build. A TTL index is listed only when both parts exist.
     collection.dropIndex(name + ENDS);
     if (index.has("expireAfterSeconds")) {
       Code.CANNOT_CREATE_INDEX.unless(
           index.document("key").size() == 1
               && !index.has("partialFilterExpression")
               && !index.flag("unique"),
-          "an index by which documents end has one path, and is neither partial nor unique");
+          "a TTL index must have a single field, and cannot be partial or unique");
       collection.createIndex(
           name + ENDS,
           IndexRule.endingAfter(Duration.ofSeconds(index.count("expireAfterSeconds", 0))),
@@ -157,14 +158,14 @@ public record Indexes(Catalog catalog) {
     if (index.flag("unique")) {
       Code.CANNOT_CREATE_INDEX.unless(
           sparse || (partial.isEmpty() && !index.flag("sparse")),
-          "a unique index of Pinfold leaves out documents only by {$exists: true} for each of its paths");
+          "a sparse or partial unique index must be equivalent to the filter {$exists: true} on each of its fields");
       BsonDocument collation =
           index.has("collation")
               ? index.document("collation")
               : catalog.options(namespace).getDocument("collation", new BsonDocument());
       Code.CANNOT_CREATE_INDEX.unless(
           Collation.parse(collation).equals(Collation.SIMPLE),
-          "a unique index of Pinfold has no collation");
+          "a unique index with a collation is not supported");
     }
     return sparse;
   }
@@ -175,13 +176,13 @@ public record Indexes(Catalog catalog) {
             .orElseThrow(() -> Code.INDEX_NOT_FOUND.of("index not found"))
             .getString("name")
             .getValue();
-    Code.INVALID_OPTIONS.unless(!name.equals(Ids.INDEX), "the index of _id stays");
+    Code.INVALID_OPTIONS.unless(!name.equals(Ids.INDEX), "cannot drop the _id index");
     catalog.require(namespace).dropIndex(name + ENDS);
     catalog.require(namespace).dropIndex(name);
     catalog.note(namespace, name, null);
   }
 
-  /// The refusal of a document, in the words that programs look for.
+  /// Returns a duplicate key error with MongoDB's wording, which applications match on.
   CommandException duplicate(Namespace namespace, String index, BsonDocument document) {
     BsonDocument key =
         find(namespace, Values.of(index))

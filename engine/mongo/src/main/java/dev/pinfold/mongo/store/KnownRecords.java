@@ -11,8 +11,8 @@ import org.bson.BsonDocument;
 import org.bson.types.ObjectId;
 import org.jspecify.annotations.Nullable;
 
-/// [Records] that are all in memory. On shards other servers change them too: that is looked for
-/// each second, and what cannot find out fails.
+/// An in-memory cache of all [Records] of one kind. In a sharded cluster other servers change them
+/// too, so the cache is revalidated every second. A read fails if revalidation fails.
 ///
 /// Safe for use by many threads.
 public final class KnownRecords<T> {
@@ -22,7 +22,7 @@ public final class KnownRecords<T> {
   private final String kind;
   private final Records records;
 
-  /// On shards, a record for each kind that changes with any of its records.
+  /// In a sharded cluster, one version record per kind, which changes with any record of that kind.
   private final Records versions;
 
   private final BiFunction<String, BsonDocument, T> read;
@@ -31,7 +31,7 @@ public final class KnownRecords<T> {
   private @Nullable BsonDocument version;
   private boolean loaded;
 
-  /// @param read makes of a record what is kept
+  /// @param read converts a record to the cached value
   public KnownRecords(Database database, String kind, BiFunction<String, BsonDocument, T> read) {
     this.database = database;
     this.kind = kind;
@@ -50,7 +50,7 @@ public final class KnownRecords<T> {
     loaded = true;
   }
 
-  /// By their ids; not to be changed.
+  /// Returns all values by id. The caller must not modify the map.
   public Map<String, T> all() {
     if (database.isSharded() && isStale()) {
       synchronized (this) {
@@ -66,7 +66,7 @@ public final class KnownRecords<T> {
     return System.nanoTime() - looked > FRESH.toNanos();
   }
 
-  /// Takes what other servers have changed until now.
+  /// Loads the changes that other servers have made.
   public synchronized void refresh() {
     if (!database.isSharded()) {
       return;
@@ -80,7 +80,7 @@ public final class KnownRecords<T> {
     looked = start;
   }
 
-  /// Stores one durably, or removes it.
+  /// Durably stores a record, or removes it if the value is null.
   public synchronized void put(String id, @Nullable BsonDocument value) {
     T kept = value == null ? null : read.apply(id, value);
     database.transact(

@@ -5,25 +5,25 @@ import dev.pinfold.mongo.values.Values;
 import java.util.regex.Pattern;
 import org.bson.BsonDocument;
 
-/// A collection of a database. The engine has it as `DATABASE.COLLECTION`; its collections without
-/// a dot are those of `test`, which drivers use unless they are told another.
+/// A MongoDB database and collection name. The engine stores the collection as
+/// `DATABASE.COLLECTION`. Engine collections without a dot belong to `test`, the default database
+/// of drivers.
 public record Namespace(String database, String collection) {
   private static final String USUAL = "test";
   private static final Pattern DATABASE = Pattern.compile("[^/\\\\. \"$*\\x00]{1,63}");
 
-  /// One that a client names.
+  /// Validates a namespace given by a client.
   public static Namespace checked(String database, String collection) {
     if (!DATABASE.matcher(database).matches()
         || collection.isEmpty()
         || collection.contains("$")
         || collection.contains("\0")) {
-      throw Code.INVALID_NAMESPACE.of(
-          "this is no name of a collection: " + database + "." + collection);
+      throw Code.INVALID_NAMESPACE.of("invalid collection name: " + database + "." + collection);
     }
     return new Namespace(database, collection);
   }
 
-  /// That of a collection of the engine.
+  /// Returns the namespace of an engine collection.
   public static Namespace of(String name) {
     int dot = name.indexOf('.');
     return dot < 0
@@ -31,7 +31,7 @@ public record Namespace(String database, String collection) {
         : new Namespace(name.substring(0, dot), name.substring(dot + 1));
   }
 
-  /// Its name in the engine.
+  /// Returns the collection's name in the engine.
   String stored() {
     return database.equals(USUAL) && !collection.contains(".") ? collection : toString();
   }

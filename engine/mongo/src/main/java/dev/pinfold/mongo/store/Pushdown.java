@@ -31,25 +31,25 @@ import org.bson.BsonRegularExpression;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
-/// Says what of a selection the engine may do with its indexes. The engine orders JSON, so a
-/// condition goes to it only where the schema shows that it cannot lose a document, and a sort only
-/// where it gives MongoDB's order.
+/// Decides which parts of a query the engine can evaluate with its indexes. The engine orders JSON
+/// rather than BSON. So a condition is pushed down only if the schema shows that no match can be
+/// lost, and a sort only if it gives MongoDB's order.
 ///
-/// @param hasIds whether each document has the member of [Ids]
+/// @param hasIds whether every document has the `$id` field; see [Ids]
 record Pushdown(Schema schema, Collation collation, BooleanSupplier hasIds) {
-  /// Bounds below those of the engine's filters and sorts.
+  /// Limits that stay below those of the engine's filters and sorts.
   private static final int VALUES_MAX = 200;
 
   private static final int PATHS_MAX = 8;
   private static final int TEXT_MAX = 1_000;
 
-  /// Beyond this, a double and a long that are equal may be written differently.
+  /// Above this, an equal double and long may have different encodings.
   private static final double EXACT_MAX = 0x1p53;
 
-  /// How a pattern begins that only ids with a placement key match.
+  /// The start of a regular expression that matches only ids with a hash tag.
   private static final Pattern PLACED = Pattern.compile("\\^\\\\\\{\\w");
 
-  /// The only ids that a filter can match; null if it does not say.
+  /// Returns the only ids that the filter can match, or null if it does not restrict them.
   static @Nullable List<BsonValue> ids(Selection selection) {
     return Filters.conjuncts(selection.filter())
         .filter(condition -> condition.getKey().equals("_id"))
@@ -63,8 +63,8 @@ record Pushdown(Schema schema, Collation collation, BooleanSupplier hasIds) {
         .orElse(null);
   }
 
-  /// A filter on the engine's ids that names the placement key of all that a selection can match;
-  /// null if that has none.
+  /// Returns an engine filter on ids with the hash tag that all matches share, or null if they
+  /// share none.
   static @Nullable Filter placement(Selection selection) {
     return Filters.conjuncts(selection.filter())
         .filter(condition -> condition.getKey().equals("_id"))
@@ -87,7 +87,7 @@ record Pushdown(Schema schema, Collation collation, BooleanSupplier hasIds) {
         .orElse(null);
   }
 
-  /// A filter that matches all documents that the given one does.
+  /// Returns an engine filter that matches at least the documents that the given filter matches.
   Filter filter(BsonValue filter) {
     return new Filter.And(
         Filters.conjuncts(filter)
@@ -192,7 +192,7 @@ record Pushdown(Schema schema, Collation collation, BooleanSupplier hasIds) {
     };
   }
 
-  /// The engine's sort that gives the same order; null if there is none.
+  /// Returns the engine sort that gives the same order, or null if none does.
   @Nullable Sort sort(BsonDocument given) {
     List<Sort.Field> fields = new ArrayList<>();
     for (Map.Entry<String, BsonValue> key : given.entrySet()) {
@@ -228,7 +228,7 @@ record Pushdown(Schema schema, Collation collation, BooleanSupplier hasIds) {
     return nodes;
   }
 
-  /// The nodes of a member, and of its elements.
+  /// Returns the schema nodes of a field and of its array elements.
   private List<SchemaNode> members(List<SchemaNode> nodes, String name) {
     List<SchemaNode> found = new ArrayList<>();
     for (SchemaNode node : nodes) {

@@ -21,8 +21,8 @@ import org.bson.RawBsonDocument;
 import org.bson.codecs.BsonDocumentCodec;
 import org.jspecify.annotations.Nullable;
 
-/// Small documents of the server itself, in a collection that no client can name. They may have
-/// anything that BSON has, and may end by themselves.
+/// The server's internal records, in a collection that clients cannot access. They may contain any
+/// BSON value and may have a TTL.
 public final class Records {
   private final Database database;
   private final String name;
@@ -65,7 +65,7 @@ public final class Records {
     return all;
   }
 
-  /// Stores one durably, or removes it.
+  /// Durably stores a record, or removes it if the value is null.
   public void put(String id, @Nullable BsonDocument value) {
     database.transact(transaction -> put(transaction, id, value));
   }
@@ -81,9 +81,9 @@ public final class Records {
     return json == null ? null : parse(json);
   }
 
-  /// Stores one that ends; [#letEnd] comes before.
+  /// Stores a record that expires. Call [#letEnd] first.
   void put(DatabaseTransaction transaction, String id, BsonDocument value, Instant until) {
-    // By the hour, so that its entry in the index seldom changes.
+    // Round up to the hour, so that the TTL index entry rarely changes.
     transaction.put(
         name,
         id,
@@ -97,7 +97,7 @@ public final class Records {
             "bson", UTF_8.decode(Base64.getEncoder().encode(bson)).toString(), "until", until));
   }
 
-  /// Makes the index by which they end, unless it is there. Not within a transaction.
+  /// Creates the TTL index if it does not exist. Must not be called in a transaction.
   void letEnd() {
     if (!indexed) {
       synchronized (this) {

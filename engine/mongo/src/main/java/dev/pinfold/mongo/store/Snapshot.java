@@ -11,7 +11,7 @@ import dev.pinfold.documents.query.Rows;
 import dev.pinfold.documents.query.Sort;
 import dev.pinfold.documents.value.OrderedKey;
 import dev.pinfold.documents.value.Path;
-import dev.pinfold.mongo.language.Pulled;
+import dev.pinfold.mongo.language.LazyStreams;
 import dev.pinfold.mongo.language.Selection;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Collation;
@@ -28,12 +28,12 @@ import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
-/// Finds documents in one read view. Unless a sort is asked for they come in the order of their
-/// ids, or of the index that finds many.
+/// Finds documents in one read view. Without a sort, results are in id order, or in index order if
+/// an index finds many.
 ///
-/// Safe for use by many threads: it may be closed while a stream of it is read, which then fails.
+/// Safe for use by many threads. Closing it makes its open streams fail.
 final class Snapshot implements AutoCloseable {
-  /// So few are put in the order of their ids, whichever index finds them.
+  /// Results up to this number are sorted by id, whichever index finds them.
   private static final int FEW = 100;
 
   private static final BsonDocument BY_ID = Values.document("_id", 1);
@@ -51,7 +51,7 @@ final class Snapshot implements AutoCloseable {
   }
 
   private synchronized <T extends @Nullable Object> T guarded(Supplier<T> read) {
-    Code.CURSOR_NOT_FOUND.unless(!closed, "the cursor has ended");
+    Code.CURSOR_NOT_FOUND.unless(!closed, "the cursor is closed");
     return read.get();
   }
 
@@ -59,15 +59,15 @@ final class Snapshot implements AutoCloseable {
     return Ids.fits(key) ? Ids.read(key, guarded(() -> view.get(namespace.stored(), key))) : null;
   }
 
-  /// The documents of some ids, in the order of the ids.
+  /// Returns the documents with the given ids, sorted by id.
   static Stream<BsonDocument> ofIds(
       List<BsonValue> ids, Function<String, @Nullable BsonDocument> get) {
     return Collation.SIMPLE.set(ids).stream().map(Ids::key).map(get).filter(Objects::nonNull);
   }
 
-  /// @param plans is told how they are found
+  /// @param plans receives the query plan
   Stream<BsonDocument> find(Namespace namespace, Selection selection, Consumer<Explanation> plans) {
-    // Mistakes are found before anything is made of the filter or the sort.
+    // Validate the filter and the sort before using them.
     selection.among(Stream.empty()).close();
     List<BsonValue> ids = catalog.has(namespace) ? Pushdown.ids(selection) : List.of();
     if (ids != null) {
@@ -87,7 +87,7 @@ final class Snapshot implements AutoCloseable {
             ? pushdown.filter(selection.filter())
             : new Filter.And(List.of(placement, pushdown.filter(selection.filter())));
     Sort sort = selection.sorts() ? pushdown.sort(Objects.requireNonNull(selection.sort())) : null;
-    // The planner weighs an index in the order of the sort by the limit.
+    // The planner uses the limit to cost an index that provides the sort order.
     int limit =
         sort == null || selection.wanted() > Integer.MAX_VALUE ? 0 : (int) selection.wanted();
     Query query = new Query(filter, sort == null ? Sort.NONE : sort, limit, null);
@@ -111,7 +111,7 @@ final class Snapshot implements AutoCloseable {
       Stream<BsonDocument> documents) {
     IndexScan ids = plan.plan().equals("scan") ? ids(namespace) : null;
     if (ids != null) {
-      // A scan is several times as fast as the index of ids, and may find only a few.
+      // A full scan is several times faster than the id index, and may find only a few matches.
       try (documents) {
         List<BsonValue> first =
             selection.filter().isEmpty()
@@ -121,7 +121,7 @@ final class Snapshot implements AutoCloseable {
           return ofIds(first, key -> get(namespace, key));
         }
       }
-      if (sharded) { // A look-up for each document would be a request for each.
+      if (sharded) { // Looking up each document would need one request per document.
         Found all =
             guarded(
                 () ->
@@ -144,7 +144,7 @@ final class Snapshot implements AutoCloseable {
             .among(documents);
   }
 
-  /// The index of ids; null for a collection that was not made by a driver.
+  /// Returns the id index, or null for a collection that was not created through this server.
   private @Nullable IndexScan ids(Namespace namespace) {
     try {
       return view.entries(namespace.stored(), Ids.INDEX);
@@ -170,7 +170,7 @@ final class Snapshot implements AutoCloseable {
   private synchronized Stream<BsonDocument> stream(
       Supplier<@Nullable BsonDocument> next, Runnable close) {
     open.add(close);
-    return Pulled.<BsonDocument>stream(
+    return LazyStreams.<BsonDocument>stream(
             () -> guarded(() -> open.contains(close) ? next.get() : null))
         .onClose(() -> end(close));
   }
@@ -181,8 +181,8 @@ final class Snapshot implements AutoCloseable {
     }
   }
 
-  /// All results of a query. Behind its limit it goes on without one, as the whole filter may have
-  /// let fewer pass.
+  /// All results of an engine query. After the limit it continues without one, because the complete
+  /// filter may reject some results.
   private final class Found {
     private final Namespace namespace;
     private final Query query;

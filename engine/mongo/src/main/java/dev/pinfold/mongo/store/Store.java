@@ -22,24 +22,23 @@ import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
-/// A database of the engine as MongoDB's clients see it. Nothing is written to it before they
-/// write.
+/// Presents an engine database to MongoDB clients. Nothing is written to it until a client writes.
 ///
 /// Safe for use by many threads.
 public final class Store {
-  /// Longer than a session lives.
+  /// The retention of receipts, which exceeds the session timeout.
   private static final Duration RECEIPTS_KEPT = Duration.ofHours(1);
 
-  /// Says, in the commit of a write, that a session has made it. A driver that sends it again after
-  /// a crash is not obeyed twice.
+  /// A record, committed with a write, of the session and transaction number that made it. It
+  /// prevents a retry after a crash from being applied twice.
   public record Receipt(String session, long number) {}
 
-  /// In a receipt: its number must not be committed any more.
+  /// The field in a receipt that marks its transaction number as aborted.
   private static final String VOID = "void";
 
   final Database database;
 
-  /// The documents that open transactions have written.
+  /// The open transaction that has written each document.
   final Map<List<String>, Transaction> claims = new ConcurrentHashMap<>();
 
   private final Clock clock;
@@ -67,7 +66,7 @@ public final class Store {
     return changes;
   }
 
-  /// The number of the last write of a session that was committed; -1 if none is known.
+  /// Returns the transaction number of a session's last committed write, or -1 if none is known.
   public long lastReceipt(String session) {
     BsonDocument receipt = receipts.get(session);
     return receipt == null
@@ -75,8 +74,8 @@ public final class Store {
         : receipt.getInt64("n").getValue() - (receipt.containsKey(VOID) ? 1 : 0);
   }
 
-  /// Whether another server of the same shards has committed a transaction. If it has not, it never
-  /// will.
+  /// Returns whether another server of the sharded cluster has committed a transaction. If not, it
+  /// prevents a later commit.
   public boolean isCommittedElsewhere(Receipt receipt) {
     if (!database.isSharded()) {
       return false;
@@ -102,7 +101,7 @@ public final class Store {
     return new Snapshot(database.queryView(), catalog, database.isSharded());
   }
 
-  /// How a selection is found; null if by ids.
+  /// Returns the plan for a query, or null if it is a lookup by id.
   public @Nullable Explanation explain(Namespace namespace, Selection selection) {
     List<Explanation> plans = new ArrayList<>();
     try (Snapshot snapshot = forQuery()) {
@@ -111,17 +110,17 @@ public final class Store {
     return plans.isEmpty() ? null : plans.getFirst();
   }
 
-  /// A document as it is now, without a lock.
+  /// Reads the current version of a document without a lock.
   @Nullable BsonDocument get(Namespace namespace, String key) {
     return catalog.has(namespace) && Ids.fits(key)
         ? Ids.read(key, database.collection(namespace.stored()).get(key))
         : null;
   }
 
-  /// Runs a transaction of the engine.
+  /// Runs an engine transaction.
   ///
-  /// @param body writes, and returns by collection what it has changed
-  /// @return whether anything was
+  /// @param body performs the writes and returns the changes with their collections
+  /// @return whether anything changed
   boolean commit(
       Access access,
       Durability durability,
@@ -137,11 +136,11 @@ public final class Store {
         durability,
         transaction -> {
           if (receipt != null && database.isSharded()) {
-            // A driver may send a write again to another server.
+            // A driver may retry a write on another server.
             BsonDocument last = receipts.get(transaction, receipt.session());
             Code.INCOMPLETE_TRANSACTION_HISTORY.unless(
                 last == null || last.getInt64("n").getValue() < receipt.number(),
-                "another server has had this write: it is not made again");
+                "cannot retry the write: another server has already processed it");
           }
           List<Map.Entry<Namespace, Change>> made = body.apply(transaction);
           changes.record(transaction, made, catalog);
@@ -156,7 +155,7 @@ public final class Store {
         });
   }
 
-  /// Writes a document, or the values at some paths of it.
+  /// Writes a whole document, or only the values at the given paths.
   void write(
       DatabaseTransaction transaction,
       Namespace namespace,

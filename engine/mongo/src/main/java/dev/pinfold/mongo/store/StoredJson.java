@@ -37,9 +37,10 @@ import org.bson.json.JsonMode;
 import org.bson.json.JsonWriterSettings;
 import org.bson.types.ObjectId;
 
-/// BSON as the engine's JSON, without loss: relaxed Extended JSON in one spelling. A long that fits
-/// an int is written `5E0`, so that indexes know it as a number; dates have milliseconds, so that
-/// their texts are in order. This is a format: docs/reference/mongodb-compatibility.md.
+/// Converts losslessly between BSON and the engine's JSON, which is a fixed form of relaxed
+/// Extended JSON. A long that fits in an int is written like `5E0`, so that indexes treat it as a
+/// number. Dates always have milliseconds, so that they sort as strings. This is a stored format;
+/// see docs/reference/mongodb-compatibility.md.
 final class StoredJson {
   private static final JsonFactory JSON = new JsonFactory();
   private static final JsonWriterSettings CANONICAL =
@@ -105,7 +106,7 @@ final class StoredJson {
       case BsonDocument document -> {
         Code.DOLLAR_PREFIXED_FIELD_NAME.unless(
             typed(document).isDocument(),
-            "a document that spells a type of Extended JSON cannot be stored");
+            "cannot store a document that has the form of an Extended JSON type wrapper");
         json.writeStartObject();
         for (Map.Entry<String, BsonValue> member : document.entrySet()) {
           json.writeFieldName(member.getKey());
@@ -120,7 +121,7 @@ final class StoredJson {
     }
   }
 
-  /// Whether a date is stored as text.
+  /// Returns whether a date is stored as a string.
   static boolean isText(BsonDateTime date) {
     return date.getValue() >= FIRST && date.getValue() <= LAST;
   }
@@ -165,7 +166,8 @@ final class StoredJson {
     };
   }
 
-  /// The value that a document spells; the document itself if it spells none.
+  /// Returns the value that an Extended JSON wrapper represents, or the document itself if it is
+  /// not a wrapper.
   private static BsonValue typed(BsonDocument document) {
     if (document.isEmpty() || document.size() > 2 || !WRAPPERS.contains(document.getFirstKey())) {
       return document;
@@ -197,7 +199,7 @@ final class StoredJson {
         | IllegalArgumentException
         | DateTimeException
         | BSONException _) {
-      // Who writes JSON may use such names for anything.
+      // A client that writes plain JSON may use these field names for anything.
       return document;
     }
   }

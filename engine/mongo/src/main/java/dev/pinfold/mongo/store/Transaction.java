@@ -4,8 +4,8 @@ import dev.pinfold.documents.Access;
 import dev.pinfold.documents.transaction.Durability;
 import dev.pinfold.documents.value.Edit;
 import dev.pinfold.mongo.language.Selection;
-import dev.pinfold.mongo.values.Allowance;
 import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.MemoryBudget;
 import dev.pinfold.mongo.values.Values;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,18 +19,18 @@ import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
-/// A transaction over several commands, with MongoDB's snapshot isolation. It reads one view and
-/// keeps its writes in memory, so a client that falls silent holds no lock. Its commit is one
-/// transaction of the engine, which fails if another has changed a document that it writes.
+/// A multi-command transaction with MongoDB's snapshot isolation. It reads from one view and
+/// buffers its writes in memory, so an unresponsive client holds no locks. The commit is one engine
+/// transaction, which fails on a write conflict.
 public final class Transaction implements Workspace, AutoCloseable {
   private static final BsonDocument BY_ID = Values.document("_id", 1);
 
   private final Store store;
   private final Snapshot snapshot;
-  private final Allowance memory;
+  private final MemoryBudget memory;
   private final Map<Namespace, Map<String, Change>> written = new LinkedHashMap<>();
 
-  public Transaction(Store store, Allowance memory) {
+  public Transaction(Store store, MemoryBudget memory) {
     this.store = store;
     this.snapshot =
         new Snapshot(store.database.readView(), store.catalog(), store.database.isSharded());
@@ -105,7 +105,7 @@ public final class Transaction implements Workspace, AutoCloseable {
     if (earlier == null) {
       Code.WRITE_CONFLICT.unless(
           store.claims.putIfAbsent(List.of(namespace.stored(), key), this) == null,
-          "another transaction writes this document: begin again");
+          "write conflict with another transaction: retry the transaction");
       requireUnchanged(namespace, key, change);
       Optional.ofNullable(change.before()).ifPresent(memory::hold);
     } else {
@@ -117,7 +117,7 @@ public final class Transaction implements Workspace, AutoCloseable {
   private void requireUnchanged(Namespace namespace, String key, Change change) {
     Code.WRITE_CONFLICT.unless(
         new Change(change.before(), store.get(namespace, key), false).isNone(),
-        "a document has changed since the transaction began: begin again");
+        "a document has changed since the transaction began: retry the transaction");
   }
 
   public void commit(Store.@Nullable Receipt receipt) {
@@ -125,7 +125,7 @@ public final class Transaction implements Workspace, AutoCloseable {
     written.forEach(
         (namespace, own) -> {
           Code.WRITE_CONFLICT.unless(
-              store.catalog().has(namespace), "a collection was dropped: begin again");
+              store.catalog().has(namespace), "a collection was dropped: retry the transaction");
           own.keySet().forEach(key -> access.writes(namespace.stored(), key));
         });
     store.commit(
@@ -139,10 +139,15 @@ public final class Transaction implements Workspace, AutoCloseable {
                 own.forEach((key, change) -> requireUnchanged(namespace, key, change));
                 List<Map.Entry<String, Change>> changed =
                     own.entrySet().stream().filter(each -> !each.getValue().isNone()).toList();
-                // All go first, so that documents can trade unique values.
+                // Delete all documents first, so that they can swap unique values.
                 changed.forEach(each -> transaction.delete(namespace.stored(), each.getKey()));
                 for (Map.Entry<String, Change> each : changed) {
-                  store.write(transaction, namespace, each.getKey(), each.getValue(), Direct.WHOLE);
+                  store.write(
+                      transaction,
+                      namespace,
+                      each.getKey(),
+                      each.getValue(),
+                      AutoCommitWorkspace.WHOLE);
                   made.add(Map.entry(namespace, each.getValue()));
                 }
               });

@@ -10,13 +10,13 @@ import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
-/// Where a command reads and writes: the database itself, or a transaction. Used by one thread at a
-/// time.
+/// The target of a command's reads and writes: the database itself or a transaction. For use by one
+/// thread at a time.
 public interface Workspace {
-  /// The documents of a selection, to be closed.
+  /// Returns the results of a query. The caller must close the stream.
   Stream<BsonDocument> find(Namespace namespace, Selection selection);
 
-  /// The ids of all documents that may match, to be closed.
+  /// Returns the ids of all documents that may match. The caller must close the stream.
   default Stream<BsonValue> candidates(Namespace namespace, Selection selection) {
     List<BsonValue> ids = Pushdown.ids(selection);
     return ids != null && ids.size() == 1
@@ -24,16 +24,16 @@ public interface Workspace {
         : find(namespace, selection).map(Ids::of);
   }
 
-  /// Inserts documents that have ids: all of them, or none.
+  /// Atomically inserts documents that already have ids.
   void insert(Namespace namespace, List<BsonDocument> documents);
 
-  /// Changes a document, if it is there and matches; else returns null.
+  /// Updates or deletes a document. Returns null if it does not exist or does not match.
   @Nullable Change edit(Namespace namespace, BsonValue id, Edit edit);
 
-  /// What is to become of a document.
+  /// An update or deletion of one document.
   ///
-  /// @param update null to delete
-  /// @param check refuses a result; null if nobody looks at the whole of it
+  /// @param update the update, or null to delete
+  /// @param check throws to reject the result; null if the whole result is not needed
   record Edit(
       Predicate<BsonDocument> matches,
       @Nullable Update update,

@@ -1,4 +1,5 @@
-/// MongoDB's collections, indexes, transactions and changes on a database of the engine.
+/// Implements MongoDB's collections, indexes, transactions and change streams on the document
+/// engine.
 @NullMarked
 package dev.pinfold.mongo.store;
 

@@ -5,7 +5,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
 
-/// MongoDB's codes of errors. Drivers and tools decide by them.
+/// MongoDB's error codes, which drivers and tools act on.
 public enum Code {
   INTERNAL_ERROR(1),
   BAD_VALUE(2),
@@ -63,7 +63,7 @@ public enum Code {
   UNKNOWN_FIELD(40_415),
   USER_EXISTS(51_003);
 
-  /// Those from here on have no name at MongoDB.
+  /// MongoDB has no names for the codes from this number upward.
   private static final int NAMELESS = 15_000;
 
   private final int number;
@@ -84,12 +84,12 @@ public enum Code {
             .collect(Collectors.joining());
   }
 
-  /// A failure to be thrown.
+  /// Returns an exception with this code.
   public CommandException of(String message) {
     return new CommandException(this, message, new BsonDocument());
   }
 
-  /// Fails unless something holds.
+  /// Throws an exception with this code unless the condition is true.
   public void unless(boolean holds, String message) {
     if (!holds) {
       throw of(message);

@@ -16,16 +16,17 @@ import org.bson.BsonMinKey;
 import org.bson.BsonNumber;
 import org.bson.BsonValue;
 
-/// The order of all values. Types come in MongoDB's order, numbers by value, documents member by
-/// member.
+/// The total order of BSON values. Types follow MongoDB's order, numbers compare by value, and
+/// documents compare field by field.
 ///
-/// @param strength 0 for texts by code points; 1 by their letters, 2 by accents too, 3 by case too
+/// @param strength how strings compare: 0 by code points, 1 by base letters, 2 also by accents, 3
+///     also by case
 public record Collation(int strength) implements Comparator<BsonValue> {
   public static final Collation SIMPLE = new Collation(0);
 
   private static final Pattern ACCENTS = Pattern.compile("\\p{M}");
 
-  /// The places of types, by their numbers.
+  /// The sort rank of each BSON type, indexed by type number.
   private static final int[] RANKS = {
     0, 3, 4, 5, 6, 7, 1, 8, 9, 10, 2, 12, 13, 14, 4, 15, 3, 11, 3, 3
   };
@@ -36,11 +37,12 @@ public record Collation(int strength) implements Comparator<BsonValue> {
       return SIMPLE;
     }
     Code.NOT_IMPLEMENTED.unless(
-        fields.text("locale").matches("en(_US)?"), "Pinfold collates by the locales simple and en");
+        fields.text("locale").matches("en(_US)?"),
+        "unsupported collation locale: use simple or en");
     return new Collation(Math.clamp(fields.count("strength", 3), 1, 3));
   }
 
-  /// The place of a value's type; ranges of filters hold within one.
+  /// Returns the sort rank of a value's type. Range conditions match only within one rank.
   public static int rank(BsonValue value) {
     int type = value.getBsonType().getValue();
     if (type < RANKS.length) {
@@ -49,12 +51,12 @@ public record Collation(int strength) implements Comparator<BsonValue> {
     return value instanceof BsonMinKey ? 0 : RANKS.length;
   }
 
-  /// Whether two values are the same in types and order, too.
+  /// Returns whether two values are equal, including their types and field order.
   public static boolean areIdentical(BsonValue a, BsonValue b) {
     return a.equals(b) && SIMPLE.compare(a, b) == 0;
   }
 
-  /// Values without those that equal an earlier one.
+  /// Returns the values without duplicates, keeping the first of each.
   public List<BsonValue> distinct(List<BsonValue> values) {
     return values.stream().filter(new TreeSet<>(this)::add).toList();
   }

@@ -7,7 +7,7 @@ import org.bson.BSONException;
 import org.bson.BsonDocument;
 import org.bson.BsonInvalidOperationException;
 
-/// A failure as a client is told it.
+/// An error to return to a MongoDB client.
 public final class CommandException extends RuntimeException {
   private static final long serialVersionUID = 1L;
   private static final int MESSAGE_MAX = 2_000;
@@ -21,7 +21,7 @@ public final class CommandException extends RuntimeException {
     this.details = details;
   }
 
-  /// What a client is told of a failure; one that nobody has foreseen is logged.
+  /// Converts any failure to a client error. Unexpected failures are logged.
   public static CommandException of(RuntimeException failure) {
     return switch (failure) {
       case CommandException told -> told;
@@ -32,8 +32,8 @@ public final class CommandException extends RuntimeException {
           Code.BAD_VALUE.of(String.valueOf(failure.getMessage()));
       default -> {
         System.getLogger(CommandException.class.getName())
-            .log(System.Logger.Level.ERROR, "a command failed by a defect", failure);
-        yield Code.INTERNAL_ERROR.of("the command failed by a defect; the server's log tells more");
+            .log(System.Logger.Level.ERROR, "internal error in a MongoDB command", failure);
+        yield Code.INTERNAL_ERROR.of("internal error; see the server log for details");
       }
     };
   }

@@ -7,14 +7,14 @@ import org.bson.BsonValue;
 
 /// The named arguments of a command, a stage or an operator.
 public record Fields(String of, BsonDocument all) {
-  /// Refuses names that are not known, so that none is passed over in silence.
+  /// Wraps arguments and rejects unknown field names, so that none is silently ignored.
   ///
-  /// @param known with spaces between them
+  /// @param known the accepted names, separated by spaces
   public static Fields of(String of, BsonValue given, String known) {
     String spaced = " " + known + " ";
     for (String name : given.asDocument().keySet()) {
       if (name.contains(" ") || !spaced.contains(" " + name + " ")) {
-        throw Code.UNKNOWN_FIELD.of("Pinfold knows no field '" + of + "." + name + "'");
+        throw Code.UNKNOWN_FIELD.of("unknown or unsupported field '" + of + "." + name + "'");
       }
     }
     return new Fields(of, given.asDocument());
@@ -36,12 +36,12 @@ public record Fields(String of, BsonDocument all) {
     return Values.text(value(name));
   }
 
-  /// An empty one if there is none.
+  /// Returns a document field, or an empty document if it is absent.
   public BsonDocument document(String name) {
     return has(name) ? value(name).asDocument() : new BsonDocument();
   }
 
-  /// An empty one if there is none.
+  /// Returns an array field, or an empty array if it is absent.
   public BsonArray array(String name) {
     return has(name) ? value(name).asArray() : new BsonArray();
   }
@@ -50,17 +50,17 @@ public record Fields(String of, BsonDocument all) {
     return has(name) && Values.isTrue(value(name));
   }
 
-  /// A whole number that is not negative.
+  /// Returns a non-negative integer field, or the default if it is absent.
   public long count(String name, long otherwise) {
     return has(name) ? Numbers.count(value(name)) : otherwise;
   }
 
-  /// One of some words, the first unless another is given.
+  /// Returns a string field that must have one of the given values. The first is the default.
   public String choice(String name, String... known) {
     BsonValue given = has(name) ? value(name) : Values.of(known[0]);
     Code.NOT_IMPLEMENTED.unless(
         given.isString() && List.of(known).contains(Values.text(given)),
-        "for " + name + " Pinfold has " + String.join(", ", known));
+        "unsupported value for " + name + "; supported values: " + String.join(", ", known));
     return Values.text(given);
   }
 }

@@ -13,8 +13,8 @@ import org.bson.BsonNumber;
 import org.bson.BsonValue;
 import org.bson.types.Decimal128;
 
-/// Arithmetic whose result has the widest type of its operands, or a wider one that it needs: int,
-/// long, double, decimal.
+/// Arithmetic on BSON numbers. The result has the wider type of the operands, or a wider one if it
+/// would overflow. The order is int, long, double, decimal.
 public final class Numbers {
   public static final BsonValue ZERO = new BsonInt32(0);
 
@@ -33,14 +33,14 @@ public final class Numbers {
   }
 
   public static BsonValue divide(BsonValue a, BsonValue b) {
-    Code.BAD_VALUE.unless(real(b) != 0, "nothing can be divided by zero");
+    Code.BAD_VALUE.unless(real(b) != 0, "cannot divide by zero");
     return a.isDecimal128() || b.isDecimal128()
         ? combine(a, b, (x, y) -> x / y, (x, y) -> x.divide(y, MathContext.DECIMAL128))
         : new BsonDouble(real(a) / real(b));
   }
 
   public static BsonValue remainder(BsonValue a, BsonValue b) {
-    Code.BAD_VALUE.unless(real(b) != 0, "nothing can be divided by zero");
+    Code.BAD_VALUE.unless(real(b) != 0, "cannot divide by zero");
     return combine(a, b, (x, y) -> x % y, BigDecimal::remainder);
   }
 
@@ -64,7 +64,7 @@ public final class Numbers {
     return narrow ? narrow(value.longValue()) : new BsonInt64(value.longValue());
   }
 
-  /// An int if it fits one.
+  /// Returns an int if the value fits, and otherwise a long.
   public static BsonValue narrow(long value) {
     return value == (int) value ? new BsonInt32((int) value) : new BsonInt64(value);
   }
@@ -73,10 +73,10 @@ public final class Numbers {
     return new BsonDecimal128(new Decimal128(value.round(MathContext.DECIMAL128)));
   }
 
-  /// Rounded to so many places, in its own type.
+  /// Rounds to a number of decimal places, keeping the type.
   public static BsonValue round(BsonValue value, long places, RoundingMode mode) {
     Code.BAD_VALUE.unless(
-        places >= -20 && places <= 100, "numbers are rounded to between -20 and 100 places");
+        places >= -20 && places <= 100, "the number of decimal places must be between -20 and 100");
     if (!isFinite(value)) {
       return value;
     }
@@ -92,7 +92,7 @@ public final class Numbers {
       return number.doubleValue();
     }
     throw Code.TYPE_MISMATCH.of(
-        "a number is needed, not a value of type " + Values.typeName(value.getBsonType()));
+        "expected a number, but found a value of type " + Values.typeName(value.getBsonType()));
   }
 
   public static boolean isFinite(BsonValue value) {
@@ -105,7 +105,7 @@ public final class Numbers {
     return value instanceof BsonNumber number && Double.isNaN(number.doubleValue());
   }
 
-  /// A finite number without any loss.
+  /// Converts a finite number exactly.
   public static BigDecimal exact(BsonValue value) {
     return switch (value) {
       case BsonDecimal128 decimal -> new BigDecimal(decimal.getValue().toString());
@@ -114,7 +114,7 @@ public final class Numbers {
     };
   }
 
-  /// A finite number among decimals, where a double has fifteen digits.
+  /// Converts a finite number for decimal arithmetic, in which a double has 15 significant digits.
   public static BigDecimal toDecimal(BsonValue value) {
     BigDecimal exact = exact(value);
     return value.isDouble() && exact.signum() != 0
@@ -123,13 +123,13 @@ public final class Numbers {
   }
 
   public static long whole(BsonValue value) {
-    Code.BAD_VALUE.unless(real(value) % 1 == 0, "a whole number is needed");
+    Code.BAD_VALUE.unless(real(value) % 1 == 0, "expected an integer");
     return ((BsonNumber) value).longValue();
   }
 
-  /// A whole number that is not negative.
+  /// Converts a value that must be a non-negative integer.
   public static long count(BsonValue value) {
-    Code.BAD_VALUE.unless(whole(value) >= 0, "a number that is not negative is needed");
+    Code.BAD_VALUE.unless(whole(value) >= 0, "expected a non-negative number");
     return whole(value);
   }
 

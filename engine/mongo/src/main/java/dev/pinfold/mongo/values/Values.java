@@ -20,15 +20,15 @@ import org.bson.BsonUndefined;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
-/// Makes, measures and reaches values.
+/// Helpers for creating, measuring and navigating BSON values.
 public final class Values {
-  /// What a path gives that leads nowhere.
+  /// The value of a path that does not exist.
   public static final BsonValue MISSING = new BsonUndefined();
 
   public static final int DOCUMENT_BYTES_MAX = 16 << 20;
   public static final int DEPTH_MAX = 180;
 
-  /// By the numbers of types.
+  /// The type names, indexed by BSON type number.
   private static final List<String> TYPES =
       List.of(
           "",
@@ -54,7 +54,7 @@ public final class Values {
 
   private Values() {}
 
-  /// A document of names and values of Java or BSON; a member whose value is null is left out.
+  /// Builds a document from alternating names and Java or BSON values. Null values are omitted.
   public static BsonDocument document(@Nullable Object... namesAndValues) {
     BsonDocument document = new BsonDocument();
     for (int i = 0; i < namesAndValues.length; i += 2) {
@@ -77,11 +77,11 @@ public final class Values {
       case Instant time -> new BsonDateTime(time.toEpochMilli());
       case byte[] bytes -> new BsonBinary(bytes);
       case Collection<?> items -> new BsonArray(items.stream().map(Values::of).toList());
-      default -> throw new IllegalArgumentException("no value of BSON: " + value.getClass());
+      default -> throw new IllegalArgumentException("cannot convert to BSON: " + value.getClass());
     };
   }
 
-  /// Another document with the same members.
+  /// Returns a shallow copy of a document.
   public static BsonDocument copy(BsonDocument document) {
     BsonDocument copy = new BsonDocument();
     copy.putAll(document);
@@ -92,7 +92,7 @@ public final class Values {
     return value instanceof BsonUndefined;
   }
 
-  /// Whether it is null or missing.
+  /// Returns whether a value is null or missing.
   public static boolean isNothing(BsonValue value) {
     return value.isNull() || isMissing(value);
   }
@@ -108,7 +108,7 @@ public final class Values {
     return value instanceof BsonNumber number ? number.doubleValue() != 0 : !isNothing(value);
   }
 
-  /// Whether it is a document whose first name is that of an operator.
+  /// Returns whether a value is a document whose first field is an operator.
   public static boolean isOperator(BsonValue value) {
     return value instanceof BsonDocument document
         && !document.isEmpty()
@@ -116,10 +116,10 @@ public final class Values {
         && !document.getFirstKey().equals("$ref");
   }
 
-  /// The name of the only member.
+  /// Returns the name of a document's only field.
   public static String onlyName(BsonValue value) {
     Code.FAILED_TO_PARSE.unless(
-        value.asDocument().size() == 1, "a stage or an operator stands alone in its document");
+        value.asDocument().size() == 1, "a stage or operator document must have exactly one field");
     return value.asDocument().getFirstKey();
   }
 
@@ -134,14 +134,14 @@ public final class Values {
     return type == BsonType.MIN_KEY ? "minKey" : "maxKey";
   }
 
-  /// The names of a dotted path.
+  /// Splits a dotted path into field names.
   public static List<String> path(String dotted) {
     List<String> names = List.of(dotted.split("\\.", DEPTH_MAX + 1));
-    Code.OVERFLOW.unless(names.size() <= DEPTH_MAX, "a path has too many names");
+    Code.OVERFLOW.unless(names.size() <= DEPTH_MAX, "a field path is nested too deeply");
     return names;
   }
 
-  /// The position in an array that a name stands for; -1 if it is no number.
+  /// Returns the array index that a field name denotes, or -1 if the name is not a number.
   public static int position(String name) {
     boolean isNumber =
         !name.isEmpty()
@@ -151,7 +151,7 @@ public final class Values {
     return isNumber ? Integer.parseInt(name) : -1;
   }
 
-  /// The value at a path that leads through documents only.
+  /// Returns the value at a path, without descending into arrays.
   public static BsonValue at(BsonValue value, List<String> path) {
     BsonValue at = value;
     for (String name : path) {
@@ -160,7 +160,7 @@ public final class Values {
     return at;
   }
 
-  /// A copy with another value at a path, or without one if that is missing.
+  /// Returns a copy with the value at a path replaced, or removed if the new value is missing.
   public static BsonDocument with(BsonValue document, List<String> path, BsonValue value) {
     BsonDocument copy = document.isDocument() ? copy(document.asDocument()) : new BsonDocument();
     put(
@@ -172,7 +172,7 @@ public final class Values {
     return copy;
   }
 
-  /// Sets a member, or removes it if the value is missing.
+  /// Sets a field, or removes it if the value is missing.
   public static void put(BsonDocument document, String name, BsonValue value) {
     if (isMissing(value)) {
       document.remove(name);
@@ -181,9 +181,9 @@ public final class Values {
     }
   }
 
-  /// About the bytes of a value.
+  /// Estimates the encoded size of a value.
   ///
-  /// @throws CommandException if it is far larger or deeper than a document may be
+  /// @throws CommandException if the value is far larger or deeper than a document may be
   public static int size(BsonValue value) {
     return size(value, 0, 0);
   }
@@ -207,7 +207,7 @@ public final class Values {
       default -> {}
     }
     Code.B_S_O_N_OBJECT_TOO_LARGE.unless(
-        size <= 2 * DOCUMENT_BYTES_MAX, "a value is larger than a document may be");
+        size <= 2 * DOCUMENT_BYTES_MAX, "a value exceeds the maximum document size");
     return size;
   }
 }

@@ -1,4 +1,4 @@
-/// Values of BSON as MongoDB orders, adds and refuses them.
+/// BSON values with MongoDB's ordering and arithmetic, and MongoDB's error codes.
 @NullMarked
 package dev.pinfold.mongo.values;
 

@@ -15,21 +15,21 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
-/// Takes a checkpoint into a directory. What is there from a try that broke is not sent again, nor
-/// are tables that the member's own database has.
+/// Receives a checkpoint into a directory. Reuses data from an interrupted attempt, and SST files
+/// that the member's own database already has.
 ///
-/// @param own the directory of the member's database, which need not exist
-/// @param received counts the bytes that were sent
+/// @param own the member's database directory, which need not exist
+/// @param received counts the bytes received
 public record CheckpointReceiver(Path incoming, Path own, AtomicLong received) {
 
   private static final Pattern NAME = Pattern.compile("\\w[\\w.-]{0,100}");
   private static final String TABLE = ".sst";
 
-  /// Takes it. Each file is then on the device, and compared with the sender's.
+  /// Receives the checkpoint. On return, every file is synced and verified against the sender's.
   ///
-  /// @param accept throws if a checkpoint at that position is of no use
+  /// @param accept throws to reject a checkpoint at the offered position
   public Position receive(Link link, Consumer<Position> accept) throws IOException {
-    Offer offer = link.receive(Offer.class, Prefix.PATIENCE);
+    Offer offer = link.receive(Offer.class, Prefix.TIMEOUT);
     accept.accept(offer.position());
     Disk.makeDirectory(incoming);
     try (DirectoryStream<Path> found = Files.newDirectoryStream(incoming)) {
@@ -41,7 +41,7 @@ public record CheckpointReceiver(Path incoming, Path own, AtomicLong received) {
     }
     for (Map.Entry<String, Long> file : offer.files().entrySet()) {
       if (!NAME.matcher(file.getKey()).matches()) {
-        throw new IOException("a checkpoint has no file " + file.getKey());
+        throw new IOException("invalid file name in checkpoint: " + file.getKey());
       }
       receive(file.getKey(), file.getValue(), link);
     }
@@ -56,7 +56,7 @@ public record CheckpointReceiver(Path incoming, Path own, AtomicLong received) {
       Files.createLink(file, mine);
     }
     link.send(Wire.encode(Files.exists(file) ? Prefix.of(file, Long.MAX_VALUE) : Prefix.NONE));
-    Prefix common = link.receive(Prefix.class, Prefix.PATIENCE);
+    Prefix common = link.receive(Prefix.class, Prefix.TIMEOUT);
     long at = common.bytes();
     if (at == 0) {
       Files.deleteIfExists(file);
@@ -64,7 +64,7 @@ public record CheckpointReceiver(Path incoming, Path own, AtomicLong received) {
     try (OutputStream out =
         Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
       while (at < size) {
-        byte[] chunk = link.receive(Prefix.PATIENCE);
+        byte[] chunk = link.receive(Prefix.TIMEOUT);
         out.write(chunk);
         at += chunk.length;
         received.addAndGet(chunk.length);
@@ -72,8 +72,8 @@ public record CheckpointReceiver(Path incoming, Path own, AtomicLong received) {
     }
     Disk.sync(file);
     Prefix whole = common.bytes() == size ? common : Prefix.of(file, Long.MAX_VALUE);
-    if (!whole.equals(link.receive(Prefix.class, Prefix.PATIENCE))) {
-      throw new IOException(file + " is not as it was sent");
+    if (!whole.equals(link.receive(Prefix.class, Prefix.TIMEOUT))) {
+      throw new IOException(file + " does not match the sender's checksum");
     }
   }
 }

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Sends checkpoints, all of them together at a bounded rate.
+/// Sends checkpoints, with one rate limit shared by all transfers.
 ///
 /// Safe for use by many threads.
 public final class CheckpointSender {
@@ -28,24 +28,24 @@ public final class CheckpointSender {
   private final long bytesPerSecond;
   private final AtomicInteger sending = new AtomicInteger();
 
-  /// When the next bytes may go, by the monotonic clock.
+  /// The [System#nanoTime] at which the next bytes may be sent.
   private final AtomicLong due = new AtomicLong(System.nanoTime());
 
-  /// @param scratch on the file system of the database
+  /// @param scratch a temporary directory on the same file system as the database
   public CheckpointSender(Database database, Path scratch, long bytesPerSecond) {
     this.database = database;
     this.scratch = scratch;
     this.bytesPerSecond = bytesPerSecond;
   }
 
-  /// Whether somebody will need the log behind a checkpoint.
+  /// Returns whether a checkpoint is being sent. Its receiver will need the log after it.
   public boolean isSending() {
     return sending.get() > 0;
   }
 
-  /// Makes a checkpoint and sends it.
+  /// Creates a checkpoint and sends it.
   ///
-  /// @param position that the database has reached
+  /// @param position a log position that the database has reached
   public void send(Position position, Link link) throws IOException, InterruptedException {
     Path checkpoint = scratch.resolve("checkpoint-" + UUID.randomUUID());
     sending.incrementAndGet();
@@ -68,7 +68,7 @@ public final class CheckpointSender {
   }
 
   private void send(Path file, long size, Link link) throws IOException, InterruptedException {
-    Prefix theirs = link.receive(Prefix.class, Prefix.PATIENCE);
+    Prefix theirs = link.receive(Prefix.class, Prefix.TIMEOUT);
     Prefix common = theirs.equals(Prefix.of(file, theirs.bytes())) ? theirs : Prefix.NONE;
     link.send(Wire.encode(common));
     try (InputStream in = Files.newInputStream(file)) {

@@ -3,8 +3,8 @@ package dev.pinfold.replication.checkpoint;
 import dev.pinfold.replication.log.Position;
 import java.util.SortedMap;
 
-/// A checkpoint that is ready to be sent.
+/// Describes a checkpoint that is ready to be sent.
 ///
-/// @param position that it has at least
-/// @param files their sizes by their names
+/// @param position a log position that the checkpoint includes
+/// @param files the file sizes by name
 record Offer(Position position, SortedMap<String, Long> files) {}

@@ -9,18 +9,18 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.HexFormat;
 
-/// The beginning of a file, or all of it.
+/// The length and digest of the beginning of a file, or of the whole file.
 record Prefix(long bytes, String sha256) {
 
   static final Prefix NONE = new Prefix(0, "");
 
-  /// What is read and sent at a time.
+  /// The number of bytes read and sent at a time.
   static final int CHUNK = 256 << 10;
 
-  /// For a frame: a checkpoint is made meanwhile, or a table is read.
-  static final Duration PATIENCE = Duration.ofSeconds(60);
+  /// The timeout for one frame. It allows for creating a checkpoint or hashing an SST file.
+  static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  /// Reads at most so many bytes.
+  /// Hashes at most the given number of bytes from the start of a file.
   static Prefix of(Path file, long bytes) throws IOException {
     long left = bytes;
     try (InputStream in = Files.newInputStream(file)) {
@@ -33,7 +33,7 @@ record Prefix(long bytes, String sha256) {
       }
       return new Prefix(bytes - left, HexFormat.of().formatHex(digest.digest()));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("Every Java has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available", e);
     }
   }
 }

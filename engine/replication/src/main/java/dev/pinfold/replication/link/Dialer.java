@@ -19,12 +19,13 @@ import org.apache.ratis.thirdparty.io.netty.channel.ChannelOption;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.jspecify.annotations.Nullable;
 
-/// Opens links, over two connections to each member: one is the tenants'.
+/// Opens links to other members. It uses two connections per member: one for application traffic
+/// and one for everything else.
 ///
 /// Safe for use by many threads.
 public final class Dialer implements AutoCloseable {
 
-  /// gRPC writes to standard error by itself. Why a link fails reaches its user as a problem.
+  /// Silenced because gRPC logs directly to standard error. Link failures reach callers as errors.
   private static final java.util.logging.Logger GRPC =
       java.util.logging.Logger.getLogger("org.apache.ratis.thirdparty.io.grpc");
 
@@ -34,7 +35,8 @@ public final class Dialer implements AutoCloseable {
 
   private static final int CONNECT_MILLIS = 2_000;
 
-  /// What may be on its way on a link of a tenant, of which there are as many as clients.
+  /// The flow control window of an application link. It is small because there is one link per
+  /// client.
   private static final int TENANT_WINDOW = 64 << 10;
 
   private record Line(String address, boolean ofTenants) {}
@@ -44,16 +46,16 @@ public final class Dialer implements AutoCloseable {
   private final Map<Line, ManagedChannel> channels = new HashMap<>();
   private boolean closed;
 
-  /// @param name of this member
-  /// @param tls null for none
+  /// @param name this member's name
+  /// @param tls the TLS settings, or null to connect without TLS
   public Dialer(String name, @Nullable GrpcTlsConfig tls) {
     this.name = name;
     this.tls = GrpcUtil.buildSslContextForClient(tls);
   }
 
-  /// Opens a link, without waiting for the other side.
+  /// Opens a link without waiting for the peer.
   ///
-  /// @param cluster the id of the one that the other side must be a member of
+  /// @param cluster the id of the cluster that the peer must belong to
   public Link open(String address, Topic topic, String cluster) {
     Outgoing link =
         new Outgoing(
@@ -90,8 +92,8 @@ public final class Dialer implements AutoCloseable {
     return (tls == null ? channel.usePlaintext() : channel.sslContext(tls)).build();
   }
 
-  /// Lets further links take a new connection: one that has failed waits ever longer for its next
-  /// try. Open links go on.
+  /// Makes later links use a new connection, because a failed connection backs off for longer and
+  /// longer. Open links are not affected.
   public synchronized void redial(String address) {
     Stream.of(true, false)
         .flatMap(ofTenants -> Stream.ofNullable(channels.remove(new Line(address, ofTenants))))
@@ -140,7 +142,7 @@ public final class Dialer implements AutoCloseable {
     }
 
     private static String reason(Status status) {
-      String reason = Objects.requireNonNullElse(status.getDescription(), "the link has ended");
+      String reason = Objects.requireNonNullElse(status.getDescription(), "the link was closed");
       for (Throwable cause = status.getCause(); cause != null; cause = cause.getCause()) {
         reason = Objects.requireNonNullElse(cause.getMessage(), reason);
       }

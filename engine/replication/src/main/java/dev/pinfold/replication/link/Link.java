@@ -10,22 +10,22 @@ import java.util.function.BooleanSupplier;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.jspecify.annotations.Nullable;
 
-/// Frames in both directions between two members, with calls that block. A sender waits for a slow
-/// receiver, so few frames are in memory.
+/// A bidirectional stream of frames between two members, with blocking calls. A sender waits for a
+/// slow receiver, so few frames are buffered.
 ///
-/// One thread sends and one receives; any may close it.
+/// One thread may send while another receives. Any thread may close the link.
 public abstract class Link implements AutoCloseable {
 
-  /// The code of the problem that a link has ended, or was silent for too long.
+  /// The error code for a link that has closed or timed out.
   public static final String BROKEN = "member_unreachable";
 
   static final Metadata.Key<String> CLUSTER =
       Metadata.Key.of("cluster", Metadata.ASCII_STRING_MARSHALLER);
 
-  /// Frames that may have arrived before they are taken.
+  /// The number of frames that may be buffered at the receiver.
   static final int AHEAD = 4;
 
-  /// Bytes that are sent without asking whether the other side takes them.
+  /// The number of bytes sent between checks for backpressure.
   private static final int UNASKED_BYTES = 32 << 10;
 
   private static final Duration SEND_MAX = Duration.ofMinutes(2);
@@ -75,12 +75,12 @@ public abstract class Link implements AutoCloseable {
     ended(why);
   }
 
-  /// Whether it is certain that nothing has reached the other side.
+  /// Returns whether it is certain that nothing reached the peer.
   public boolean wasNeverConnected() {
     return unconnected;
   }
 
-  /// Whether neither side has closed it, as far as is known.
+  /// Returns whether the link is open, as far as this side knows.
   public boolean isOpen() {
     return ended == null;
   }
@@ -93,7 +93,7 @@ public abstract class Link implements AutoCloseable {
     try {
       if (unasked > UNASKED_BYTES) {
         if (!await(this::isReady, SEND_MAX)) {
-          throw broken("it takes nothing");
+          throw broken("send timed out: the peer is not reading");
         }
         unasked = 0;
       }
@@ -107,13 +107,13 @@ public abstract class Link implements AutoCloseable {
     }
   }
 
-  /// The next frame; null if none comes in time.
+  /// Returns the next frame, or null if none arrives before the timeout.
   ///
-  /// @throws ProblemException [#BROKEN] behind the last
-  public byte @Nullable [] poll(Duration patience) {
+  /// @throws ProblemException [#BROKEN] if the link is closed and all frames have been read
+  public byte @Nullable [] poll(Duration timeout) {
     lock.lock();
     try {
-      if (!await(() -> !frames.isEmpty(), patience)) {
+      if (!await(() -> !frames.isEmpty(), timeout)) {
         return null;
       }
       if (++taken == AHEAD / 2) {
@@ -126,24 +126,24 @@ public abstract class Link implements AutoCloseable {
     }
   }
 
-  /// The next frame.
+  /// Returns the next frame.
   ///
   /// @throws ProblemException [#BROKEN]
-  public byte[] receive(Duration patience) {
-    byte[] frame = poll(patience);
+  public byte[] receive(Duration timeout) {
+    byte[] frame = poll(timeout);
     if (frame == null) {
-      throw broken("it was silent for " + patience.toMillis() + " ms");
+      throw broken("no response within " + timeout.toMillis() + " ms");
     }
     return frame;
   }
 
-  /// The next frame, which is JSON.
-  public <T> T receive(Class<T> type, Duration patience) {
-    return Wire.decode(receive(patience), type);
+  /// Receives the next frame and decodes it as JSON.
+  public <T> T receive(Class<T> type, Duration timeout) {
+    return Wire.decode(receive(timeout), type);
   }
 
-  private boolean await(BooleanSupplier condition, Duration patience) {
-    long left = patience.toNanos();
+  private boolean await(BooleanSupplier condition, Duration timeout) {
+    long left = timeout.toNanos();
     try {
       while (!condition.getAsBoolean()) {
         if (ended != null) {
@@ -165,7 +165,7 @@ public abstract class Link implements AutoCloseable {
     return new ProblemException(Problem.of(Problem.Kind.UNAVAILABLE, BROKEN, why));
   }
 
-  /// Ends it. What the side that was called has sent still arrives.
+  /// Closes the link. Frames that the accepting side has already sent are still delivered.
   @Override
   public void close() {
     change(

@@ -18,11 +18,11 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.jspecify.annotations.Nullable;
 
-/// Takes the links that other members open, each in a thread of its own.
+/// Accepts links from other members and serves each in its own thread.
 ///
-/// @param tls null for none
-/// @param cluster the id of this member's; empty while it has none
-/// @param handler answers a link; the message of a problem that it throws reaches the other side
+/// @param tls the TLS settings, or null to listen without TLS
+/// @param cluster supplies this member's cluster id, which is empty while it has no cluster
+/// @param handler serves a link; if it throws a [ProblemException], the peer receives the message
 public record LinkService(
     InetSocketAddress address,
     @Nullable GrpcTlsConfig tls,
@@ -31,11 +31,10 @@ public record LinkService(
 
   private static final System.Logger LOG = System.getLogger(LinkService.class.getName());
 
-  /// After so long a silence the other side is asked whether it is there, and has as long to say
-  /// so.
+  /// The idle time before a keepalive ping, and the timeout for its response.
   static final int KEEP_ALIVE_SECONDS = 20;
 
-  /// Adds it to a server.
+  /// Adds this service to a gRPC server.
   public NettyServerBuilder addTo(NettyServerBuilder server) {
     ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(Topic.SERVICE);
     for (Topic topic : Topic.values()) {
@@ -48,9 +47,9 @@ public record LinkService(
         .addService(service.build());
   }
 
-  /// Listens without Raft.
+  /// Starts a server with only this service, without Raft.
   ///
-  /// @return what ends that, and frees the port
+  /// @return an action that stops the server and frees the port
   /// @throws ProblemException `cannot_listen`
   public Runnable listen() {
     Server server =
@@ -102,7 +101,7 @@ public record LinkService(
 
       @Override
       public void onCancel() {
-        link.ended("the other side has closed the link");
+        link.ended("the peer closed the link");
       }
     };
   }
@@ -110,13 +109,16 @@ public record LinkService(
   private void answer(Topic topic, Incoming link, boolean ours) {
     try {
       if (!ours) {
-        throw Link.broken("it is no member of this cluster");
+        throw Link.broken("the peer is not a member of this cluster");
       }
       handler.accept(topic, link);
     } catch (ProblemException e) {
       link.outcome = Status.ABORTED.withDescription(e.problem().message());
     } catch (RuntimeException e) {
-      LOG.log(System.Logger.Level.ERROR, "a member's question for " + topic + " has failed", e);
+      LOG.log(
+          System.Logger.Level.ERROR,
+          "internal error while serving a " + topic + " request from a member",
+          e);
       link.outcome = Status.INTERNAL.withDescription(e.toString());
     } finally {
       link.close();

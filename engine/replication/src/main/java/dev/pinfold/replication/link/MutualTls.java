@@ -5,9 +5,9 @@ import java.nio.file.Path;
 import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 
-/// The certificate that a member shows, and the authority that vouches for all of them.
+/// The mutual TLS files of a member: its certificate and key, and the cluster's CA certificate.
 ///
-/// @param directory has three PEM files
+/// @param directory the directory with the PEM files `ca.crt`, `tls.crt` and `tls.key`
 public record MutualTls(Path directory) {
 
   public Path authority() {

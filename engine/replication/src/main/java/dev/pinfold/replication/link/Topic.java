@@ -6,18 +6,18 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 
-/// What a link is opened for. The names are on the wire.
+/// The purpose of a link. The constant names are part of the wire format.
 public enum Topic {
-  /// How a member is. The only one that members of other clusters, or of none, may ask for.
+  /// Gets a member's status. This is the only topic open to callers outside the cluster.
   REPORT,
-  /// Its term, as often as it is asked.
+  /// Gets a member's Raft term, once per request frame.
   TERM,
-  /// The last entry of a leader that has made sure of being it.
+  /// Gets the leader's last journal entry, after it has confirmed its leadership.
   END,
-  /// The leader is to let a member in.
+  /// Asks the leader to admit a voter.
   JOIN,
   CHECKPOINT,
-  /// Whatever the program above has to say.
+  /// Application traffic.
   TENANT;
 
   private static final class Frames implements MethodDescriptor.Marshaller<byte[]> {

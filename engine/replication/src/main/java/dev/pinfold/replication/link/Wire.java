@@ -5,7 +5,8 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/// Records as JSON. Members that a later version adds are passed over.
+/// Encodes and decodes records as JSON. Unknown fields, such as those of a later version, are
+/// ignored.
 public final class Wire {
 
   private static final JsonMapper JSON =

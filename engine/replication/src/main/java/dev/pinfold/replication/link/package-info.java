@@ -1,4 +1,5 @@
-/// What members say to each other beside Raft, on the same port and under the same TLS.
+/// The transport for all traffic between members other than Raft. It shares Raft's port and TLS
+/// settings.
 @NullMarked
 package dev.pinfold.replication.link;
 

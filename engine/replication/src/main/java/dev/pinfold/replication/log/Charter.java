@@ -6,22 +6,22 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// What the members have agreed on beside the database.
+/// The cluster configuration, which is replicated through the Raft log.
 ///
-/// @param members the addresses of those who may vote once they have joined, by name
-/// @param format the latest that may be written
-/// @param compared when a comparison last began, in milliseconds since 1970: the entry that changes
-///     this is the moment that is compared
+/// @param members the addresses, by name, of the members that may vote once they have joined
+/// @param format the newest database format that may be written
+/// @param compared when the last comparison started, in milliseconds since 1970. Members compare
+///     their databases as of the log entry that changes this value
 public record Charter(SortedMap<String, String> members, int format, long compared) {
 
-  /// The same with a member at an address, or without it if that is null.
+  /// Returns a copy with a member's address set, or with the member removed if the address is null.
   public Charter with(String name, @Nullable String address) {
     SortedMap<String, String> changed = new TreeMap<>(members);
     changed.compute(name, (_, _) -> address);
     return new Charter(changed, format, compared);
   }
 
-  /// Refuses a program that knows only earlier formats.
+  /// Fails if the cluster's format is newer than the newest format that this version supports.
   ///
   /// @throws ProblemException `format_newer`
   public void verifyReadable(int known) {
@@ -32,9 +32,9 @@ public record Charter(SortedMap<String, String> members, int format, long compar
               "format_newer",
               "the cluster writes format "
                   + format
-                  + ", this program knows formats up to "
+                  + ", but this version supports formats up to "
                   + known
-                  + ": use a newer Pinfold"));
+                  + ": upgrade Pinfold"));
     }
   }
 }

@@ -30,18 +30,18 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.ExitUtils;
 import org.jspecify.annotations.Nullable;
 
-/// A member's server of Raft, while it runs.
+/// A member's running Raft server.
 ///
 /// Safe for use by many threads.
 public final class Group implements AutoCloseable {
 
-  /// The code of the problem that a member does not lead, or no longer.
+  /// The error code for a member that is not, or is no longer, the leader.
   public static final String NOT_LEADER = "not_leader";
 
   private static final long STEP_DOWN_MILLIS = 3_000;
 
   static {
-    // Else a port that is taken ends the process.
+    // Otherwise Ratis exits the process when a port is in use.
     ExitUtils.disableSystemExit();
   }
 
@@ -51,10 +51,10 @@ public final class Group implements AutoCloseable {
   private final ClientId client = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
 
-  /// Starts it.
+  /// Starts the Raft server.
   ///
-  /// @param voter the id of this member
-  /// @param address at which the others reach it
+  /// @param voter this member's voter id
+  /// @param address the address at which other members reach it
   public Group(
       String cluster,
       String voter,
@@ -64,8 +64,8 @@ public final class Group implements AutoCloseable {
       LinkService links)
       throws IOException {
     id = RaftGroupId.valueOf(UUID.fromString(cluster));
-    // One that joins counts itself: its vote may be needed before it has the entry that gives it
-    // one. Nobody votes for it until then.
+    // A joining member lists itself as a voter: its vote may be needed before it has the entry that
+    // makes it one. No member votes for it until then.
     Map<String, String> voters = new TreeMap<>(machine.position().voters());
     voters.put(voter, address);
     Parameters parameters = new Parameters();
@@ -105,12 +105,12 @@ public final class Group implements AutoCloseable {
     return voters;
   }
 
-  /// The addresses of the voters by their ids, as of the end of the log.
+  /// Returns the voters' addresses by id, as of the end of the log.
   public Map<String, String> voters() {
     return voters(division.getRaftConf().getCurrentPeers());
   }
 
-  /// The sets of voters of each of which a majority is needed: two while they change.
+  /// Returns the voter sets that each need a majority. There are two during a joint consensus.
   public List<Map<String, String>> electorates() {
     RaftConfiguration now = division.getRaftConf();
     return Stream.of(now.getCurrentPeers(), now.getPreviousPeers())
@@ -123,7 +123,7 @@ public final class Group implements AutoCloseable {
     return division.getInfo().isAlive();
   }
 
-  /// Whether all of its log is on its device.
+  /// Returns whether the whole log is synced to disk.
   public boolean isSynced() {
     return division.getRaftLog().getFlushIndex() + 1 >= division.getRaftLog().getNextIndex();
   }
@@ -136,7 +136,7 @@ public final class Group implements AutoCloseable {
     return division.getInfo().getCurrentTerm();
   }
 
-  /// The id of the leader; null if none is known.
+  /// Returns the leader's voter id, or null if no leader is known.
   public @Nullable String leader() {
     RaftPeerId leader = division.getInfo().getLeaderId();
     return leader == null ? null : leader.toString();
@@ -144,7 +144,8 @@ public final class Group implements AutoCloseable {
 
   /// Proposes an entry.
   ///
-  /// @return what completes when it is applied here; if that fails, it may be agreed all the same
+  /// @return a future that completes when the entry is applied on this member. If it fails, the
+  ///     entry may still be committed
   public CompletableFuture<?> propose(Proposal proposal) {
     RaftClientRequest request =
         RaftClientRequest.newBuilder()
@@ -164,7 +165,7 @@ public final class Group implements AutoCloseable {
     }
   }
 
-  /// Changes the voters, and waits until that is agreed.
+  /// Changes the set of voters and waits until the change is committed.
   public void elect(Map<String, String> voters) {
     try {
       verify(
@@ -177,8 +178,8 @@ public final class Group implements AutoCloseable {
     }
   }
 
-  /// Lets another voter lead, and waits until it does.
-  public void transfer(String voter, Duration patience) {
+  /// Transfers leadership to a voter and waits for the transfer to complete.
+  public void transfer(String voter, Duration timeout) {
     try {
       verify(
           server.transferLeadership(
@@ -188,14 +189,14 @@ public final class Group implements AutoCloseable {
                   id,
                   calls.incrementAndGet(),
                   RaftPeerId.valueOf(voter),
-                  patience.toMillis())),
+                  timeout.toMillis())),
           "transfer_failed");
     } catch (IOException e) {
       throw refused("transfer_failed", e);
     }
   }
 
-  /// Ends its lead, without waiting.
+  /// Steps down as leader without waiting.
   public void stepDown() {
     try {
       CompletableFuture<?> _ =
@@ -215,21 +216,23 @@ public final class Group implements AutoCloseable {
 
   private static ProblemException refused(String code, Exception cause) {
     return new ProblemException(
-        Problem.of(Problem.Kind.UNAVAILABLE, code, "Raft has refused it: " + cause.getMessage()),
+        Problem.of(
+            Problem.Kind.UNAVAILABLE, code, "Raft rejected the request: " + cause.getMessage()),
         cause);
   }
 
-  /// Deletes the files of the log that end before an entry. A failure reaches the state machine.
+  /// Deletes the log segments that end before an index. Failures are reported to the state machine.
   public void purgeBefore(long index) {
     CompletableFuture<?> _ = division.getRaftLog().purge(index - 1);
   }
 
-  /// Takes a new connection to a voter. On one that was cut for long, TCP waits minutes before it
-  /// sends again.
+  /// Opens a new connection to a voter. After a long partition, TCP can take minutes to retransmit
+  /// on the old one.
   public void reconnect(String voter) {
     server
         .getServerRpc()
-        .handleException(RaftPeerId.valueOf(voter), new IOException("it was away"), true);
+        .handleException(
+            RaftPeerId.valueOf(voter), new IOException("the member was unreachable"), true);
   }
 
   @Override

@@ -27,21 +27,22 @@ import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
-/// Applies the log to a replica: the only way in which that changes, on the leader too.
+/// The Raft state machine, which applies log entries to a replica. This is the only way in which a
+/// replica changes, even on the leader.
 ///
-/// Entries of the journal are numbered, and the database has the number of its last. So the log may
-/// be applied again from any earlier position.
+/// Journal entries are numbered and the database stores the number of its last one, so the log can
+/// be replayed from any earlier position.
 public final class JournalMachine extends BaseStateMachine {
 
-  /// What the member is told, by the threads of Ratis.
+  /// Callbacks to the member. They run on Ratis threads.
   public interface Observer {
-    /// A tenure begins. Nothing of it has been applied yet.
+    /// Called when a leader role begins, before any of its entries is applied.
     default void begins(long tenure) {}
 
-    /// The log cannot be written any more.
+    /// Called when the log can no longer be written.
     default void fails() {}
 
-    /// The replica is at the moment that is to be compared.
+    /// Called when the replica is at the entry where members compare their databases.
     default void compares(long moment) {}
   }
 
@@ -58,19 +59,19 @@ public final class JournalMachine extends BaseStateMachine {
   private volatile Position saved;
   private volatile Charter charter;
 
-  // For the thread that applies.
+  // Used only by the thread that applies entries.
   private ByteString parts = ByteString.EMPTY;
   private long entry;
   private SortedMap<String, String> voters;
   private boolean joint;
 
-  // Under the lock with which a leader appends.
+  // Guarded by the lock under which a leader appends.
   private long tenure;
   private long tenureTerm;
   private long nextSerial;
 
-  /// @param saved from where the log is applied
-  /// @param format the latest that this program knows
+  /// @param saved the position from which to apply the log
+  /// @param format the newest database format that this version supports
   public JournalMachine(Replica replica, Position saved, int format, Observer observer) {
     this.replica = replica;
     this.format = format;
@@ -83,8 +84,8 @@ public final class JournalMachine extends BaseStateMachine {
     setLastAppliedTermIndex(TermIndex.valueOf(saved.term(), saved.index()));
   }
 
-  /// The last position that is applied, and neither within an entry of the journal nor within a
-  /// change of voters.
+  /// Returns the last applied position that is not inside a multi-part journal entry or a joint
+  /// consensus.
   public Position position() {
     return position;
   }
@@ -93,17 +94,17 @@ public final class JournalMachine extends BaseStateMachine {
     return charter;
   }
 
-  /// How many bytes it has applied.
+  /// Returns the number of bytes applied so far.
   public long bytes() {
     return bytes.get();
   }
 
-  /// Notes that a position is on the device.
+  /// Records that a position has been saved to disk.
   public void saved(Position durable) {
     saved = durable;
   }
 
-  /// Why this member cannot go on as it is; null if it can.
+  /// Returns the failure that stopped the state machine, or null.
   public @Nullable Throwable failure() {
     return failure.get();
   }
@@ -114,8 +115,8 @@ public final class JournalMachine extends BaseStateMachine {
     return now.index() < 0 ? null : new FileListSnapshotInfo(List.of(), now.term(), now.index());
   }
 
-  /// Lets a tenure append only in its term and without a gap. So the log has a prefix of what each
-  /// has proposed, and nothing behind the beginning of the next.
+  /// Lets a leader role append only in its own term and without gaps. The log therefore has a
+  /// prefix of each role's proposals, and none of them after the next role begins.
   @Override
   public TransactionContext preAppendTransaction(TransactionContext transaction)
       throws IOException {
@@ -127,7 +128,7 @@ public final class JournalMachine extends BaseStateMachine {
     } else if (proposal.tenure() != tenure
         || term != tenureTerm
         || proposal.serial() != nextSerial) {
-      throw new StateMachineException("the tenure has ended", false);
+      throw new StateMachineException("the leader term has ended", false);
     }
     nextSerial = proposal.serial() + 1;
     return transaction;
@@ -145,11 +146,11 @@ public final class JournalMachine extends BaseStateMachine {
         failure.compareAndSet(null, e);
       }
     }
-    // Nothing is applied any more, and the position stays.
-    return CompletableFuture.failedFuture(new IOException("this member is leaving its group"));
+    // After a failure nothing more is applied, and the position does not advance.
+    return CompletableFuture.failedFuture(new IOException("this member is leaving the Raft group"));
   }
 
-  /// Applies an entry that has a proposal.
+  /// Applies a log entry that contains a proposal.
   public void apply(LogEntryProto logged) {
     Proposal proposal = Proposal.decode(logged.getStateMachineLogEntry().getLogData());
     bytes.addAndGet(proposal.content().size());
@@ -177,7 +178,7 @@ public final class JournalMachine extends BaseStateMachine {
     charter = next;
   }
 
-  /// Notes voters for when their entry is applied: Ratis also tells of those that are yet to come.
+  /// Remembers a configuration until its entry is applied. Ratis also reports uncommitted ones.
   @Override
   public void notifyConfigurationChanged(
       long term, long index, RaftConfigurationProto configuration) {
@@ -216,16 +217,16 @@ public final class JournalMachine extends BaseStateMachine {
   public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(
       RoleInfoProto role, TermIndex first) {
     failure.compareAndSet(null, behind());
-    // The member leaves the group for the checkpoint, and comes back with it.
+    // The member leaves the group to fetch a checkpoint, and then rejoins.
     return new CompletableFuture<>();
   }
 
-  /// The problem of a member that needs a checkpoint.
+  /// Returns the error for a member that needs a checkpoint.
   public static ProblemException behind() {
     return new ProblemException(
         Problem.of(
             Problem.Kind.UNAVAILABLE,
             "member_behind",
-            "the leader's log does not bring this member up to date"));
+            "this member cannot catch up from the leader's Raft log and needs a checkpoint"));
   }
 }

@@ -24,30 +24,30 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/// The files of a log that Ratis does not have open.
+/// Reads and repairs the files of a Raft log while Ratis does not have them open.
 ///
 /// ```
 /// raft-meta                         term and vote
 /// log_FIRST-LAST, log_inprogress_FIRST    "RaftLog1" (length:varint entry crc32c:4)… zeros
 /// ```
 ///
-/// Ratis takes the end that a crash leaves for damage, and a log that is gone for a new one. Here
-/// they are told apart.
+/// Ratis treats a torn write at the end of the log as corruption, and a missing log as a new one.
+/// This class distinguishes these cases.
 public final class LogFiles {
 
-  /// The code of the problem that the log has lost what was synced.
+  /// The error code for a log that has lost synced entries.
   public static final String DAMAGED = "member_log_damaged";
 
   private static final Pattern SEGMENT = Pattern.compile("log_(?:inprogress_)?(\\d+)(?:-(\\d+))?");
   private static final byte[] HEADER = "RaftLog1".getBytes(UTF_8);
   private static final int SECTOR = 512;
 
-  /// @param last -1 if it is open
+  /// @param last the last index, or -1 for the open segment
   private record Segment(Path file, long first, long last) {}
 
   private final Path directory;
 
-  /// @param storage what Ratis is given
+  /// @param storage the Ratis storage directory
   public LogFiles(Path storage, String cluster) {
     this.directory = storage.resolve(cluster).resolve("current");
   }
@@ -65,14 +65,15 @@ public final class LogFiles {
     return segments;
   }
 
-  /// What it takes on the disk. Also while it is open.
+  /// Returns the size of the log in bytes. May be called while the log is open.
   public long bytes() {
     return segments().stream().mapToLong(segment -> segment.file().toFile().length()).sum();
   }
 
-  /// Makes the log fit to go on from a position.
+  /// Validates and repairs the log so that Ratis can resume from a position.
   ///
-  /// @param foreign whether the position was not reached by this log, which may end before it then
+  /// @param foreign whether the position came from a checkpoint, in which case the log may end
+  ///     before it
   /// @throws ProblemException [#DAMAGED]
   public void prepare(Position position, boolean foreign) throws IOException {
     AtomicReference<TermIndex> last = new AtomicReference<>(TermIndex.INITIAL_VALUE);
@@ -89,19 +90,19 @@ public final class LogFiles {
         Files.delete(segment.file());
       }
     } else if (!segments.isEmpty() && segments.getFirst().first() > position.index() + 1) {
-      throw damaged(directory, "begins behind entry " + position.index());
+      throw damaged(directory, "starts after entry " + position.index());
     } else if (open != null) {
-      // Written anew: after a sync that failed, what can be read need not be on the device.
+      // Rewrite the segment: after a failed fsync, readable data may not be on disk.
       Disk.replace(segments.getLast().file(), open);
     }
-    // The voters are those of the position, and of the entries behind it.
+    // The voters must come from the position and from the entries after it.
     Files.deleteIfExists(directory.resolve("raft-meta.conf"));
   }
 
-  /// Reads all entries, agreed or not.
+  /// Reads all entries, including uncommitted ones.
   ///
-  /// @return what is whole of the open segment; null if there is none
-  /// @throws ProblemException [#DAMAGED], behind the entries before the damage
+  /// @return the intact part of the open segment, or null if there is no open segment
+  /// @throws ProblemException [#DAMAGED], after delivering the entries before the damage
   public byte @Nullable [] read(Consumer<LogEntryProto> each) throws IOException {
     byte[] open = null;
     long next = -1;
@@ -121,14 +122,14 @@ public final class LogFiles {
         }
       }
       if (segment.last() < 0 ? !isTorn(in) : next != segment.last() + 1) {
-        throw damaged(segment.file(), "is not as it was written, at byte " + in.position());
+        throw damaged(segment.file(), "is corrupt at byte " + in.position());
       }
       open = segment.last() < 0 ? Arrays.copyOf(bytes, in.position()) : null;
     }
     return open;
   }
 
-  /// Takes the next entry; null if none is there whole.
+  /// Reads the next entry, or returns null if no complete entry follows.
   private static @Nullable LogEntryProto next(ByteBuffer in) throws IOException {
     ByteBuffer record = in.duplicate();
     int length = length(record);
@@ -145,7 +146,8 @@ public final class LogFiles {
     return LogEntryProto.parseFrom(record.limit(end));
   }
 
-  /// Takes a length, of which three bytes are enough for any entry; 0 if there is none.
+  /// Reads a varint length of up to three bytes, which is enough for any entry. Returns 0 if the
+  /// bytes are not a valid length.
   private static int length(ByteBuffer in) {
     int length = 0;
     for (int shift = 0; shift < 21 && in.hasRemaining(); shift += 7) {
@@ -158,8 +160,8 @@ public final class LogFiles {
     return 0;
   }
 
-  /// Whether the rest is nothing, or an entry whose writing stopped at a sector, with none behind
-  /// it.
+  /// Returns whether the rest of the segment is empty, or is one final entry whose write stopped at
+  /// a sector boundary.
   private static boolean isTorn(ByteBuffer in) throws IOException {
     int written = in.limit();
     while (written > in.position() && in.get(written - 1) == 0) {
@@ -173,7 +175,7 @@ public final class LogFiles {
     if (Math.ceilDiv(written, SECTOR) * SECTOR >= end) {
       return false;
     }
-    // A length that is damaged looks so, too.
+    // A corrupt length looks the same, so check that no valid entry follows.
     for (int at = in.position() + 1; at < written; at++) {
       if (next(in.duplicate().position(at)) != null) {
         return false;
@@ -182,7 +184,8 @@ public final class LogFiles {
     return !isWholeButForLength(in, written);
   }
 
-  /// Whether the bytes up to `end` are an entry, given the length that they have.
+  /// Returns whether the bytes up to `end` would be a valid entry if their length field were
+  /// correct.
   private static boolean isWholeButForLength(ByteBuffer in, int end) throws IOException {
     byte[] mended = new byte[end - in.position()];
     in.get(in.position(), mended);
@@ -198,6 +201,6 @@ public final class LogFiles {
 
   private static ProblemException damaged(Path where, String how) {
     return new ProblemException(
-        Problem.of(Problem.Kind.CORRUPT, DAMAGED, "the log in " + where + " " + how));
+        Problem.of(Problem.Kind.CORRUPT, DAMAGED, "the Raft log in " + where + " " + how));
   }
 }

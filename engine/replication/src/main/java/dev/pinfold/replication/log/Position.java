@@ -2,11 +2,11 @@ package dev.pinfold.replication.log;
 
 import java.util.SortedMap;
 
-/// A place in the log, and all that holds there. With a database that has at least its entry, it is
-/// a Raft snapshot.
+/// A position in the Raft log, with the cluster state at that position. Together with a database
+/// that includes its journal entry, it forms a Raft snapshot.
 ///
-/// @param index -1 before the first entry
-/// @param entry the number of the journal's last entry
-/// @param voters their addresses by their ids
+/// @param index the log index, or -1 before the first entry
+/// @param entry the number of the last journal entry
+/// @param voters the voters' addresses by id
 public record Position(
     long term, long index, long entry, SortedMap<String, String> voters, Charter charter) {}

@@ -5,30 +5,30 @@ import dev.pinfold.base.ProblemException;
 import java.nio.ByteBuffer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
-/// An entry of the log.
+/// The payload of a Raft log entry.
 ///
 /// ```
 /// kind:1 tenure:8 serial:8 content
 /// ```
 ///
-/// @param tenure of the leader that made it: random
-/// @param serial its place among those of the tenure, from 0
+/// @param tenure the random id of the leader role that proposed it
+/// @param serial its sequence number within that role, starting at 0
 public record Proposal(Kind kind, long tenure, long serial, ByteString content) {
 
-  /// The most content of one. A longer entry of the journal is proposed in parts.
+  /// The maximum content size. A larger journal entry is proposed in parts.
   public static final int CONTENT_BYTES_MAX = 1 << 20;
 
   private static final int HEAD = 17;
 
-  /// What an entry is for. The codes are on disk: never reused.
+  /// The type of an entry. The codes are stored on disk and must never be reused.
   public enum Kind {
-    /// A tenure begins, and that before it has ended.
+    /// Starts a leader role and ends the previous one.
     BEGIN(1),
-    /// A part of an entry of the journal; more follows.
+    /// A part of a journal entry, other than the last.
     PART(2),
-    /// An entry of the journal, or its last part.
+    /// A complete journal entry, or its last part.
     ENTRY(3),
-    /// The [Charter] from here on.
+    /// A new [Charter].
     CHARTER(4);
 
     private final int code;
@@ -56,6 +56,6 @@ public record Proposal(Kind kind, long tenure, long serial, ByteString content) 
         Problem.of(
             Problem.Kind.INVALID,
             "format_newer",
-            "the log has an entry of kind " + code + ": use a newer Pinfold"));
+            "the Raft log has an entry of unknown type " + code + ": upgrade Pinfold"));
   }
 }

@@ -13,11 +13,11 @@ import org.apache.ratis.server.RaftServerConfigKeys.Rpc;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/// How Ratis is to work.
+/// The Ratis configuration.
 ///
-/// @param storage its directory
-/// @param election the least silence of a leader after which another is elected
-/// @param logBytes to which the log is kept
+/// @param storage the Ratis storage directory
+/// @param election the minimum election timeout
+/// @param logBytes the maximum size of the Raft log
 public record RaftSettings(Path storage, Duration election, long logBytes) {
 
   private static final long SEGMENT_BYTES_MAX = 8 << 20;
@@ -27,10 +27,10 @@ public record RaftSettings(Path storage, Duration election, long logBytes) {
     RaftServerConfigKeys.setStorageDir(p, List.of(storage.toFile()));
     GrpcConfigKeys.Server.setHost(p, address.getHostString());
     GrpcConfigKeys.Server.setPort(p, address.getPort());
-    // One thread, so that proposals are appended in their order.
+    // A single thread keeps proposals in order.
     RaftServerConfigKeys.ThreadPool.setClientCached(p, false);
     RaftServerConfigKeys.ThreadPool.setClientSize(p, 1);
-    // The engine bounds what is under way, and nothing is proposed twice.
+    // The engine limits the proposals in flight, and never retries one.
     RaftServerConfigKeys.Write.setByteLimit(p, SizeInBytes.valueOf("2GB"));
     RaftServerConfigKeys.RetryCache.setExpiryTime(p, TimeDuration.ONE_SECOND);
     times(p);
@@ -44,9 +44,9 @@ public record RaftSettings(Path storage, Duration election, long logBytes) {
     Rpc.setTimeoutMax(p, least.multiply(1.6));
     Rpc.setRequestTimeout(p, TimeDuration.valueOf(10, TimeUnit.SECONDS));
     RaftServerConfigKeys.setStagingTimeout(p, TimeDuration.valueOf(10, TimeUnit.SECONDS));
-    // A leader that lost its majority may be the only one that can be elected.
+    // A leader that lost its majority may be the only electable member, so keep this wait short.
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(p, least.multiply(2));
-    // A process that stood still goes on.
+    // Do not shut down after a long process pause.
     RaftServerConfigKeys.setCloseThreshold(p, TimeDuration.valueOf(365, TimeUnit.DAYS));
     Log.Appender.setRetryPolicy(p, "1ms,3, 200ms," + Integer.MAX_VALUE / 2);
     Log.Appender.setWaitTimeMin(p, TimeDuration.ZERO);
@@ -58,7 +58,7 @@ public record RaftSettings(Path storage, Duration election, long logBytes) {
     Log.setPreallocatedSize(p, SizeInBytes.valueOf(segment.getSize() / 8));
     Log.setSegmentCacheNumMax(p, 2);
     Log.setPurgeGap(p, 1);
-    // Else each entry is followed by one that says it is committed, with a sync of its own.
+    // Otherwise every entry is followed by a commit marker, which needs its own fsync.
     Log.setLogMetadataEnabled(p, false);
     Log.Appender.setInstallSnapshotEnabled(p, false);
   }

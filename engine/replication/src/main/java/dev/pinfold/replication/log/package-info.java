@@ -1,4 +1,4 @@
-/// The log of Raft, which Apache Ratis keeps, and what its entries do to a replica.
+/// The Raft log, based on Apache Ratis, and the state machine that applies it to a replica.
 @NullMarked
 package dev.pinfold.replication.log;
 

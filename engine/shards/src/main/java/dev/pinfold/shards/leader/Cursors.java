@@ -21,18 +21,20 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The reads of a view or a transaction. For one thread. Must be closed.
+/// Serves the reads of one view or transaction, and owns its open cursors.
+///
+/// Not thread-safe. Must be closed.
 final class Cursors implements AutoCloseable {
   private static final byte[] NOTHING = {};
   private static final int ITEM_BYTES = 50;
 
-  /// Gives a collection, as far as it lies in some slots.
+  /// Provides the part of a collection that is in a range of slots.
   interface Sources {
     DocumentSource of(int collection, Slots slots);
   }
 
-  /// @param next gives null behind the last item
-  /// @param results null unless it is of a query
+  /// @param next returns the next item, or null after the last one
+  /// @param results the query results, or null if the cursor is not a query
   private record Cursor(
       Supplier<Reply.@Nullable Item> next, Runnable close, @Nullable Results results) {}
 
@@ -102,7 +104,7 @@ final class Cursors implements AutoCloseable {
                             Problem.of(
                                 Problem.Kind.NOT_FOUND,
                                 "index_not_found",
-                                "the index was dropped, or finds nothing")));
+                                "the index was dropped or cannot be used for queries")));
         RecordCursor entries =
             source.entries(
                 index,

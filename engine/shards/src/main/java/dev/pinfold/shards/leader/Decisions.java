@@ -2,9 +2,9 @@ package dev.pinfold.shards.leader;
 
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.shards.router.Router;
-import dev.pinfold.shards.wire.Refusals;
 import dev.pinfold.shards.wire.Reply;
 import dev.pinfold.shards.wire.Request;
+import dev.pinfold.shards.wire.RetryableErrors;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,54 +14,58 @@ import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// The commits by which this shard has decided transactions of several. No record means no commit;
-/// so a record goes only when nobody can ask for it any more.
+/// The commit records of the cross-shard transactions that this shard has decided. A missing record
+/// means that the transaction aborted (presumed abort), so a record is deleted only when no
+/// participant can still ask for it.
 ///
-/// Safe for use by many threads; one sweeps.
+/// Safe for use by many threads, but only one may call [#sweep].
 final class Decisions {
   private static final int DELETED_AT_ONCE = 500;
 
-  private final Office office;
+  private final LeaderContext context;
 
-  /// Those that were there at the last sweep.
+  /// The ids of the records that existed at the last sweep.
   private List<String> old = List.of();
 
   private long swept = System.nanoTime();
 
-  Decisions(Office office) {
-    this.office = office;
+  Decisions(LeaderContext context) {
+    this.context = context;
   }
 
-  /// Whether a transaction is committed. If it is not, it is ended first.
+  /// Returns whether a transaction committed. A transaction that is still open is aborted first, so
+  /// the result is final.
   boolean isCommitted(String transaction) {
-    Session open = office.sessions.get(transaction);
+    Session open = context.sessions.get(transaction);
     if (open != null) {
       open.cancel();
     }
-    if (!office.chores.await(() -> !office.sessions.containsKey(transaction), Office.PATIENCE)) {
-      throw office.elsewhere("a transaction is being decided");
+    if (!context.tasks.await(
+        () -> !context.sessions.containsKey(transaction), LeaderContext.TIMEOUT)) {
+      throw context.elsewhere("a transaction is still committing");
     }
     long start = System.nanoTime();
     boolean committed = participants(transaction) != null;
-    office.confirm(start);
+    context.confirm(start);
     return committed;
   }
 
   private int @Nullable [] participants(String transaction) {
-    return office.decisions.get(transaction, int[].class);
+    return context.decisions.get(transaction, int[].class);
   }
 
   boolean areGone() {
-    return office.database.collection(office.decisions.collection()).count() == 0;
+    return context.database.collection(context.decisions.collection()).count() == 0;
   }
 
-  /// Deletes those that are old, and that no shard waits for.
+  /// Deletes the records that are older than the retention time and that no participant still
+  /// needs.
   boolean sweep() {
     if (System.nanoTime() - swept < Request.Outcome.KEPT.toNanos()) {
       return false;
     }
     List<String> due = old;
-    old = office.decisions.ids();
+    old = context.decisions.ids();
     swept = System.nanoTime();
     Map<Integer, Optional<Set<String>>> waiting = new HashMap<>();
     due.stream()
@@ -80,17 +84,17 @@ final class Decisions {
         .gather(Gatherers.windowFixed(DELETED_AT_ONCE))
         .forEach(
             some ->
-                office.database.transact(
+                context.database.transact(
                     transaction -> {
-                      some.forEach(id -> transaction.delete(office.decisions.collection(), id));
+                      some.forEach(id -> transaction.delete(context.decisions.collection(), id));
                       return true;
                     }));
     return false;
   }
 
-  /// What a shard has prepared; empty if it does not say.
+  /// Returns the ids of a shard's prepared transactions, or empty if the shard is unavailable.
   private Optional<Set<String>> prepared(int shard) {
-    Router router = office.host.router();
+    Router router = context.host.router();
     try {
       if (router.map().shard(shard) == null) {
         router.amend(null);
@@ -102,7 +106,7 @@ final class Decisions {
                   .ask(shard, new Request.ListPrepared(shard), Reply.Prepared.class)
                   .transactions());
     } catch (ProblemException e) {
-      if (!Refusals.isPassing(e)) {
+      if (!RetryableErrors.isRetryable(e)) {
         throw e;
       }
       return Optional.empty();

@@ -4,8 +4,8 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.replication.Leadership;
 import dev.pinfold.replication.Member;
-import dev.pinfold.shards.map.Amendment;
 import dev.pinfold.shards.map.Event;
+import dev.pinfold.shards.map.MapUpdate;
 import dev.pinfold.shards.map.Node;
 import dev.pinfold.shards.map.Rules;
 import dev.pinfold.shards.map.Shard;
@@ -14,9 +14,9 @@ import dev.pinfold.shards.map.Transfer;
 import dev.pinfold.shards.plan.Plan;
 import dev.pinfold.shards.plan.Planner;
 import dev.pinfold.shards.wire.Caller;
-import dev.pinfold.shards.wire.Refusals;
 import dev.pinfold.shards.wire.Reply;
 import dev.pinfold.shards.wire.Request;
+import dev.pinfold.shards.wire.RetryableErrors;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -27,18 +27,19 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// The leader of the directory: puts events on record, hears the nodes, and begins the steps of
-/// plans.
+/// The leader of the directory. It applies events to the shard map, receives node heartbeats, and
+/// starts the steps that the planner proposes.
 public final class DirectoryLeader implements Leader {
   private static final System.Logger LOG = System.getLogger(DirectoryLeader.class.getName());
 
-  /// For so long a heartbeat waits for an amendment.
+  /// How long a heartbeat waits for a map update before it gets its response.
   private static final Duration BEAT = Duration.ofSeconds(1);
 
-  /// A transfer whose source is fenced for longer is undone.
+  /// A transfer is rolled back if its source stays fenced for longer than this.
   private static final Duration FENCE_MAX = Duration.ofSeconds(10);
 
-  /// Between plans that are made by themselves, at least; and so many times what the last one took.
+  /// The minimum interval between automatic plans. The interval is also at least `PLAN_SHARE` times
+  /// the duration of the last plan, up to five times this value.
   private static final Duration PLAN_PAUSE = Duration.ofSeconds(1);
   private static final int PLAN_SHARE = 20;
 
@@ -46,23 +47,23 @@ public final class DirectoryLeader implements Leader {
   private final Steering steering;
   private final Leadership leadership;
   private final MapStore store;
-  private final Chores chores;
+  private final BackgroundTasks tasks;
   private final ShardMap map = new ShardMap();
-  private final Census census = new Census();
+  private final NodeTracker tracker = new NodeTracker();
 
-  /// Held while the map is amended, and while a plan is made of it.
+  /// Held while the map is updated or a plan is made from it.
   private final Object amending = new Object();
 
-  /// When each open transfer was first seen behind its fence.
+  /// When each open transfer was first seen fenced, by transfer id.
   private final Map<Long, Long> fenced = new HashMap<>();
 
   private volatile Map<String, String> alerts = Map.of();
   private long nextPlan = System.nanoTime();
 
-  /// Begins its work.
+  /// Loads the shard map and starts the background tasks.
   ///
-  /// @param self the name of its node
-  /// @param known that node's map
+  /// @param self the name of this node
+  /// @param known this node's copy of the map
   /// @throws ProblemException `directory_lost`
   public DirectoryLeader(
       String self, ShardMap known, Steering steering, Member member, Leadership leadership) {
@@ -70,14 +71,14 @@ public final class DirectoryLeader implements Leader {
     this.steering = steering;
     this.leadership = leadership;
     this.store = new MapStore(leadership.database());
-    this.chores = new Chores("the directory", leadership);
-    Amendment stored = store.load();
+    this.tasks = new BackgroundTasks("shard directory", leadership);
+    MapUpdate stored = store.load();
     if (stored == null && known.epoch() > 1) {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.CORRUPT,
               "directory_lost",
-              "all copies of the directory have lost their data: restore a backup into a new cluster"));
+              "all replicas of the shard directory have lost their data: restore a backup into a new cluster"));
     }
     if (stored == null) {
       stored = known.whole();
@@ -85,22 +86,22 @@ public final class DirectoryLeader implements Leader {
     }
     map.apply(stored);
     Membership membership = new Membership(member, map, this::amend, Runnable::run);
-    chores.start(
-        "copies",
+    tasks.start(
+        "replicas",
         () -> {
           membership.follow(Objects.requireNonNull(map.shard(Shard.DIRECTORY)));
           return false;
         });
-    chores.start("plans", this::steer);
-    chores.follow(map);
+    tasks.start("plans", this::steer);
+    tasks.follow(map);
   }
 
   private void amend(Event event) {
     synchronized (amending) {
-      Amendment amendment = Rules.amend(map, event, System.currentTimeMillis());
-      if (amendment != null) {
-        store.save(amendment);
-        map.apply(amendment);
+      MapUpdate update = Rules.amend(map, event, System.currentTimeMillis());
+      if (update != null) {
+        store.save(update);
+        map.apply(update);
       }
     }
   }
@@ -121,29 +122,29 @@ public final class DirectoryLeader implements Leader {
         }
         yield new Reply.Amended(map.since(propose.since()));
       }
-      case Request.Survey survey -> census.overview(map, self, steering, survey);
+      case Request.Survey survey -> tracker.overview(map, self, steering, survey);
       case Request.MakePlan make -> {
-        chores.await(census::isComplete, Office.PATIENCE);
+        tasks.await(tracker::isComplete, LeaderContext.TIMEOUT);
         yield plan(EnumSet.allOf(Plan.Reason.class), make.begin());
       }
       case Request.Divide divide -> divide(divide);
       default ->
-          throw new IllegalArgumentException(request.getClass() + " is not for the directory");
+          throw new IllegalArgumentException(request.getClass() + " is not a directory request");
     };
   }
 
-  private Reply.Tidings hear(Request.Heartbeat beat) {
-    census.note(beat);
+  private Reply.HeartbeatAck hear(Request.Heartbeat beat) {
+    tracker.note(beat);
     try {
       map.awaitAfter(beat.since(), BEAT);
     } catch (InterruptedException _) {
-      throw Refusals.cancelled();
+      throw RetryableErrors.cancelled();
     }
-    return new Reply.Tidings(map.since(beat.since()), census.pressures(), alerts);
+    return new Reply.HeartbeatAck(map.since(beat.since()), tracker.pressures(), alerts);
   }
 
   private Planner planner() {
-    return new Planner(map, census.loads(), steering.policy(), System.currentTimeMillis());
+    return new Planner(map, tracker.loads(), steering.policy(), System.currentTimeMillis());
   }
 
   private Plan plan(Set<Plan.Reason> reasons, boolean begin) {
@@ -177,7 +178,7 @@ public final class DirectoryLeader implements Leader {
             Problem.of(
                 Problem.Kind.NOT_FOUND,
                 "shard_not_found",
-                "there is no shard " + divide.shard() + " of documents"));
+                "document shard " + divide.shard() + " does not exist"));
       }
       Plan.Step step = planner().split(shard, divide.tier());
       begin(step);
@@ -192,12 +193,12 @@ public final class DirectoryLeader implements Leader {
     }
     long start = System.nanoTime();
     try {
-      census.trim(map);
+      tracker.trim(map);
       watchNodes();
-      alerts = census.alerts(map, steering);
+      alerts = tracker.alerts(map, steering);
       if (map.header().lastShard() == 0) {
         beginCluster();
-      } else if (census.isComplete()
+      } else if (tracker.isComplete()
           && (steering.balances() || map.nodes().stream().anyMatch(Node::draining))) {
         plan(
             steering.balances() ? EnumSet.allOf(Plan.Reason.class) : EnumSet.of(Plan.Reason.DRAIN),
@@ -226,7 +227,7 @@ public final class DirectoryLeader implements Leader {
           > FENCE_MAX.toNanos()) {
         LOG.log(
             System.Logger.Level.WARNING,
-            "transfer " + id + " is undone: its source has been fenced for too long");
+            "rolling back transfer " + id + ": its source shard has been fenced for too long");
         amend(new Event.Undo(id));
       }
     }
@@ -234,18 +235,18 @@ public final class DirectoryLeader implements Leader {
 
   private void watchNodes() {
     for (Node node : map.nodes()) {
-      if (node.draining() && census.isSilent(node.name()) && map.shardsOn(node.name()).isEmpty()) {
+      if (node.draining() && tracker.isSilent(node.name()) && map.shardsOn(node.name()).isEmpty()) {
         amend(new Event.Forget(node.name()));
       } else if (node.lost()
-          ? census.isUp(node.name())
-          : census.silence(node.name()).compareTo(steering.lostAfter()) > 0) {
+          ? tracker.isUp(node.name())
+          : tracker.silence(node.name()).compareTo(steering.lostAfter()) > 0) {
         amend(new Event.SetLost(node.name(), !node.lost()));
       }
     }
   }
 
-  /// When all founders are there, the directory gets its copies, and then the first shards are
-  /// made.
+  /// Bootstraps the cluster once all initial nodes have joined: first replicates the directory,
+  /// then creates the initial shards.
   private void beginCluster() {
     if (map.nodes().stream()
         .map(Node::address)
@@ -260,7 +261,7 @@ public final class DirectoryLeader implements Leader {
     }
   }
 
-  /// Events may be told again.
+  /// Does nothing: events are idempotent, so senders can retry them on the next leader.
   @Override
   public void retire() {}
 
@@ -271,6 +272,6 @@ public final class DirectoryLeader implements Leader {
 
   @Override
   public void close() {
-    chores.close();
+    tasks.close();
   }
 }

@@ -1,7 +1,7 @@
 package dev.pinfold.shards.leader;
 
-import dev.pinfold.shards.wire.Refusals;
 import dev.pinfold.shards.wire.Reply;
+import dev.pinfold.shards.wire.RetryableErrors;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -12,28 +12,28 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps the transactions of several shards from committing across the moment of a view:
-/// docs/locking/shards.md. Those of one shard do not pass it.
+/// A barrier that stops cross-shard transactions from committing while a view takes its snapshots.
+/// Single-shard transactions bypass it. See docs/locking/shards.md.
 ///
 /// Safe for use by many threads.
 final class Gate {
-  /// For so long a view may keep it closed.
+  /// The longest time that one view may keep the gate closed.
   private static final Duration CLOSED_MAX = Duration.ofSeconds(1);
 
-  /// A view for which it is closed.
+  /// The state of the gate when a view closed it.
   ///
-  /// @param admitted how many transactions were before
+  /// @param admitted the number of transactions admitted until then
   record Closure(long age, long since, long admitted, Reply.Seen seen) {}
 
   private final List<Closure> closures = new ArrayList<>();
   private final Set<String> pending = new HashSet<>();
 
-  /// The ages of those that wait to be admitted.
+  /// The timestamps of the transactions that are waiting for admission, by transaction id.
   private final Map<String, Long> held = new HashMap<>();
 
   private long admitted;
 
-  /// Admits a transaction, when the views that are older have their moments.
+  /// Admits a transaction, after waiting until all older views have taken their snapshots.
   synchronized void admit(String transaction, long age) {
     held.put(transaction, age);
     try {
@@ -45,7 +45,7 @@ final class Gate {
         wait(CLOSED_MAX.toMillis() / 10);
       }
     } catch (InterruptedException _) {
-      throw Refusals.elsewhere("the tenure has ended");
+      throw RetryableErrors.elsewhere("the leader term has ended");
     } finally {
       held.remove(transaction);
     }
@@ -61,14 +61,14 @@ final class Gate {
     return Set.copyOf(pending);
   }
 
-  /// Whether those that were pending have all ended.
+  /// Returns whether all the given transactions have ended.
   synchronized boolean haveLeft(Set<String> transactions) {
     return transactions.stream().noneMatch(pending::contains);
   }
 
-  /// Closes it for a view, whose moment is to be taken behind the call.
+  /// Closes the gate for a view. The view must take its snapshot after this call.
   ///
-  /// @param before its closure so far, or null
+  /// @param before the view's previous closure, or null
   synchronized Closure close(long age, @Nullable Closure before) {
     closures.remove(before);
     Set<String> younger =
@@ -85,9 +85,9 @@ final class Gate {
     return closures.getLast();
   }
 
-  /// Opens it for a view.
+  /// Reopens the gate for a view.
   ///
-  /// @return whether no transaction was admitted meanwhile
+  /// @return whether no transaction was admitted since the view closed it
   synchronized boolean open(Closure closure) {
     closures.remove(closure);
     notifyAll();

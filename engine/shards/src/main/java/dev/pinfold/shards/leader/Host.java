@@ -7,22 +7,22 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
-/// What a node gives the leaders that run on it.
+/// The node-wide services that shard leaders share.
 ///
-/// @param router with the node's map
-/// @param pressures of nodes by their names, see [dev.pinfold.shards.wire.Request.Heartbeat]
+/// @param router the router, which has the node's shard map
+/// @param pressures the disk pressure by node name; see [dev.pinfold.shards.wire.Request.Heartbeat]
 public record Host(Router router, Supplier<Map<String, Double>> pressures, Tally tally) {
   ShardMap map() {
     return router.map();
   }
 
-  /// What has happened to transactions on a node since its start.
+  /// Transaction counters since the node started.
   public static final class Tally {
     public final LongAdder alone = new LongAdder();
     public final LongAdder decided = new LongAdder();
     public final LongAdder orphaned = new LongAdder();
     public final LongAdder gaveWay = new LongAdder();
     public final LongAdder slowed = new LongAdder();
-    final Semaphore views = new Semaphore(Viewing.VIEWS_MAX);
+    final Semaphore views = new Semaphore(ViewSession.VIEWS_MAX);
   }
 }

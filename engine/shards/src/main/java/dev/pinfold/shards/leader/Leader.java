@@ -3,17 +3,19 @@ package dev.pinfold.shards.leader;
 import dev.pinfold.shards.wire.Caller;
 import dev.pinfold.shards.wire.Request;
 
-/// The work of a tenure. Safe for use by many threads.
+/// The leader of a shard or of the directory, for one leader term.
+///
+/// Safe for use by many threads.
 public interface Leader {
-  /// Replies to a request, and to those that belong to it.
+  /// Serves a request, including the follow-up requests of a transaction or view that it starts.
   ///
-  /// @throws ProblemException that is to be the reply
+  /// @throws ProblemException the error to send as the response
   void answer(Request request, Caller caller);
 
-  /// Takes no more requests, and lets those under way end: the lead is to be handed on.
+  /// Prepares for a leadership transfer: rejects new requests and lets those in flight finish.
   void retire();
 
-  /// Ends its threads, once the tenure has ended.
+  /// Stops the background threads. Called after the leader term has ended.
   void close();
 
   boolean hasEnded();

@@ -11,14 +11,14 @@ import dev.pinfold.shards.map.ShardMap;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/// Makes the members of a group those that its shard has as copies, and tells the directory how far
-/// that is.
+/// Reconciles the members of a Raft group with the replicas that the shard map lists, and reports
+/// progress to the directory.
 ///
-/// @param report tells the directory
-/// @param handOver takes a change that hands the lead on
+/// @param report sends an event to the directory
+/// @param handOver runs a leadership transfer
 record Membership(
     Member member, ShardMap map, Consumer<Event> report, Consumer<Runnable> handOver) {
-  /// @param shard of an epoch that no earlier leader has gone beyond
+  /// @param shard the desired state, at least as new as any that an earlier leader acted on
   void follow(Shard shard) {
     if (shard.stage() == Shard.Stage.NEW) {
       report.accept(new Event.Founded(shard.id()));

@@ -6,8 +6,8 @@ import dev.pinfold.documents.query.QueryCodec;
 import dev.pinfold.documents.value.Path;
 import dev.pinfold.documents.value.Portable;
 import dev.pinfold.documents.value.ValueReader;
+import dev.pinfold.shards.map.CollectionInfo;
 import dev.pinfold.shards.map.CounterShare;
-import dev.pinfold.shards.map.Listing;
 import dev.pinfold.shards.map.Slots;
 import dev.pinfold.shards.wire.Operation;
 import dev.pinfold.shards.wire.Reply;
@@ -15,9 +15,9 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Does the operations of a transaction on a shard.
+/// Executes a transaction's operations on one shard.
 ///
-/// @param slots that the shard had when it began
+/// @param slots the slots that the shard owned when the transaction began
 record Operations(ShardDatabase shard, ShardDatabase.Participant transaction, Slots slots) {
   private static final Reply.Done NOTHING = new Reply.Done(null, 0);
 
@@ -37,12 +37,12 @@ record Operations(ShardDatabase shard, ShardDatabase.Participant transaction, Sl
                 (counter, delta) -> transaction.add(CounterShare.of(counter, slots.from()), delta));
         yield NOTHING;
       }
-      case Operation.OnCollection on -> apply(Listing.stored(on.collection()), on);
+      case Operation.OnCollection on -> apply(CollectionInfo.stored(on.collection()), on);
     };
   }
 
   private static Access.Declared declared(Operation.Wanted wanted) {
-    String collection = Listing.stored(wanted.collection());
+    String collection = CollectionInfo.stored(wanted.collection());
     return wanted.query() == null
         ? new Access.ToPath(collection, wanted.id(), Path.parse(wanted.path()), wanted.writes())
         : new Access.ToMatches(collection, QueryCodec.decode(wanted.query()).filter());

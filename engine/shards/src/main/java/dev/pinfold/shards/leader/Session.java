@@ -11,9 +11,9 @@ import dev.pinfold.shards.map.Slots;
 import dev.pinfold.shards.router.Router;
 import dev.pinfold.shards.wire.Caller;
 import dev.pinfold.shards.wire.Operation;
-import dev.pinfold.shards.wire.Refusals;
 import dev.pinfold.shards.wire.Reply;
 import dev.pinfold.shards.wire.Request;
+import dev.pinfold.shards.wire.RetryableErrors;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,23 +24,25 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// A shard's part in one attempt of a transaction: docs/locking/shards.md.
+/// The participant for one transaction attempt on one shard. See docs/locking/shards.md.
 ///
-/// Run by one thread; others may ask it and cancel it.
+/// One thread runs a session. Other threads may inspect and cancel it.
 final class Session {
-  /// For so long its coordinator may be silent; then it has lost its locks.
+  /// A session is aborted and loses its locks if its coordinator is idle for this long.
   private static final Duration IDLE_MAX = Duration.ofSeconds(20);
 
-  /// Likewise, once it is committing: the deciding shard is asked then.
+  /// The idle timeout once the commit has begun. A prepared session then asks the deciding shard
+  /// for the outcome.
   private static final Duration COMMITTING_MAX = Duration.ofSeconds(3);
 
   private static final Duration LOOK = Duration.ofMillis(100);
 
-  /// From this pressure on nothing may grow, and so long a writer waits just below.
+  /// The disk pressure at which writes that add data are rejected. Below it they are delayed by up
+  /// to `DELAY_MAX`.
   private static final double FULL = 0.9;
   private static final Duration DELAY_MAX = Duration.ofSeconds(1);
 
-  private final Office office;
+  private final LeaderContext context;
   private final String id;
   private final long age;
   private final String label;
@@ -50,44 +52,45 @@ final class Session {
   private final Cursors cursors;
   private final List<Operation> operations = new ArrayList<>();
 
-  /// The documents that it writes, by collection and id.
+  /// The documents that the transaction writes, as collection number and id.
   private final Set<Map.Entry<Integer, String>> written = ConcurrentHashMap.newKeySet();
 
   private volatile boolean cancelled;
 
-  /// Null unless it is prepared.
-  private volatile @Nullable Promise promise;
+  /// Null unless the transaction is prepared.
+  private volatile @Nullable PreparedTransaction prepared;
 
-  /// The ids of the parts of that.
+  /// The ids of the documents that store the prepared transaction.
   private Set<String> stored = Set.of();
 
   private boolean admitted;
   private boolean slowed;
   private boolean ended;
 
-  private Session(Office office, String id, long age, String label, Slots slots) {
-    this.office = office;
+  private Session(LeaderContext context, String id, long age, String label, Slots slots) {
+    this.context = context;
     this.id = id;
     this.age = age;
     this.label = label;
     this.slots = slots;
-    this.transaction = office.shard.begin(age, label);
+    this.transaction = context.shard.begin(age, label);
     this.held = transaction.held();
     this.cursors =
         new Cursors(
             (collection, part) ->
-                transaction.source(office.collection(collection), part.from(), part.to()),
+                transaction.source(context.collection(collection), part.from(), part.to()),
             slots);
   }
 
-  /// Answers its coordinator until it has ended.
-  static void serve(Office office, Request.Begin begin, Caller caller) {
+  /// Serves a coordinator until the transaction ends.
+  static void serve(LeaderContext context, Request.Begin begin, Caller caller) {
     Session session =
-        new Session(office, begin.transaction(), begin.age(), begin.label(), begin.route().slots());
-    // Who closes the shard waits for the sessions that it finds then.
-    office.sessions.put(session.id, session);
+        new Session(
+            context, begin.transaction(), begin.age(), begin.label(), begin.route().slots());
+    // Register before checking the route: closing the shard waits only for registered sessions.
+    context.sessions.put(session.id, session);
     try {
-      office.require(begin.route());
+      context.require(begin.route());
       session.serve(begin.first(), caller);
     } finally {
       try {
@@ -98,25 +101,28 @@ final class Session {
     }
   }
 
-  /// Takes up a transaction that an earlier leader has prepared, and ends it.
+  /// Recovers a transaction that an earlier leader prepared, and commits or aborts it.
   ///
-  /// @param locked is run when it has its locks again
-  static void recover(Office office, String id, Runnable locked) {
-    Promise promise = Objects.requireNonNull(office.prepared.get(id, Promise.class));
+  /// @param locked runs once the transaction has reacquired its locks
+  static void recover(LeaderContext context, String id, Runnable locked) {
+    PreparedTransaction prepared =
+        Objects.requireNonNull(context.prepared.get(id, PreparedTransaction.class));
     while (true) {
-      Session session = new Session(office, id, promise.age(), promise.label(), promise.slots());
+      Session session =
+          new Session(context, id, prepared.age(), prepared.label(), prepared.slots());
       try {
-        promise.operations().forEach(session::repeat);
+        prepared.operations().forEach(session::repeat);
         session.held.owner().prepare();
-        session.stored = Ledger.parts(id, promise).keySet();
-        session.promise = promise;
-        office.gate.admit(id, promise.age());
-        office.sessions.put(id, session);
+        session.stored = RecordStore.parts(id, prepared).keySet();
+        session.prepared = prepared;
+        context.gate.admit(id, prepared.age());
+        context.sessions.put(id, session);
         locked.run();
         session.resolve();
         return;
       } catch (Restart _) {
-        // A wider schema has made its locks coarser than they were: another one has to end first.
+        // The schema has widened, so its locks are coarser than before. Wait for the conflicting
+        // transaction to end.
         LockSupport.parkNanos(LOOK.toNanos());
       } finally {
         session.end();
@@ -127,7 +133,7 @@ final class Session {
   private void repeat(Operation operation) {
     try {
       apply(operation);
-    } catch (ProblemException e) { // It has failed the first time too, and its transaction went on.
+    } catch (ProblemException e) { // It also failed originally, and the transaction continued.
       if (!Set.of(
               Problem.Kind.INVALID,
               Problem.Kind.NOT_FOUND,
@@ -139,15 +145,16 @@ final class Session {
     }
   }
 
-  /// Ends it soon, unless it is prepared or commits.
+  /// Aborts the transaction soon, unless it is prepared or committing.
   void cancel() {
     cancelled = true;
     held.wound();
   }
 
-  /// Whether it may be committed elsewhere, and writes a document here.
-  boolean promises(int collection, String document) {
-    return promise != null && written.contains(Map.entry(collection, document));
+  /// Returns whether the transaction is prepared and writes the document. It may already be
+  /// committed on another shard.
+  boolean isPreparedToWrite(int collection, String document) {
+    return prepared != null && written.contains(Map.entry(collection, document));
   }
 
   private void serve(Request.Step first, Caller caller) {
@@ -159,8 +166,8 @@ final class Session {
         heard = System.nanoTime();
       }
       if (ended
-          || office.leadership.hasEnded()
-          || (cancelled && promise == null)
+          || context.leadership.hasEnded()
+          || (cancelled && prepared == null)
           || System.nanoTime() - heard > (admitted ? COMMITTING_MAX : IDLE_MAX).toNanos()) {
         return;
       }
@@ -171,18 +178,18 @@ final class Session {
   private void answer(Request.Step step, Caller caller) {
     Object reply;
     try {
-      if (office.leadership.hasEnded()) {
-        throw office.elsewhere("it has another leader");
+      if (context.leadership.hasEnded()) {
+        throw context.elsewhere("its leader has changed");
       }
-      if (cancelled && promise == null) {
-        throw office.elsewhere("it has ended its transactions");
+      if (cancelled && prepared == null) {
+        throw context.elsewhere("it has aborted its open transactions");
       }
       held.owner().holdsLater(step.holdsLater());
       reply = answer(step.request());
     } catch (Restart _) {
-      office.host.tally().gaveWay.increment();
+      context.host.tally().gaveWay.increment();
       end();
-      caller.refuse(Refusals.gaveWay());
+      caller.refuse(RetryableErrors.gaveWay());
       return;
     } catch (ProblemException e) {
       caller.refuse(e);
@@ -198,14 +205,14 @@ final class Session {
       case Request.Reading reading -> cursors.answer(reading);
       case Request.Check _ -> {
         if (held.owner().isWounded()) {
-          office.host.tally().gaveWay.increment();
+          context.host.tally().gaveWay.increment();
           end();
-          throw Refusals.gaveWay();
+          throw RetryableErrors.gaveWay();
         }
         yield true;
       }
       case Request.Admit _ -> {
-        office.gate.admit(id, age);
+        context.gate.admit(id, age);
         admitted = true;
         yield true;
       }
@@ -213,7 +220,7 @@ final class Session {
       case Request.Prepare prepare -> prepare(prepare.decider());
       case Request.Commit commit -> commit(commit.prepared());
       default ->
-          throw new IllegalArgumentException(request.getClass() + " is not for a transaction");
+          throw new IllegalArgumentException(request.getClass() + " is not a transaction request");
     };
   }
 
@@ -232,10 +239,10 @@ final class Session {
 
   private Reply.Done perform(Operation operation) {
     if (operation instanceof Operation.OnCollection on) {
-      office.collection(on.collection());
+      context.collection(on.collection());
     }
     if (operation instanceof Operation.OnDocument on) {
-      office.meter.count(slots, office.host.map().slot(on.id()));
+      context.meter.count(slots, context.host.map().slot(on.id()));
     }
     if (operation.grows()) {
       slowDown();
@@ -244,8 +251,8 @@ final class Session {
     try {
       Reply.Done done = apply(operation);
       return new Reply.Done(done.value(), done.number(), held.takeGiven(), false);
-    } catch (ProblemException e) { // The end of a tenure interrupts who waits for a lock.
-      throw office.leadership.hasEnded() ? office.elsewhere("it has another leader") : e;
+    } catch (ProblemException e) { // Lock waits are interrupted when the leader term ends.
+      throw context.leadership.hasEnded() ? context.elsewhere("its leader has changed") : e;
     }
   }
 
@@ -257,17 +264,18 @@ final class Session {
     } else if (operation instanceof Operation.OnDocument on && on.writes()) {
       written.add(Map.entry(on.collection(), on.id()));
     }
-    return new Operations(office.shard, transaction, slots).apply(operation);
+    return new Operations(context.shard, transaction, slots).apply(operation);
   }
 
-  /// Lets moves get ahead of writers while a node with a copy has little room.
+  /// Throttles the write while a node with a replica is low on disk space, so that rebalancing can
+  /// keep up.
   private void slowDown() {
-    Map<String, Double> pressures = office.host.pressures().get();
+    Map<String, Double> pressures = context.host.pressures().get();
     if (slowed || pressures.isEmpty()) {
       return;
     }
     double pressure = 0;
-    for (Copy copy : Objects.requireNonNull(office.orders()).shard().copies()) {
+    for (Copy copy : Objects.requireNonNull(context.assignment()).shard().copies()) {
       double own = copy.role() == Copy.Role.VOTING ? pressures.getOrDefault(copy.node(), 0.0) : 0;
       if (own >= FULL) {
         throw new ProblemException(
@@ -276,21 +284,21 @@ final class Session {
                 "disk_full",
                 "node "
                     + copy.node()
-                    + " is full: documents can be deleted, and written again when copies have moved"));
+                    + " is full: delete documents, or wait until replicas have moved to other nodes"));
       }
       pressure = Math.max(pressure, own);
     }
     slowed = true;
     if (pressure > 0) {
-      office.host.tally().slowed.increment();
-      office.chores.await(
+      context.host.tally().slowed.increment();
+      context.tasks.await(
           () -> false, Duration.ofNanos((long) (pressure * pressure * DELAY_MAX.toNanos())));
     }
   }
 
   private boolean confirm() {
     try {
-      office.confirm(System.nanoTime());
+      context.confirm(System.nanoTime());
       return true;
     } finally {
       end();
@@ -298,62 +306,64 @@ final class Session {
   }
 
   private boolean prepare(int decider) {
-    Promise made = new Promise(age, label, slots, decider, operations);
-    Map<String, DocumentBody> parts = Ledger.parts(id, made);
+    PreparedTransaction made = new PreparedTransaction(age, label, slots, decider, operations);
+    Map<String, DocumentBody> parts = RecordStore.parts(id, made);
     held.prepare(
         other ->
             parts.forEach(
                 (part, body) ->
                     other.put(
-                        office.shard.engine().collection(office.prepared.collection()),
+                        context.shard.engine().collection(context.prepared.collection()),
                         part,
                         body)));
     stored = parts.keySet();
-    promise = made;
+    prepared = made;
     return true;
   }
 
-  /// @param others that are prepared, if this commit decides for them
+  /// @param others the prepared shards if this commit decides a cross-shard transaction, else null
   private boolean commit(@Nullable List<Integer> others) {
     long start = System.nanoTime();
     held.owner().prepare();
     try {
-      stored.forEach(part -> transaction.delete(office.prepared.collection(), part));
+      stored.forEach(part -> transaction.delete(context.prepared.collection(), part));
       if (others != null) {
-        office.decisions.put(transaction, id, others);
+        context.decisions.put(transaction, id, others);
       }
       if (!held.commit()) {
-        office.confirm(start);
+        context.confirm(start);
       }
-      (others != null ? office.host.tally().decided : office.host.tally().alone)
-          .add(promise == null ? 1 : 0);
-      promise = null;
+      (others != null ? context.host.tally().decided : context.host.tally().alone)
+          .add(prepared == null ? 1 : 0);
+      prepared = null;
       return true;
     } finally {
-      if (promise == null) {
+      if (prepared == null) {
         end();
       }
     }
   }
 
-  /// If it is prepared and has lost its coordinator, it asks the shard that decides. It keeps its
-  /// locks until then.
+  /// Resolves a prepared transaction that has lost its coordinator, by asking the deciding shard.
+  /// The transaction keeps its locks until then.
   private void resolve() {
-    for (Promise open = promise; open != null && !office.leadership.hasEnded(); open = promise) {
+    for (PreparedTransaction open = prepared;
+        open != null && !context.leadership.hasEnded();
+        open = prepared) {
       try {
         if (isCommitted(open.decider())) {
           commit(null);
         } else {
-          office.database.transact(
+          context.database.transact(
               other -> {
-                stored.forEach(part -> other.delete(office.prepared.collection(), part));
+                stored.forEach(part -> other.delete(context.prepared.collection(), part));
                 return true;
               });
-          promise = null;
+          prepared = null;
         }
-        office.host.tally().orphaned.increment();
+        context.host.tally().orphaned.increment();
       } catch (ProblemException e) {
-        if (!Refusals.isPassing(e)) {
+        if (!RetryableErrors.isRetryable(e)) {
           throw e;
         }
         LockSupport.parkNanos(LOOK.toNanos());
@@ -362,11 +372,11 @@ final class Session {
   }
 
   private boolean isCommitted(int decider) {
-    Router router = office.host.router();
+    Router router = context.host.router();
     if (router.map().shard(decider) == null) {
       router.amend(null);
     }
-    // A shard does not go while another waits for one of its decisions to commit.
+    // A shard is not removed while a participant still needs one of its commit records.
     return router.map().shard(decider) != null
         && router.ask(decider, new Request.Outcome(decider, id), Boolean.class);
   }
@@ -377,13 +387,13 @@ final class Session {
     }
     ended = true;
     cursors.close();
-    if (promise != null) {
-      // Its locks must not be free while it is undecided: nothing is served until a leader has
-      // them.
-      office.close("a prepared transaction has failed");
+    if (prepared != null) {
+      // The outcome is unknown, so its locks must not become available. Serve nothing until a
+      // leader has recovered them.
+      context.close("a prepared transaction has failed");
     }
     held.close();
-    office.gate.leave(id);
-    office.sessions.remove(id, this);
+    context.gate.leave(id);
+    context.sessions.remove(id, this);
   }
 }

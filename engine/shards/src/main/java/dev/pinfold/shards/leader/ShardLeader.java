@@ -9,8 +9,8 @@ import dev.pinfold.documents.value.Path;
 import dev.pinfold.replication.Leadership;
 import dev.pinfold.replication.Member;
 import dev.pinfold.replication.Readership;
-import dev.pinfold.shards.map.Orders;
 import dev.pinfold.shards.map.Route;
+import dev.pinfold.shards.map.ShardAssignment;
 import dev.pinfold.shards.plan.Load;
 import dev.pinfold.shards.wire.Caller;
 import dev.pinfold.shards.wire.Reply;
@@ -26,104 +26,105 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The leader of a shard: answers requests, and does what the directory has on record for it.
-/// Nobody commands it.
+/// The leader of a shard. It serves requests and works toward the state that the directory records
+/// for the shard. It receives no commands.
 public final class ShardLeader implements Leader {
-  private final Office office;
+  private final LeaderContext context;
   private final Supplier<@Nullable Readership> readership;
   private final Decisions decisions;
-  private final Definitions definitions;
+  private final CatalogSync definitions;
   private volatile @Nullable Expiry expiry;
 
-  /// Begins its work. It takes requests when the prepared transactions have their locks again.
+  /// Starts the background tasks. The leader accepts requests once all prepared transactions have
+  /// reacquired their locks.
   ///
-  /// @param readership that of its copy, if that has begun
+  /// @param readership supplies the replica's reader role, or null until that has begun
   public ShardLeader(
       int id,
       Host host,
       Member member,
       Leadership leadership,
       Supplier<@Nullable Readership> readership) {
-    this.office = new Office(id, host, leadership);
+    this.context = new LeaderContext(id, host, leadership);
     this.readership = readership;
-    this.decisions = new Decisions(office);
-    this.definitions = new Definitions(office);
+    this.decisions = new Decisions(context);
+    this.definitions = new CatalogSync(context);
     Membership membership =
         new Membership(member, host.map(), host.router()::amend, this::handOver);
-    Transferring transferring = new Transferring(office, decisions);
-    Chores chores = office.chores;
-    chores.run("recovery", this::recover);
-    chores.start(
-        "orders",
+    TransferWorker transfers = new TransferWorker(context, decisions);
+    BackgroundTasks tasks = context.tasks;
+    tasks.run("recovery", this::recover);
+    tasks.start(
+        "assignment",
         () -> {
-          boolean taken = office.takeOrders();
-          office.seal();
+          boolean taken = context.storeAssignment();
+          context.seal();
           return taken;
         });
     start(
-        "copies",
-        orders -> {
-          membership.follow(orders.shard());
-          office.meter.measure(office.shard.engine(), orders.shard());
+        "replicas",
+        assignment -> {
+          membership.follow(assignment.shard());
+          context.meter.measure(context.shard.engine(), assignment.shard());
           return false;
         });
     start(
         "documents",
-        orders ->
-            office.isOpen()
-                && definitions.follow(orders)
-                && orders.transfer() != null
-                && transferring.step(orders, orders.transfer()));
-    chores.start("decisions", decisions::sweep);
-    chores.follow(host.map());
+        assignment ->
+            context.isOpen()
+                && definitions.follow(assignment)
+                && assignment.transfer() != null
+                && transfers.step(assignment, assignment.transfer()));
+    tasks.start("decisions", decisions::sweep);
+    tasks.follow(host.map());
   }
 
-  private void start(String name, Predicate<Orders> chore) {
-    office.chores.start(
+  private void start(String name, Predicate<ShardAssignment> task) {
+    context.tasks.start(
         name,
         () -> {
-          Orders orders = office.orders();
-          return orders != null && chore.test(orders);
+          ShardAssignment assignment = context.assignment();
+          return assignment != null && task.test(assignment);
         });
   }
 
   private void recover() {
-    List<String> prepared = office.prepared.ids();
+    List<String> prepared = context.prepared.ids();
     Set<String> unlocked = ConcurrentHashMap.newKeySet();
     unlocked.addAll(prepared);
     prepared.forEach(
         id ->
-            office.chores.run(
-                "prepared", () -> Session.recover(office, id, () -> unlocked.remove(id))));
-    if (office.chores.await(unlocked::isEmpty, Duration.ofDays(30))) {
-      expiry = new Expiry(office.shard.engine(), Clock.systemUTC());
-      office.close(null);
-      office.chores.wake();
+            context.tasks.run(
+                "prepared", () -> Session.recover(context, id, () -> unlocked.remove(id))));
+    if (context.tasks.await(unlocked::isEmpty, Duration.ofDays(30))) {
+      expiry = new Expiry(context.shard.engine(), Clock.systemUTC());
+      context.close(null);
+      context.tasks.wake();
     }
   }
 
-  /// Null before the first measurement.
+  /// Returns the last load measurement, or null before the first.
   public @Nullable Load load() {
-    return office.meter.load();
+    return context.meter.load();
   }
 
   @Override
   public void answer(Request request, Caller caller) {
     if (request instanceof Request.Look look) {
-      Viewing.serve(office, readership.get(), look, caller);
+      ViewSession.serve(context, readership.get(), look, caller);
       return;
     }
-    if (!office.leadership.enter()) {
-      throw office.elsewhere("it has another leader");
+    if (!context.leadership.enter()) {
+      throw context.elsewhere("its leader has changed");
     }
     try {
       if (request instanceof Request.Begin begin) {
-        Session.serve(office, begin, caller);
+        Session.serve(context, begin, caller);
       } else {
         caller.reply(answer(request));
       }
     } finally {
-      office.leadership.leave();
+      context.leadership.leave();
     }
   }
 
@@ -131,44 +132,47 @@ public final class ShardLeader implements Leader {
     return switch (request) {
       case Request.Get get -> read(get.route(), _ -> get(get));
       case Request.Describe describe ->
-          read(describe.route(), orders -> describe(describe, orders));
+          read(describe.route(), assignment -> describe(describe, assignment));
       case Request.Inspect inspect ->
-          read(inspect.route(), _ -> office.database.check(inspect.files(), _ -> {}));
+          read(inspect.route(), _ -> context.database.check(inspect.files(), _ -> {}));
       case Request.Sync sync -> definitions.await(sync.catalog());
       case Request.Outcome outcome -> decisions.isCommitted(outcome.transaction());
       case Request.ListPrepared _ -> {
         long start = System.nanoTime();
-        Set<String> prepared = Set.copyOf(office.prepared.ids());
-        office.confirm(start);
+        Set<String> prepared = Set.copyOf(context.prepared.ids());
+        context.confirm(start);
         yield new Reply.Prepared(prepared);
       }
-      case Request.Pull pull -> new Giving(office).pull(pull);
-      case Request.Follow follow -> new Giving(office).follow(follow);
-      default -> throw new IllegalArgumentException(request.getClass() + " is not for a shard");
+      case Request.Pull pull -> new TransferSource(context).pull(pull);
+      case Request.Follow follow -> new TransferSource(context).follow(follow);
+      default -> throw new IllegalArgumentException(request.getClass() + " is not a shard request");
     };
   }
 
-  /// Reads without locks. That counts if the shard was the same before and after.
-  private Object read(Route route, Function<Orders, Object> read) {
+  /// Reads without locks. The result is valid if the leader and the route are the same before and
+  /// after the read.
+  private Object read(Route route, Function<ShardAssignment, Object> read) {
     long start = System.nanoTime();
-    Object result = read.apply(office.require(route));
-    office.confirm(start);
-    office.require(route);
+    Object result = read.apply(context.require(route));
+    context.confirm(start);
+    context.require(route);
     return result;
   }
 
   private Reply.Done get(Request.Get get) {
-    office.meter.count(get.route().slots(), office.host.map().slot(get.id()));
+    context.meter.count(get.route().slots(), context.host.map().slot(get.id()));
     List<Session> writers =
-        office.sessions.values().stream()
-            .filter(session -> session.promises(get.collection(), get.id()))
+        context.sessions.values().stream()
+            .filter(session -> session.isPreparedToWrite(get.collection(), get.id()))
             .toList();
-    if (!office.chores.await(
-        () -> writers.stream().noneMatch(session -> session.promises(get.collection(), get.id())),
-        Office.PATIENCE)) {
-      throw office.elsewhere("a transaction waits for its decision");
+    if (!context.tasks.await(
+        () ->
+            writers.stream()
+                .noneMatch(session -> session.isPreparedToWrite(get.collection(), get.id())),
+        LeaderContext.TIMEOUT)) {
+      throw context.elsewhere("a cross-shard transaction is waiting for its commit decision");
     }
-    Collection collection = office.database.collection(office.collection(get.collection()));
+    Collection collection = context.database.collection(context.collection(get.collection()));
     return new Reply.Done(
         get.path() == null
             ? Operations.portable(collection.read(get.id()))
@@ -176,18 +180,19 @@ public final class ShardLeader implements Leader {
         0);
   }
 
-  private Reply.Done describe(Request.Describe describe, Orders orders) {
-    office.awaitPending();
-    String name = office.collection(describe.collection());
+  private Reply.Done describe(Request.Describe describe, ShardAssignment assignment) {
+    context.awaitPending();
+    String name = context.collection(describe.collection());
     if (describe.schema()) {
-      return new Reply.Done(office.database.collection(name).schema().describe(), 0);
+      return new Reply.Done(context.database.collection(name).schema().describe(), 0);
     }
-    long count = office.database.collection(name).count();
-    if (orders.transfer() == null && Objects.requireNonNull(office.orders()).transfer() == null) {
+    long count = context.database.collection(name).count();
+    if (assignment.transfer() == null
+        && Objects.requireNonNull(context.assignment()).transfer() == null) {
       return new Reply.Done(null, count);
     }
-    // It may have documents that are not its own.
-    try (ReadView view = office.database.readView();
+    // During a transfer the shard may store documents outside its slots.
+    try (ReadView view = context.database.readView();
         DocumentCursor all =
             view.scan(name, describe.route().slots().from(), describe.route().slots().to(), null)) {
       long own = 0;
@@ -199,12 +204,12 @@ public final class ShardLeader implements Leader {
   }
 
   private void handOver(Runnable transfer) {
-    if (office.isOpen()) {
+    if (context.isOpen()) {
       retire();
       try {
         transfer.run();
       } catch (ProblemException e) {
-        office.close(null);
+        context.close(null);
         throw e;
       }
     }
@@ -212,18 +217,18 @@ public final class ShardLeader implements Leader {
 
   @Override
   public void retire() {
-    office.close("its leader hands over");
-    office.drain();
+    context.close("it is transferring leadership");
+    context.drain();
   }
 
   @Override
   public boolean hasEnded() {
-    return office.leadership.hasEnded();
+    return context.leadership.hasEnded();
   }
 
   @Override
   public void close() {
-    office.chores.close();
+    context.tasks.close();
     Expiry running = expiry;
     if (running != null) {
       running.close();

@@ -4,13 +4,14 @@ import dev.pinfold.shards.plan.Policy;
 import java.time.Duration;
 import java.util.List;
 
-/// What the leader of the directory goes by.
+/// The balancer configuration, which the directory leader uses.
 ///
-/// @param founders the addresses of the nodes that the first shards wait for
-/// @param initial how many those are
-/// @param tier of their storage
-/// @param balances whether plans are carried out by themselves
-/// @param lostAfter so long a silence the copies of a node count as gone
+/// @param founders the addresses of the initial nodes; all must join before the first shards are
+///     created
+/// @param initial the number of initial shards
+/// @param tier the storage tier of the initial shards
+/// @param balances whether plans are applied automatically
+/// @param lostAfter how long a node may be unresponsive before its replicas count as lost
 public record Steering(
     List<String> founders,
     int initial,

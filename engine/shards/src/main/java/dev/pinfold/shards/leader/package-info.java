@@ -1,4 +1,5 @@
-/// What the leader of a shard, or of the directory, does for as long as it leads.
+/// The leaders of shards and of the directory: request handling, two-phase commit participants,
+/// slot transfers and background tasks.
 @NullMarked
 package dev.pinfold.shards.leader;
 

@@ -6,8 +6,8 @@ import dev.pinfold.documents.transaction.Engine;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// The changes of collections and indexes.
-record CatalogRules(Draft draft) {
+/// Applies changes of collections and indexes to the shard map.
+record CatalogRules(MapUpdateBuilder draft) {
   private static final int COLLECTIONS_MAX = 10_000;
 
   void create(String name) {
@@ -20,9 +20,9 @@ record CatalogRules(Draft draft) {
           Problem.of(
               Problem.Kind.LIMIT,
               "too_many_collections",
-              "there are " + COLLECTIONS_MAX + " collections, more are not allowed on shards"));
+              "a sharded cluster can have at most " + COLLECTIONS_MAX + " collections"));
     }
-    draft.listings.add(new Listing(++draft.lastListing, name, List.of()));
+    draft.listings.add(new CollectionInfo(++draft.lastListing, name, List.of()));
   }
 
   void drop(int number) {
@@ -34,15 +34,16 @@ record CatalogRules(Draft draft) {
 
   void rename(int number, String name) {
     Engine.requireName(name);
-    Listing other = draft.map.listing(name);
+    CollectionInfo other = draft.map.listing(name);
     if (other != null && other.number() != number) {
-      throw Draft.conflict("collection_exists", "there is a collection " + name + " already");
+      throw MapUpdateBuilder.conflict(
+          "collection_exists", "collection " + name + " already exists");
     }
-    put(new Listing(number, name, listing(number).indexes()));
+    put(new CollectionInfo(number, name, listing(number).indexes()));
   }
 
   void createIndex(int number, Index wanted) {
-    Listing listing = listing(number);
+    CollectionInfo listing = listing(number);
     Index known = listing.index(wanted.name());
     if (known == null) {
       change(
@@ -50,39 +51,40 @@ record CatalogRules(Draft draft) {
           Stream.concat(
               listing.indexes().stream(), Stream.of(wanted.with(++draft.lastListing, false))));
     } else if (!known.equals(wanted.with(known.id(), false))) {
-      throw Draft.conflict(
+      throw MapUpdateBuilder.conflict(
           "index_exists",
-          "collection " + listing.name() + " has an index " + wanted.name() + " already");
+          "collection " + listing.name() + " already has an index named " + wanted.name());
     }
   }
 
   void completeIndex(int number, int id) {
-    Listing listing = listing(number);
+    CollectionInfo listing = listing(number);
     change(
         listing,
         listing.indexes().stream().map(index -> index.id() == id ? index.with(id, true) : index));
   }
 
   void dropIndex(int number, int id) {
-    Listing listing = listing(number);
+    CollectionInfo listing = listing(number);
     change(listing, listing.indexes().stream().filter(index -> index.id() != id));
   }
 
-  private void change(Listing listing, Stream<Index> indexes) {
-    put(new Listing(listing.number(), listing.name(), indexes.toList()));
+  private void change(CollectionInfo listing, Stream<Index> indexes) {
+    put(new CollectionInfo(listing.number(), listing.name(), indexes.toList()));
   }
 
-  private void put(Listing listing) {
+  private void put(CollectionInfo listing) {
     if (!listing.equals(draft.map.listing(listing.number()))) {
       draft.listings.add(listing);
       draft.changesCatalog = true;
     }
   }
 
-  private Listing listing(int number) {
-    Listing listing = draft.map.listing(number);
+  private CollectionInfo listing(int number) {
+    CollectionInfo listing = draft.map.listing(number);
     if (listing == null) {
-      throw Draft.conflict("collection_dropped", "the collection was dropped meanwhile");
+      throw MapUpdateBuilder.conflict(
+          "collection_dropped", "the collection was dropped concurrently");
     }
     return listing;
   }

@@ -1,18 +1,18 @@
 package dev.pinfold.shards.map;
 
-/// A member of a shard's group of Raft.
+/// A shard replica: one member of the shard's Raft group.
 ///
-/// @param number never given again
-/// @param replaces the copy that leaves when this one has joined, or 0
+/// @param number the replica's id, which is never reused
+/// @param replaces the number of the replica to remove once this one has joined, or 0
 public record Copy(long number, String node, int port, Role role, long replaces) {
-  /// The steps of its life.
+  /// The lifecycle states of a replica.
   public enum Role {
     JOINING,
     VOTING,
     LEAVING
   }
 
-  /// Its name in its group.
+  /// Returns the replica's member name in its Raft group.
   public String member() {
     return "c" + number;
   }

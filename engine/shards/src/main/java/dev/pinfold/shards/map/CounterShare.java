@@ -7,15 +7,15 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.transaction.Engine;
 import java.util.HexFormat;
 
-/// A shard's share in a counter, whose value is the sum of all shares. A share has a slot in its
-/// name, and moves with that.
+/// Names a shard's share of a counter. The counter's value is the sum of all shares. A share's name
+/// includes a slot, so the share moves with that slot.
 public final class CounterShare {
   private static final int SLOT_DIGITS = 6;
   private static final int NAME_BYTES_MAX = 255 - 1 - SLOT_DIGITS;
 
   private CounterShare() {}
 
-  /// What the names of all shares of a counter begin with.
+  /// Returns the prefix of the names of all shares of a counter.
   ///
   /// @throws ProblemException `invalid_counter`
   public static String prefix(String counter) {
@@ -25,9 +25,9 @@ public final class CounterShare {
           Problem.of(
               Problem.Kind.INVALID,
               "invalid_counter",
-              "on shards, a counter's name has 1 to "
+              "invalid counter name: a sharded cluster requires 1 to "
                   + NAME_BYTES_MAX
-                  + " bytes of valid Unicode; this one has "
+                  + " bytes of valid Unicode, but the name has "
                   + bytes));
     }
     return counter + '\0';

@@ -3,7 +3,7 @@ package dev.pinfold.shards.map;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.util.List;
 
-/// What the directory is asked for, or told. Telling it again changes nothing.
+/// A request or report that changes the shard map. Events are idempotent.
 public sealed interface Event {
   /// A node has started.
   @JsonTypeName("Join")
@@ -15,22 +15,22 @@ public sealed interface Event {
   @JsonTypeName("SetLost")
   record SetLost(String node, boolean lost) implements Event {}
 
-  /// A node without copies is to be forgotten.
+  /// Removes a node that has no replicas.
   @JsonTypeName("Forget")
   record Forget(String node) implements Event {}
 
-  /// The first shards are to divide all slots evenly.
+  /// Creates the initial shards, which divide the slots evenly.
   @JsonTypeName("Begin")
   record Begin(String tier, List<Layout> shards) implements Event {}
 
-  /// Where a new shard is to be. The first node makes its database.
+  /// The placement of a new shard. The first node creates the database.
   record Layout(String region, List<String> nodes) {}
 
-  /// A shard's database is made.
+  /// A shard's database has been created.
   @JsonTypeName("Founded")
   record Founded(int shard) implements Event {}
 
-  /// A node is to get a copy.
+  /// Adds a replica on a node.
   ///
   /// @param replaces see [Copy]
   @JsonTypeName("AddCopy")
@@ -39,35 +39,35 @@ public sealed interface Event {
   @JsonTypeName("DropCopy")
   record DropCopy(int shard, long copy) implements Event {}
 
-  /// A copy has its vote.
+  /// A replica has become a voter.
   @JsonTypeName("Joined")
   record Joined(int shard, long copy) implements Event {}
 
-  /// A copy is out of its group.
+  /// A replica has left its Raft group.
   @JsonTypeName("Left")
   record Left(int shard, long copy) implements Event {}
 
-  /// A shard's copies are to belong in another region.
+  /// Assigns a shard to another region.
   @JsonTypeName("Rehome")
   record Rehome(int shard, String region) implements Event {}
 
-  /// The slots from one on are to go to a new shard.
+  /// Moves the slots from `at` upward to a new shard.
   @JsonTypeName("Split")
   record Split(int shard, int at, String tier, Layout layout) implements Event {}
 
-  /// All slots of a shard are to go to its neighbour.
+  /// Moves all slots of a shard to an adjacent shard.
   @JsonTypeName("Merge")
   record Merge(int source, int target) implements Event {}
 
-  /// The target of a transfer lacks only the last changes.
+  /// The target of a transfer has copied all but the latest changes.
   @JsonTypeName("CaughtUp")
   record CaughtUp(long transfer) implements Event {}
 
-  /// It has all, behind the fence.
+  /// The target has copied everything from the fenced source.
   @JsonTypeName("Copied")
   record Copied(long transfer) implements Event {}
 
-  /// Who had documents that are not its own has deleted them.
+  /// The shard that does not own the transferred slots has deleted their documents.
   @JsonTypeName("Cleaned")
   record Cleaned(long transfer) implements Event {}
 
@@ -86,7 +86,7 @@ public sealed interface Event {
   @JsonTypeName("CreateIndex")
   record CreateIndex(int collection, Index index) implements Event {}
 
-  /// All shards have an index.
+  /// All shards have built an index.
   @JsonTypeName("CompleteIndex")
   record CompleteIndex(int collection, int index) implements Event {}
 

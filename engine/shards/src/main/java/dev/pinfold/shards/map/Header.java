@@ -1,14 +1,13 @@
 package dev.pinfold.shards.map;
 
-/// What there is once in a map.
+/// The cluster-wide fields of the shard map.
 ///
-/// @param format of the directory, and of what shards store beside documents
-/// @param key of the slots' hash, in hexadecimal digits
-/// @param epoch grows by one with each amendment
-/// @param catalog the epoch at which a collection was last dropped or renamed, or its indexes
-/// changed
-/// @param lastNumber of copies and transfers
-/// @param lastListing of collections and indexes
+/// @param format the format version of the directory and of the shards' internal records
+/// @param key the key of the slot hash, in hexadecimal
+/// @param epoch the map's version, which each update increments
+/// @param catalog the last epoch in which a collection was dropped or renamed, or an index changed
+/// @param lastNumber the last number assigned to a replica or transfer
+/// @param lastListing the last number assigned to a collection or index
 public record Header(
     int format,
     String cluster,
@@ -18,7 +17,7 @@ public record Header(
     int lastShard,
     long lastNumber,
     int lastListing) {
-  /// The latest that this code knows.
+  /// The newest format that this version supports.
   public static final int FORMAT = 1;
 
   static final Header NONE = new Header(FORMAT, "", "", 0, 0, 0, 0, 0);

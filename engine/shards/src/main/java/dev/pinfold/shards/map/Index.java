@@ -7,11 +7,11 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An index of a collection, which each shard has over its documents.
+/// An index in the cluster's catalog. Each shard builds it over its own documents.
 ///
-/// @param id the same on all shards
-/// @param lifetime in milliseconds; null if documents do not end by it
-/// @param ready whether all shards have it
+/// @param id the index id, which is the same on all shards
+/// @param lifetime the TTL in milliseconds, or null if this is not a TTL index
+/// @param ready whether all shards have built it
 public record Index(
     int id,
     String name,
@@ -20,7 +20,7 @@ public record Index(
     boolean unique,
     @Nullable Long lifetime,
     boolean ready) {
-  /// One that is not in the directory yet.
+  /// Returns an index that is not in the catalog yet, and so has no id.
   public static Index of(IndexDefinition wanted, IndexRule rule) {
     return new Index(
         0,

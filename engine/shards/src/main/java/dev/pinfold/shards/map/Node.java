@@ -1,12 +1,12 @@
 package dev.pinfold.shards.map;
 
-/// A process that holds copies of shards.
+/// A process that hosts shard replicas.
 ///
-/// @param port at which it takes requests; its copies have the `copiesMax` behind it
-/// @param zone what may fail together, within its region
-/// @param capacity bytes that its copies may take
-/// @param draining whether it is to give up all copies
-/// @param lost whether it has been silent for so long that its copies count as gone
+/// @param port the port for requests; replicas use the next `copiesMax` ports
+/// @param zone the failure domain within the region
+/// @param capacity the disk space available to replicas, in bytes
+/// @param draining whether all replicas are being moved off the node
+/// @param lost whether the node has been unresponsive long enough that its replicas count as lost
 public record Node(
     String name,
     String host,
@@ -21,12 +21,12 @@ public record Node(
     return address(port);
   }
 
-  /// That of one of its ports.
+  /// Returns `HOST:PORT` for one of the node's ports.
   public String address(int at) {
     return (host.contains(":") ? "[" + host + "]" : host) + ":" + at;
   }
 
-  /// Whether it may be given copies.
+  /// Returns whether new replicas may be placed on the node.
   public boolean isUsable() {
     return !draining && !lost;
   }

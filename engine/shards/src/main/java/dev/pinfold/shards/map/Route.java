@@ -1,7 +1,6 @@
 package dev.pinfold.shards.map;
 
-/// A shard as the sender of a request knows it. Its leader refuses the request if that is out of
-/// date.
+/// A sender's view of a shard. The shard's leader rejects a request whose route is out of date.
 ///
 /// @param catalog see [Header]
 public record Route(int shard, Slots slots, long catalog) {}

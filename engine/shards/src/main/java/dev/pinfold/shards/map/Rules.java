@@ -6,16 +6,16 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// What an event makes of a map.
+/// The state machine of the shard map: computes the update for each [Event].
 public final class Rules {
   private Rules() {}
 
-  /// The amendment for an event; null if it changes nothing.
+  /// Returns the update for an event, or null if the event changes nothing.
   ///
-  /// @param now in milliseconds since 1970
-  /// @throws ProblemException if it cannot be
-  public static @Nullable Amendment amend(ShardMap map, Event event, long now) {
-    Draft draft = new Draft(map, now);
+  /// @param now the time in milliseconds since 1970
+  /// @throws ProblemException if the event is not valid for this map
+  public static @Nullable MapUpdate amend(ShardMap map, Event event, long now) {
+    MapUpdateBuilder draft = new MapUpdateBuilder(map, now);
     CatalogRules catalog = new CatalogRules(draft);
     TransferRules transfers = new TransferRules(draft);
     switch (event) {
@@ -65,50 +65,54 @@ public final class Rules {
           catalog.completeIndex(complete.collection(), complete.index());
       case Event.DropIndex drop -> catalog.dropIndex(drop.collection(), drop.index());
     }
-    return draft.amendment();
+    return draft.update();
   }
 
-  private static void put(Draft draft, Node node) {
+  private static void put(MapUpdateBuilder draft, Node node) {
     if (!node.equals(draft.map.node(node.name()))) {
       draft.nodes.add(node);
     }
   }
 
-  private static void join(Draft draft, Node node) {
+  private static void join(MapUpdateBuilder draft, Node node) {
     Node known = draft.map.node(node.name());
     if (known != null
         && !known.address().equals(node.address())
         && !draft.map.shardsOn(node.name()).isEmpty()) {
-      throw Draft.conflict(
+      throw MapUpdateBuilder.conflict(
           "node_exists",
-          "there is a node " + node.name() + " at " + known.address() + ": take another name");
+          "node "
+              + node.name()
+              + " already exists at "
+              + known.address()
+              + ": choose another name");
     }
     for (Node other : draft.map.nodes()) {
       if (other.host().equals(node.host())
           && other.port() <= node.port() + node.copiesMax()
           && node.port() <= other.port() + other.copiesMax()
           && !other.name().equals(node.name())) {
-        throw Draft.conflict(
+        throw MapUpdateBuilder.conflict(
             "ports_taken",
             other.name()
-                + " has the ports "
+                + " already uses ports "
                 + other.port()
                 + " to "
                 + (other.port() + other.copiesMax())
-                + " of "
+                + " on "
                 + node.host());
       }
     }
     put(draft, node.with(known == null ? node.draining() : known.draining(), false));
   }
 
-  private static void forget(Draft draft, String node) {
+  private static void forget(MapUpdateBuilder draft, String node) {
     if (draft.map.node(node) != null && draft.map.shardsOn(node).isEmpty()) {
       draft.removed.nodes().add(node);
     }
   }
 
-  private static void begin(Draft draft, Event.Begin begin) {
+  private static void begin(MapUpdateBuilder draft, Event.Begin begin) {
     int count = draft.lastShard == 0 ? begin.shards().size() : 0;
     if (count > 0) {
       change(draft, Shard.DIRECTORY, directory -> directory.changedAt(draft.now));
@@ -123,7 +127,7 @@ public final class Rules {
     }
   }
 
-  static Shard newShard(Draft draft, Slots slots, String tier, Event.Layout layout) {
+  static Shard newShard(MapUpdateBuilder draft, Slots slots, String tier, Event.Layout layout) {
     List<Copy> copies = new ArrayList<>();
     for (String node : layout.nodes()) {
       copies.add(draft.copyOn(node, copies.isEmpty() ? Copy.Role.VOTING : Copy.Role.JOINING, 0));
@@ -131,8 +135,8 @@ public final class Rules {
     return new Shard(++draft.lastShard, slots, layout.region(), tier, Shard.Stage.NEW, copies, 0);
   }
 
-  /// Reports may come when their shard is gone.
-  private static void change(Draft draft, int id, UnaryOperator<Shard> change) {
+  /// Changes a shard if it exists. A report can arrive after its shard was removed.
+  private static void change(MapUpdateBuilder draft, int id, UnaryOperator<Shard> change) {
     Shard before = draft.map.shard(id);
     Shard after = before == null ? null : change.apply(before);
     if (after != null && !after.equals(before)) {
@@ -140,13 +144,16 @@ public final class Rules {
     }
   }
 
-  private static void add(Draft draft, Event.AddCopy add) {
+  private static void add(MapUpdateBuilder draft, Event.AddCopy add) {
     Shard shard = draft.shard(add.shard());
     if (shard.isMoving()
         || shard.copies().stream().anyMatch(copy -> copy.node().equals(add.node()))) {
-      throw Draft.conflict(
+      throw MapUpdateBuilder.conflict(
           "shard_busy",
-          "a copy of shard " + shard.id() + " moves, or is on " + add.node() + " already");
+          "shard "
+              + shard.id()
+              + " is already moving a replica, or already has one on "
+              + add.node());
     }
     draft.shards.add(
         shard
@@ -161,7 +168,8 @@ public final class Rules {
   private static Shard drop(Shard shard, long number) {
     if (shard.copies().stream()
         .noneMatch(copy -> copy.number() != number && copy.role() == Copy.Role.VOTING)) {
-      throw Draft.conflict("last_copy", "shard " + shard.id() + " has no other copy");
+      throw MapUpdateBuilder.conflict(
+          "last_copy", "cannot remove the last replica of shard " + shard.id());
     }
     return cast(shard, number, Copy.Role.LEAVING);
   }

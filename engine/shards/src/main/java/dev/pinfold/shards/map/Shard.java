@@ -2,25 +2,26 @@ package dev.pinfold.shards.map;
 
 import java.util.List;
 
-/// A replicated database with the documents of a range of slots.
+/// A replicated database that stores the documents in one range of slots.
 ///
-/// @param id never given again
-/// @param slots none while it gets its first, or has given away its last
-/// @param region where its copies belong; empty for anywhere
-/// @param tier the kind of storage that its copies lie on
+/// @param id the shard's id, which is never reused
+/// @param slots the slots that it owns; empty before it receives its first and after it gives up
+///     its last
+/// @param region the region for its replicas, or empty for any region
+/// @param tier the storage tier of its replicas
 /// @param changed when it was last split, merged or moved, in milliseconds since 1970
 public record Shard(
     int id, Slots slots, String region, String tier, Stage stage, List<Copy> copies, long changed) {
-  /// The id of the directory, whose copies are placed and moved as all others.
+  /// The id of the directory. Its replicas are placed and moved like those of any shard.
   public static final int DIRECTORY = 0;
 
-  /// How far it has come to be.
+  /// The stages of creating a shard.
   public enum Stage {
-    /// Its first copy is to make the database.
+    /// The first replica must create the database.
     NEW,
-    /// The others are to join.
+    /// The database exists, and the other replicas must join.
     FOUNDED,
-    /// It may be given documents.
+    /// The shard can store documents.
     READY
   }
 
@@ -28,7 +29,7 @@ public record Shard(
     copies = List.copyOf(copies);
   }
 
-  /// Whether a copy comes or goes.
+  /// Returns whether a replica is joining or leaving.
   public boolean isMoving() {
     for (Copy copy : copies) {
       if (copy.role() != Copy.Role.VOTING) {

@@ -20,13 +20,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The directory's records at some epoch. Every node and client has one, and asks nobody on the way
-/// of a request.
+/// An in-memory copy of the directory's records at one epoch. Every node and client has one, so
+/// routing a request needs no remote lookup.
 ///
-/// Safe for use by many threads. Who needs several answers of one epoch synchronizes on it; it is
-/// notified of each amendment.
+/// Safe for use by many threads. Synchronize on the map to make several calls at the same epoch.
+/// Its monitor is notified after each update.
 public final class ShardMap {
-  /// Who has missed more amendments is given the whole map.
+  /// The number of recent updates kept. A peer that has missed more receives the complete map.
   private static final int RECENT_MAX = 1_000;
 
   private final Map<String, Node> nodes = new TreeMap<>();
@@ -35,64 +35,65 @@ public final class ShardMap {
   private final Map<String, Map<Integer, Shard>> byNode = new HashMap<>();
   private final Map<Long, Transfer> transfers = new LinkedHashMap<>();
   private final Map<Integer, Transfer> transferOf = new HashMap<>();
-  private final Map<Integer, Listing> listings = new TreeMap<>();
-  private final Map<String, Listing> byName = new HashMap<>();
-  private final ArrayDeque<Amendment> recent = new ArrayDeque<>();
+  private final Map<Integer, CollectionInfo> listings = new TreeMap<>();
+  private final Map<String, CollectionInfo> byName = new HashMap<>();
+  private final ArrayDeque<MapUpdate> recent = new ArrayDeque<>();
   private Header header = Header.NONE;
   private @Nullable SlotHash hash;
 
-  /// Applies an amendment, unless it has it, or lacks one before it.
+  /// Applies an update. Ignores it if it was already applied or if an earlier update is missing.
   ///
   /// @throws ProblemException `format_newer`
-  public synchronized void apply(Amendment amendment) {
-    Header next = amendment.header();
+  public synchronized void apply(MapUpdate update) {
+    Header next = update.header();
     if (next.format() > Header.FORMAT) {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
               "format_newer",
-              "the shards have format " + next.format() + ": use a newer Pinfold"));
+              "the cluster uses shard format "
+                  + next.format()
+                  + ", which this version cannot read: upgrade Pinfold"));
     }
-    if (next.epoch() <= header.epoch()
-        || (!amendment.whole() && next.epoch() != header.epoch() + 1)) {
+    if (next.epoch() <= header.epoch() || (!update.whole() && next.epoch() != header.epoch() + 1)) {
       return;
     }
-    if (amendment.whole()) {
+    if (update.whole()) {
       Stream.of(nodes, shards, byFirstSlot, byNode, transfers, transferOf, listings, byName)
           .forEach(Map::clear);
       recent.clear();
       hash = SlotHash.of(HexFormat.of().parseHex(next.key()));
     } else {
-      recent.add(amendment);
+      recent.add(update);
       if (recent.size() > RECENT_MAX) {
         recent.remove();
       }
     }
     header = next;
-    amendment.removed().nodes().forEach(nodes::remove);
-    amendment.nodes().forEach(node -> nodes.put(node.name(), node));
-    amendment.removed().shards().forEach(id -> unlist(shards.remove(id)));
-    amendment.shards().forEach(shard -> unlist(shards.put(shard.id(), shard)));
-    amendment.shards().forEach(this::list);
-    for (long id : amendment.removed().transfers()) {
+    update.removed().nodes().forEach(nodes::remove);
+    update.nodes().forEach(node -> nodes.put(node.name(), node));
+    update.removed().shards().forEach(id -> unlist(shards.remove(id)));
+    update.shards().forEach(shard -> unlist(shards.put(shard.id(), shard)));
+    update.shards().forEach(this::list);
+    for (long id : update.removed().transfers()) {
       Transfer gone = Objects.requireNonNull(transfers.remove(id));
       transferOf.remove(gone.source());
       transferOf.remove(gone.target());
     }
-    for (Transfer transfer : amendment.transfers()) {
+    for (Transfer transfer : update.transfers()) {
       transfers.put(transfer.id(), transfer);
       transferOf.put(transfer.source(), transfer);
       transferOf.put(transfer.target(), transfer);
     }
-    amendment.removed().listings().forEach(number -> unname(listings.remove(number)));
-    for (Listing listing : amendment.listings()) {
+    update.removed().listings().forEach(number -> unname(listings.remove(number)));
+    for (CollectionInfo listing : update.listings()) {
       unname(listings.put(listing.number(), listing));
       byName.put(listing.name(), listing);
     }
     notifyAll();
   }
 
-  private void unname(@Nullable Listing listing) {
+  private void unname(@Nullable CollectionInfo listing) {
     if (listing != null) {
       byName.remove(listing.name());
     }
@@ -116,8 +117,8 @@ public final class ShardMap {
     return byNode.computeIfAbsent(node, _ -> new TreeMap<>());
   }
 
-  /// What brings a map of an earlier epoch up to this one.
-  public synchronized List<Amendment> since(long epoch) {
+  /// Returns the updates that bring a map from the given epoch to the current one.
+  public synchronized List<MapUpdate> since(long epoch) {
     if (epoch >= header.epoch()) {
       return List.of();
     }
@@ -126,14 +127,14 @@ public final class ShardMap {
         : recent.stream().filter(each -> each.header().epoch() > epoch).toList();
   }
 
-  public synchronized Amendment whole() {
-    return new Amendment(
-        true, header, nodes(), shards(), transfers(), listings(), Amendment.Removed.NONE);
+  public synchronized MapUpdate whole() {
+    return new MapUpdate(
+        true, header, nodes(), shards(), transfers(), listings(), MapUpdate.Removed.NONE);
   }
 
-  /// Waits until it is behind an epoch, or for so long.
-  public synchronized void awaitAfter(long epoch, Duration patience) throws InterruptedException {
-    long end = System.nanoTime() + patience.toNanos();
+  /// Waits until the map is newer than the given epoch, or until the timeout passes.
+  public synchronized void awaitAfter(long epoch, Duration timeout) throws InterruptedException {
+    long end = System.nanoTime() + timeout.toNanos();
     while (header.epoch() <= epoch && end - System.nanoTime() > 0) {
       TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
     }
@@ -143,7 +144,7 @@ public final class ShardMap {
     return header;
   }
 
-  /// 0 while it is empty.
+  /// Returns the current epoch, which is 0 for an empty map.
   public long epoch() {
     return header().epoch();
   }
@@ -154,7 +155,7 @@ public final class ShardMap {
           Problem.of(
               Problem.Kind.UNAVAILABLE,
               "shard_unavailable",
-              "this node has not found its cluster yet"));
+              "this node has not joined its cluster yet"));
     }
     return hash;
   }
@@ -163,7 +164,7 @@ public final class ShardMap {
     return hash().slot(id.getBytes(UTF_8));
   }
 
-  /// By name.
+  /// Returns all nodes, sorted by name.
   public synchronized List<Node> nodes() {
     return List.copyOf(nodes.values());
   }
@@ -172,12 +173,13 @@ public final class ShardMap {
     return nodes.get(name);
   }
 
-  /// All, with the directory.
+  /// Returns all shards, including the directory.
   public synchronized List<Shard> shards() {
     return List.copyOf(shards.values());
   }
 
-  /// Those that have slots, in their order; none before the cluster has begun.
+  /// Returns the shards that own slots, in slot order. The list is empty before bootstrap
+  /// completes.
   public synchronized List<Shard> owners() {
     return List.copyOf(byFirstSlot.values());
   }
@@ -186,13 +188,13 @@ public final class ShardMap {
     return shards.get(id);
   }
 
-  /// Those with a copy on a node.
+  /// Returns the shards that have a replica on a node.
   public synchronized List<Shard> shardsOn(String node) {
     return List.copyOf(held(node).values());
   }
 
-  /// The routes to the owners of some slots, or of all, in the order of the slots; null before the
-  /// cluster has begun.
+  /// Returns the routes to the owners of the given slots (all slots if null), in slot order.
+  /// Returns null before bootstrap completes.
   public synchronized @Nullable List<Route> routes(@Nullable Set<Integer> slots) {
     if (byFirstSlot.isEmpty()) {
       return null;
@@ -215,33 +217,33 @@ public final class ShardMap {
     return transfers.get(id);
   }
 
-  /// That in which a shard has part.
+  /// Returns the transfer that a shard takes part in, or null.
   public synchronized @Nullable Transfer transferOf(int shard) {
     return transferOf.get(shard);
   }
 
-  /// Null if there is no such shard.
-  public synchronized @Nullable Orders orders(int id) {
+  /// Returns a shard's assignment, or null if the shard does not exist.
+  public synchronized @Nullable ShardAssignment assignment(int id) {
     Shard shard = shards.get(id);
     return shard == null
         ? null
-        : new Orders(header.epoch(), header.catalog(), shard, transferOf.get(id));
+        : new ShardAssignment(header.epoch(), header.catalog(), shard, transferOf.get(id));
   }
 
-  /// By number.
-  public synchronized List<Listing> listings() {
+  /// Returns all collections, sorted by number.
+  public synchronized List<CollectionInfo> listings() {
     return List.copyOf(listings.values());
   }
 
-  public synchronized @Nullable Listing listing(String name) {
+  public synchronized @Nullable CollectionInfo listing(String name) {
     return byName.get(name);
   }
 
-  public synchronized @Nullable Listing listing(int number) {
+  public synchronized @Nullable CollectionInfo listing(int number) {
     return listings.get(number);
   }
 
-  /// Whether there was such a collection, and is no more.
+  /// Returns whether a collection with this number existed and was dropped.
   public synchronized boolean isDropped(int number) {
     return number <= header.lastListing() && !listings.containsKey(number);
   }

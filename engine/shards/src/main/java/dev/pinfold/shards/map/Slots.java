@@ -2,9 +2,9 @@ package dev.pinfold.shards.map;
 
 import dev.pinfold.documents.ReadView;
 
-/// A range of slots.
+/// A range of hash slots.
 ///
-/// @param to the slot behind the last
+/// @param to the end of the range, exclusive
 public record Slots(int from, int to) {
   public static final Slots ALL = new Slots(0, ReadView.SLOTS);
   public static final Slots NONE = new Slots(0, 0);
@@ -25,17 +25,17 @@ public record Slots(int from, int to) {
     return other.from >= from && other.to <= to;
   }
 
-  /// Where one of so many equal parts begins.
+  /// Returns the first slot of one part when the range is divided into equal parts.
   public int partStart(int part, int parts) {
     return from + (int) ((long) size() * part / parts);
   }
 
-  /// With a range that borders on it.
+  /// Returns the union with an adjacent range.
   Slots with(Slots more) {
     return isEmpty() ? more : new Slots(Math.min(from, more.from), Math.max(to, more.to));
   }
 
-  /// Without a range at one of its ends.
+  /// Returns this range without a subrange at either end.
   Slots without(Slots less) {
     if (less.covers(this)) {
       return NONE;

@@ -1,23 +1,23 @@
 package dev.pinfold.shards.map;
 
-/// Slots on their way from one shard to another: a split if that is new, a merge if they are all. A
-/// shard has part in one at a time.
+/// A move of slots from one shard to another. It is a split if the target is new, and a merge if
+/// the source gives up all its slots. A shard takes part in one transfer at a time.
 ///
-/// @param since when its step began, in milliseconds since 1970
+/// @param since when the current step began, in milliseconds since 1970
 public record Transfer(long id, int source, int target, Slots slots, Step step, long since) {
-  /// What is to be done.
+  /// The steps of a transfer.
   public enum Step {
-    /// The target copies the documents, and follows their changes.
+    /// The target copies the documents and then follows the source's changes.
     COPYING,
-    /// The source takes no request, and ends its transactions; the target copies the rest.
+    /// The source rejects requests and drains its transactions. The target copies the last changes.
     FENCED,
-    /// The slots are the target's. The source deletes its documents.
+    /// The target owns the slots. The source deletes their documents.
     FLIPPED,
-    /// The slots stay the source's. The target deletes its copies.
+    /// The transfer was rolled back. The target deletes the documents that it copied.
     UNDONE
   }
 
-  /// Whether it is not decided yet whose the slots will be.
+  /// Returns whether the final owner of the slots is still undecided.
   public boolean isOpen() {
     return step == Step.COPYING || step == Step.FENCED;
   }

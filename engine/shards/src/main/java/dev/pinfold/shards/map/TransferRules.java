@@ -1,13 +1,17 @@
 package dev.pinfold.shards.map;
 
-/// The steps of splits and merges.
-record TransferRules(Draft draft) {
+/// Applies the steps of splits and merges to the shard map.
+record TransferRules(MapUpdateBuilder draft) {
   void split(Event.Split split) {
     Shard source = idle(split.shard());
     if (split.at() <= source.slots().from() || split.at() >= source.slots().to()) {
-      throw Draft.conflict(
+      throw MapUpdateBuilder.conflict(
           "invalid_split",
-          "shard " + source.id() + " has the slots " + source.slots() + ": both halves need some");
+          "cannot split shard "
+              + source.id()
+              + " with slots "
+              + source.slots()
+              + ": each half needs at least one slot");
     }
     Shard target = Rules.newShard(draft, Slots.NONE, split.tier(), split.layout());
     draft.shards.add(target);
@@ -19,13 +23,13 @@ record TransferRules(Draft draft) {
     Shard target = idle(merge.target());
     if (source.slots().to() != target.slots().from()
         && target.slots().to() != source.slots().from()) {
-      throw Draft.conflict(
+      throw MapUpdateBuilder.conflict(
           "invalid_merge",
-          "the slots of shards "
+          "cannot merge shards "
               + source.id()
               + " and "
               + target.id()
-              + " do not border on each other");
+              + ": their slot ranges are not adjacent");
     }
     begin(source, target, source.slots());
   }
@@ -35,8 +39,9 @@ record TransferRules(Draft draft) {
     if (shard.slots().isEmpty()
         || shard.stage() != Shard.Stage.READY
         || draft.map.transferOf(id) != null) {
-      throw Draft.conflict(
-          "shard_busy", "shard " + id + " has no slots, or gives or takes some already");
+      throw MapUpdateBuilder.conflict(
+          "shard_busy",
+          "shard " + id + " has no slots, is not ready, or is already in a split or merge");
     }
     return shard;
   }
@@ -55,7 +60,7 @@ record TransferRules(Draft draft) {
     }
   }
 
-  /// One amendment gives the slots to the target, and ends the fence.
+  /// Gives the slots to the target and lifts the fence, in one map update.
   void flip(long id) {
     Transfer transfer = draft.map.transfer(id);
     if (transfer != null && transfer.step() == Transfer.Step.FENCED) {

@@ -1,6 +1,6 @@
-/// What the directory has, and the rules by which that changes. Pure: no thread, clock or file.
+/// The shard map and the rules for changing it. This package uses no threads, clocks or files.
 ///
-/// The records are stored and sent as JSON: the names of their components stay.
+/// The records are stored and sent as JSON, so their component names and type tags must not change.
 @NullMarked
 package dev.pinfold.shards.map;
 

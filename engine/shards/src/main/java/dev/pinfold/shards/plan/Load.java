@@ -3,12 +3,12 @@ package dev.pinfold.shards.plan;
 import dev.pinfold.shards.map.Slots;
 import java.util.List;
 
-/// What the leader of a shard has measured.
+/// The size and request rate of a shard, as measured by its leader.
 ///
-/// @param slots that it had then
-/// @param bytes of documents and indexes in each of [#PARTS] equal ranges of those
-/// @param rates requests a second, likewise
-/// @param growth in bytes a day
+/// @param slots the shard's slots at the time of the measurement
+/// @param bytes the size of documents and indexes in each of [#PARTS] equal ranges of the slots
+/// @param rates the requests per second in each range
+/// @param growth the growth in bytes per day
 public record Load(
     int shard, Slots slots, long documents, List<Long> bytes, List<Double> rates, long growth) {
   public static final int PARTS = 16;
@@ -29,7 +29,7 @@ public record Load(
     return sum;
   }
 
-  /// The slot that halves the bytes or the requests best.
+  /// Returns the slot that divides the bytes, or the requests, most evenly.
   int middle(boolean byRate) {
     List<? extends Number> parts = byRate ? rates : bytes;
     double half = (byRate ? rate() : allBytes()) / 2.0;
@@ -48,7 +48,7 @@ public record Load(
         slots.partStart(best, PARTS), slots.from() + 1, Math.max(slots.from() + 1, slots.to() - 1));
   }
 
-  /// The bytes of a range within its slots, by the parts that it touches.
+  /// Estimates the size of a subrange from the measured parts that it overlaps.
   long bytesOf(Slots range) {
     double sum = 0;
     for (int part = 0; part < PARTS; part++) {

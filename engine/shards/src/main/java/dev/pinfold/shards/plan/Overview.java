@@ -8,13 +8,13 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// How a cluster is, as its directory sees it.
+/// The status of a cluster, as the directory sees it.
 ///
-/// @param balances whether plans are carried out by themselves
-/// @param shards some of them, by id
-/// @param next the id at which further ones begin; null if there are none
-/// @param underWay how many shards come, go or move
-/// @param alerts what needs somebody, by the names in [#ALERTS]
+/// @param balances whether plans are applied automatically
+/// @param shards one page of shards, sorted by id
+/// @param next the first shard id of the next page, or null on the last page
+/// @param underWay the number of shards that are being created, split, merged or moved
+/// @param alerts the messages of the firing alerts, by the names in [#ALERTS]
 public record Overview(
     long epoch,
     boolean balances,
@@ -26,12 +26,12 @@ public record Overview(
     Map<String, String> alerts) {
   public static final List<String> ALERTS = List.of("node", "copies", "leader", "room");
 
-  /// A node.
+  /// The status of a node.
   ///
-  /// @param up whether it was heard in the last seconds
-  /// @param bytes of the shards that it has copies of
+  /// @param up whether it sent a heartbeat in the last few seconds
+  /// @param bytes the total size of the shards that have a replica on it
   public record NodeSeen(Node node, boolean up, int copies, long bytes) {
-    /// The word for its state.
+    /// Returns the state as the admin API and the CLI show it.
     public String state() {
       if (node.draining() && copies == 0) {
         return "drained";
@@ -43,12 +43,12 @@ public record Overview(
     }
   }
 
-  /// A shard.
+  /// The status of a shard.
   ///
-  /// @param leader the node; null if none has reported
+  /// @param leader the name of the leading node, or null if no leader has reported
   public record ShardSeen(
       Shard shard, @Nullable String leader, @Nullable Load load, @Nullable Transfer transfer) {
-    /// What it does, in words.
+    /// Returns the state as the admin API and the CLI show it.
     public String state() {
       if (shard.stage() != Shard.Stage.READY) {
         return "founding";

@@ -3,28 +3,28 @@ package dev.pinfold.shards.plan;
 import dev.pinfold.shards.map.Event;
 import java.util.List;
 
-/// What can be begun now. When that is done, another plan may have more.
+/// The rebalancing steps that can start now. A later plan may contain further steps.
 ///
-/// @param stuck what should be done and cannot, in words
+/// @param stuck descriptions of the steps that are needed but not possible
 public record Plan(List<Step> steps, List<String> stuck) {
-  /// Why a step is taken.
+  /// The reason for a step.
   public enum Reason {
-    /// A copy is lost or missing, or a step cannot be finished.
+    /// A replica is lost or missing, or an earlier step cannot complete.
     REPAIR,
     DRAIN,
-    /// A copy shares a zone with another, or is outside its region.
+    /// A replica shares a zone with another replica, or is outside its region.
     SPREAD,
     SIZE,
     HEAT,
     BALANCE,
     MERGE,
-    /// The operator has asked for it.
+    /// An operator requested the step.
     ORDER
   }
 
-  /// A step.
+  /// One step of a plan.
   ///
-  /// @param text what it does, in words
-  /// @param bytes that are sent for it
+  /// @param text a description for operators
+  /// @param bytes the amount of data that the step transfers
   public record Step(Reason reason, int shard, String text, long bytes, Event event) {}
 }

@@ -24,15 +24,15 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Makes a plan from a map and what was measured: first what protects documents, then splits, then
-/// balance, and merges last. Each shard gets one step at most.
+/// Makes a [Plan] from the shard map and the measured loads. Repairs come first, then splits, then
+/// balancing, and merges last. Each shard gets at most one step.
 ///
-/// For one thread, and one plan.
+/// Not thread-safe. An instance makes one plan.
 public final class Planner {
-  /// So many shards for each node are not merged further.
+  /// Merging stops when the cluster has this many shards per node.
   private static final int SHARDS_PER_NODE = 2;
 
-  /// Before a shard that has changed is split: what was measured must be of the new one.
+  /// The delay before a changed shard may be split, so that its load has been measured again.
   private static final Duration SPLIT_PAUSE = Duration.ofMinutes(1);
 
   private static final int STUCK_MAX = 20;
@@ -49,9 +49,9 @@ public final class Planner {
   private final List<String> stuck = new ArrayList<>();
   private int moves;
 
-  /// @param map must not change meanwhile
-  /// @param loads by shard
-  /// @param now in milliseconds since 1970
+  /// @param map the shard map, which must not change during planning
+  /// @param loads the measured loads by shard id
+  /// @param now the time in milliseconds since 1970
   public Planner(ShardMap map, Map<Integer, Load> loads, Policy policy, long now) {
     this.map = map;
     this.loads = loads;
@@ -62,7 +62,7 @@ public final class Planner {
     shards.forEach(this::count);
   }
 
-  /// Counts a shard as it will be when what is under way has ended.
+  /// Accounts for a shard as it will be after the steps in progress complete.
   private void count(Shard shard) {
     Transfer transfer = map.transferOf(shard.id());
     long own = bytesOf(shard.id(), shard.slots());
@@ -109,7 +109,7 @@ public final class Planner {
     return bytes(shard) + Policy.COPY_BYTES;
   }
 
-  /// The first shards of a cluster.
+  /// Returns the event that creates the initial shards of a cluster.
   ///
   /// @throws ProblemException `no_room`
   public Event begin(int count, String tier) {
@@ -122,7 +122,7 @@ public final class Planner {
               sites.homes(), Comparator.comparingDouble(region -> region.fillWith(weight)));
       home.weight += weight;
       List<String> nodes = new ArrayList<>(require(layout(home, Policy.COPY_BYTES, false)).nodes());
-      // Who founds a shard leads it.
+      // The node that creates a shard becomes its leader, so spread the creation across nodes.
       nodes.sort(Comparator.comparing(node -> founded.getOrDefault(node, 0)));
       founded.merge(nodes.getFirst(), 1, Integer::sum);
       layouts.add(new Event.Layout(home.name, nodes));
@@ -130,9 +130,9 @@ public final class Planner {
     return new Event.Begin(tier, layouts);
   }
 
-  /// The step that splits a shard, whatever its size.
+  /// Returns the step that splits a shard regardless of its size.
   ///
-  /// @param tier of the new one; null for the same
+  /// @param tier the storage tier of the new shard, or null for the tier of the split shard
   /// @throws ProblemException `no_room`
   public Plan.Step split(Shard shard, @Nullable String tier) {
     Load load = loads.get(shard.id());
@@ -147,14 +147,16 @@ public final class Planner {
     if (placed == null) {
       throw new ProblemException(
           Problem.of(
-              Problem.Kind.LIMIT, "no_room", "too few nodes have room for another copy: add one"));
+              Problem.Kind.LIMIT,
+              "no_room",
+              "too few nodes have capacity for another replica: add a node"));
     }
     return placed;
   }
 
-  /// The steps that can be begun now.
+  /// Returns the steps that can start now.
   ///
-  /// @param wanted the reasons for which steps are taken
+  /// @param wanted the kinds of steps to plan
   public Plan plan(Set<Plan.Reason> wanted) {
     List<Shard> misplaced =
         shards.stream()
@@ -192,7 +194,7 @@ public final class Planner {
     }
   }
 
-  // ---- copies that are not where they should be
+  // ---- misplaced replicas
 
   private boolean isMisplaced(Shard shard) {
     List<Copy> copies = shard.copies();
@@ -211,7 +213,7 @@ public final class Planner {
     return copies.size() != policy.copies();
   }
 
-  /// The usable nodes of the copies that stay.
+  /// Returns the usable nodes of the replicas that remain.
   private List<Sites.Site> staying(Shard shard, @Nullable Copy without) {
     List<Sites.Site> staying = new ArrayList<>();
     for (Copy copy : shard.copies()) {
@@ -223,7 +225,7 @@ public final class Planner {
     return staying;
   }
 
-  /// Undoes what waits for a node that is lost.
+  /// Cancels a split or replica move that is waiting for a lost node.
   private void giveUp(Shard shard) {
     Transfer transfer = map.transferOf(shard.id());
     for (Copy copy : shard.copies()) {
@@ -234,14 +236,14 @@ public final class Planner {
         take(
             Plan.Reason.REPAIR,
             shard,
-            "undo the split of shard " + transfer.source(),
+            "roll back the split of shard " + transfer.source(),
             0,
             new Event.Undo(transfer.id()));
       } else if (copy.role() == Copy.Role.JOINING) {
         take(
             Plan.Reason.REPAIR,
             shard,
-            "give up the copy to " + copy.node(),
+            "cancel the new replica on " + copy.node(),
             0,
             new Event.DropCopy(shard.id(), copy.number()));
       }
@@ -258,7 +260,7 @@ public final class Planner {
       cannot(
           "shard "
               + shard.id()
-              + " has no majority: start one of "
+              + " has lost its quorum: start one of "
               + lost.stream().map(Copy::node).collect(Collectors.joining(", ")));
       return;
     }
@@ -300,10 +302,10 @@ public final class Planner {
     }
     if (choice == null) {
       cannot(
-          "no node can take a copy of shard "
+          "no node has capacity for a replica of shard "
               + shard.id()
               + (leaving == null ? "" : " from " + leaving.node())
-              + ": add one");
+              + ": add a node");
     } else {
       move(reason, shard, leaving, choice.site());
     }
@@ -314,12 +316,12 @@ public final class Planner {
     take(
         reason,
         shard,
-        "drop the copy on " + copy.node(),
+        "remove the replica on " + copy.node(),
         0,
         new Event.DropCopy(shard.id(), copy.number()));
   }
 
-  /// Moves the copy that is outside its region, or has most others in its zone.
+  /// Moves the replica that is outside its region, or that shares its zone with the most others.
   private void spread(Shard shard) {
     Sites.Region home = sites.home(shard.region());
     ToLongFunction<Copy> crowd =
@@ -345,7 +347,7 @@ public final class Planner {
     }
   }
 
-  /// @param to null if it has to wait
+  /// @param to the destination, or null if the move must wait
   private void move(
       Plan.Reason reason, Shard shard, @Nullable Copy leaving, Sites.@Nullable Site to) {
     if (to == null || moves >= policy.movesMax()) {
@@ -359,7 +361,7 @@ public final class Planner {
     take(
         reason,
         shard,
-        (leaving == null ? "add a copy on " : "move from " + leaving.node() + " to ")
+        (leaving == null ? "add a replica on " : "move from " + leaving.node() + " to ")
             + to.node.name(),
         bytes(shard),
         new Event.AddCopy(shard.id(), to.node.name(), leaving == null ? 0 : leaving.number()));
@@ -375,7 +377,7 @@ public final class Planner {
 
   // ---- splits and merges
 
-  /// What was measured with the slots that it has now; null if nothing was.
+  /// Returns the load measured for the shard's current slots, or null if none was.
   private @Nullable Load load(Shard shard) {
     Load load = loads.get(shard.id());
     return load != null && load.slots().equals(shard.slots()) ? load : null;
@@ -389,7 +391,7 @@ public final class Planner {
     if (bytes(shard) >= policy.splitBytes()) {
       return Plan.Reason.SIZE;
     }
-    // If nearly all requests are for one document, no split would ever divide them.
+    // Splitting does not help if nearly all requests go to one document.
     return load.rate() >= policy.hotRate() && Collections.max(load.rates()) < 0.9 * load.rate()
         ? Plan.Reason.HEAT
         : null;
@@ -431,13 +433,13 @@ public final class Planner {
         new Event.Split(shard.id(), at, tier, layout));
   }
 
-  /// The nodes of a new shard, which are counted; null if there are too few now.
+  /// Chooses and reserves the nodes for a new shard. Returns null if too few are available now.
   private Event.@Nullable Layout layout(Sites.Region home, long weight, boolean waits) {
     List<Sites.Site> chosen = new ArrayList<>();
     while (chosen.size() < Math.max(1, Math.min(policy.copies(), sites.usable()))) {
       Sites.Choice choice = sites.choose(home, chosen, null, weight, waits);
       if (choice == null && stuck.isEmpty()) {
-        cannot("too few nodes have room for a new shard: add some");
+        cannot("too few nodes have capacity for a new shard: add nodes");
       }
       if (choice == null || choice.site() == null) {
         return null;
@@ -479,7 +481,7 @@ public final class Planner {
 
   private boolean isCold(Shard shard) {
     Load load = load(shard);
-    // One of the first shards may move at once, but is not merged before it could fill.
+    // An initial shard may move immediately, but is not merged before it has had time to fill.
     long since =
         (shard.changed() == 0 ? Objects.requireNonNull(map.shard(Shard.DIRECTORY)) : shard)
             .changed();
@@ -491,7 +493,7 @@ public final class Planner {
 
   // ---- balance
 
-  /// Moves copies from nodes above the mean of a region to those below it.
+  /// Moves replicas from nodes that are fuller than the region's mean to emptier nodes.
   private void balance(Sites.Region region) {
     double mean =
         region.sites.stream().mapToDouble(site -> site.fill() * site.node.capacity()).sum()
@@ -509,7 +511,7 @@ public final class Planner {
     }
   }
 
-  /// Moves the largest copy of a node that gains enough by it.
+  /// Moves the largest replica off a node for which the move gains enough.
   private boolean relieve(Sites.Site from, Sites.Region region, double mean) {
     double bound = from.fill() * (1 - policy.leastGain());
     Sites.Choice emptiest = sites.choose(region, List.of(), from, 0, true);
@@ -547,7 +549,7 @@ public final class Planner {
     return false;
   }
 
-  /// Gives shards of fuller regions to the emptiest. Their copies follow by later plans.
+  /// Reassigns shards from fuller regions to the emptiest one. Later plans move their replicas.
   private void balanceRegions() {
     List<Sites.Region> homes = sites.homes();
     double mean =
@@ -573,7 +575,7 @@ public final class Planner {
         take(
             Plan.Reason.BALANCE,
             shard,
-            "give to region " + to.name,
+            "move to region " + to.name,
             policy.copies() * bytes(shard),
             new Event.Rehome(shard.id(), to.name));
       }

@@ -2,16 +2,19 @@ package dev.pinfold.shards.plan;
 
 import java.time.Duration;
 
-/// What the planner goes by.
+/// The planner's thresholds and limits.
 ///
-/// @param copies of each shard
-/// @param splitBytes from which a shard is split; two are merged below a quarter of that
-/// @param hotRate requests a second from which a shard is split, likewise
-/// @param movesPerNode copies that may be on their way to one node
-/// @param movesMax and in the whole cluster
-/// @param leastGain by which share a move must lessen the fill of the fuller of its nodes
-/// @param pause before a shard that has changed is moved for balance
-/// @param mergePause and before it is merged
+/// @param copies the number of replicas per shard
+/// @param splitBytes the size at which a shard is split; two shards are merged below a quarter of
+///     it
+/// @param hotRate the requests per second at which a shard is split; shards are merged only below
+///     an eighth of it
+/// @param movesPerNode the maximum number of concurrent replica moves to one node
+/// @param movesMax the maximum number of concurrent replica moves in the cluster
+/// @param leastGain the minimum fraction by which a move must lower the utilization of the fuller
+///     node
+/// @param pause how long after a change a shard may be moved for balance
+/// @param mergePause how long after a change a shard may be merged
 public record Policy(
     int copies,
     long splitBytes,
@@ -24,9 +27,9 @@ public record Policy(
   public static final Policy DEFAULT =
       new Policy(3, 32L << 30, 5_000, 2, 1_000, 0.05, Duration.ofMinutes(10), Duration.ofDays(1));
 
-  /// What a copy counts beside its documents: its log, and the memory that it takes.
+  /// The fixed cost of a replica in addition to its documents: its Raft log and its memory.
   static final long COPY_BYTES = 64 << 20;
 
-  /// To which share of its capacity a node is given copies.
+  /// The fraction of its capacity up to which a node receives replicas.
   static final double FILL_MAX = 0.85;
 }

@@ -14,9 +14,9 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The nodes as a plan leaves them, and which of them a copy should go to.
+/// Tracks the projected utilization of nodes during planning, and chooses nodes for replicas.
 final class Sites {
-  /// A node.
+  /// A node with its projected load.
   static final class Site {
     final Node node;
     final Zone zone;
@@ -43,14 +43,14 @@ final class Sites {
     }
   }
 
-  /// The usable nodes that may fail together, the emptiest first.
+  /// The usable nodes of one failure domain, emptiest first.
   static final class Zone {
     private static final Comparator<Site> BY_FILL =
         Comparator.comparingDouble(Site::fill).thenComparing(site -> site.node.name());
     final String region;
     private final TreeSet<Site> all = new TreeSet<>(BY_FILL);
 
-    /// Those that may be sent another copy now.
+    /// The nodes that can receive another replica now.
     private final TreeSet<Site> free = new TreeSet<>(BY_FILL);
 
     private Zone(String region) {
@@ -58,14 +58,14 @@ final class Sites {
     }
   }
 
-  /// The zones that a shard's copies belong in.
+  /// The zones in which a shard's replicas are placed.
   static final class Region {
     final String name;
     final List<Zone> zones = new ArrayList<>();
     final List<Site> sites = new ArrayList<>();
     long capacity;
 
-    /// Of the copies of the shards that belong here.
+    /// The total weight of the replicas of the shards assigned to this region.
     long weight;
 
     private Region(String name) {
@@ -81,7 +81,7 @@ final class Sites {
   private final Map<String, Site> byName = new HashMap<>();
   private final Region anywhere = new Region("");
 
-  /// Those with nodes enough for all copies of a shard.
+  /// The regions that have enough nodes for all replicas of a shard.
   private final SortedMap<String, Region> regions = new TreeMap<>();
 
   private boolean ordered;
@@ -124,19 +124,19 @@ final class Sites {
     return regions.getOrDefault(region, anywhere);
   }
 
-  /// Those that new shards can belong in.
+  /// Returns the regions in which new shards can be placed.
   List<Region> homes() {
     return regions.isEmpty() ? List.of(anywhere) : List.copyOf(regions.values());
   }
 
-  /// Counts a copy.
+  /// Accounts for a replica on a node.
   ///
-  /// @param arrives whether it is on its way
+  /// @param arrives whether the replica is still being copied to the node
   void add(Site site, long weight, boolean arrives) {
     change(site, weight, 1, arrives ? 1 : 0);
   }
 
-  /// Counts less for a copy, which keeps its port for now.
+  /// Subtracts weight from a node. The replica still counts toward the node's replica limit.
   void relieve(Site site, long weight) {
     change(site, -weight, 0, 0);
   }
@@ -163,17 +163,18 @@ final class Sites {
     }
   }
 
-  /// Where a copy should go.
+  /// The destination for a replica.
   ///
-  /// @param site null if it has to wait for those that are on their way
-  /// @param neighbours how many other copies of its shard are in that zone
+  /// @param site the node, or null if the move must wait for moves in progress
+  /// @param neighbours the number of the shard's other replicas in the node's zone
   record Choice(@Nullable Site site, int neighbours) {}
 
-  /// The emptiest node in the zones that have fewest copies of a shard; null if none has room.
+  /// Chooses the emptiest node in the zones with the fewest replicas of a shard. Returns null if no
+  /// node has capacity.
   ///
-  /// @param staying the nodes of its other copies
-  /// @param leaving that of the one that is replaced, or null
-  /// @param waits whether it keeps to the limit of moves at once
+  /// @param staying the nodes of the shard's other replicas
+  /// @param leaving the node of the replica to replace, or null
+  /// @param waits whether to respect the limit on concurrent moves per node
   @Nullable Choice choose(
       Region region, List<Site> staying, @Nullable Site leaving, long weight, boolean waits) {
     if (!ordered) {

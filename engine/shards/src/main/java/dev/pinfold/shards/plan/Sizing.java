@@ -2,13 +2,13 @@ package dev.pinfold.shards.plan;
 
 import dev.pinfold.shards.map.Slots;
 
-/// What a cluster takes for so many bytes of documents and indexes.
+/// A capacity estimate for a cluster that stores a given amount of documents and indexes.
 ///
-/// @param copiesPerNode in the mean
-/// @param memoryPerNode for those
-/// @param directoryBytes of the map that each node has
-/// @param repairSeconds from when a node counts as lost until its shards have all their copies
-/// again
+/// @param copiesPerNode the mean number of replicas per node
+/// @param memoryPerNode the memory that those replicas need, in bytes
+/// @param directoryBytes the size of the shard map, which every node stores
+/// @param repairSeconds the time from declaring a node lost until its shards are fully replicated
+///     again
 public record Sizing(
     long shards,
     long nodes,
@@ -16,30 +16,30 @@ public record Sizing(
     long memoryPerNode,
     long directoryBytes,
     long repairSeconds) {
-  /// What a node has unless it is told otherwise.
+  /// The default replica limit per node and the default memory per replica.
   public static final int COPIES_MAX = 64;
 
   public static final long COPY_MEMORY = 64 << 20;
 
-  /// A shard has between half of the size at which it is split, and that.
+  /// A shard's size is between half the split size and the split size.
   private static final double MEAN_SHARE = 0.75;
 
-  /// Nodes are planned to be so full: the rest is for growth, compaction and the copies of lost
-  /// ones.
+  /// The planned disk utilization. The rest is reserved for growth, compaction and the replicas of
+  /// lost nodes.
   private static final double FILL = 0.6;
 
-  /// What a copy takes beside its cache and its tables in memory, and the records of a map:
+  /// The memory of a replica beyond its cache and memtables, and the sizes of map records. See
   /// docs/operations/sharding.md.
   private static final long COPY_OVERHEAD_BYTES = 16 << 20;
   private static final long SHARD_RECORD_BYTES = 350;
   private static final long NODE_RECORD_BYTES = 150;
 
-  /// What is asked for.
+  /// The inputs of an estimate.
   ///
-  /// @param capacity of a node
-  /// @param copiesMax on a node
-  /// @param copyMemory that each is given
-  /// @param streamRate bytes a second at which a copy is sent
+  /// @param capacity the capacity of a node in bytes
+  /// @param copiesMax the maximum number of replicas per node
+  /// @param copyMemory the memory per replica in bytes
+  /// @param streamRate the rate at which a replica is copied, in bytes per second
   public record Demand(
       double bytes,
       Policy policy,
@@ -72,7 +72,7 @@ public record Sizing(
         (long) Math.ceil(rounds * demand.bytes() / shards / demand.streamRate()));
   }
 
-  /// Whether there are slots enough for its shards.
+  /// Returns whether there are enough slots for the estimated number of shards.
   public boolean isPossible() {
     return shards <= Slots.ALL.size();
   }

@@ -1,4 +1,5 @@
-/// Where shards should be, and the steps there. Pure: no thread, clock or file.
+/// The planner, which decides where to place, split and merge shards. This package uses no threads,
+/// clocks or files.
 @NullMarked
 package dev.pinfold.shards.plan;
 

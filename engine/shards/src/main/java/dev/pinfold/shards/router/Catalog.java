@@ -7,9 +7,9 @@ import dev.pinfold.documents.query.FilterSlots;
 import dev.pinfold.documents.schema.Schema;
 import dev.pinfold.documents.transaction.Engine;
 import dev.pinfold.documents.transaction.EngineOptions;
+import dev.pinfold.shards.map.CollectionInfo;
 import dev.pinfold.shards.map.Event;
 import dev.pinfold.shards.map.Index;
-import dev.pinfold.shards.map.Listing;
 import dev.pinfold.shards.map.Route;
 import dev.pinfold.shards.map.Shard;
 import dev.pinfold.shards.map.ShardMap;
@@ -24,8 +24,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The collections and their indexes. The directory has them, and a change has ended when all
-/// shards know it.
+/// Reads and changes the cluster's collections and indexes. The directory stores them, and a change
+/// completes when all shards have applied it.
 ///
 /// Safe for use by many threads.
 record Catalog(Router router) {
@@ -38,31 +38,32 @@ record Catalog(Router router) {
     return map().hash().slot(Engine.idBytes(id, EngineOptions.DEFAULT));
   }
 
-  /// A collection; null if there is none. Only for that the directory is asked.
-  @Nullable Listing find(String name) {
+  /// Returns a collection, or null if it does not exist. Asks the directory only if the local map
+  /// does not have it.
+  @Nullable CollectionInfo find(String name) {
     if (map().listing(name) == null) {
-      router.insistOn(null);
+      router.amendWithRetry(null);
     }
     return map().listing(name);
   }
 
-  /// As it is now.
-  @Nullable Listing fresh(String name) {
-    router.insistOn(null);
+  /// Returns a collection after refreshing the map, or null if it does not exist.
+  @Nullable CollectionInfo fresh(String name) {
+    router.amendWithRetry(null);
     return map().listing(name);
   }
 
-  /// A collection, which is made if there is none.
-  Listing require(String name) {
-    Listing listing = map().listing(name);
+  /// Returns a collection, creating it if necessary.
+  CollectionInfo require(String name) {
+    CollectionInfo listing = map().listing(name);
     while (listing == null) {
-      router.insistOn(new Event.CreateCollection(name));
+      router.amendWithRetry(new Event.CreateCollection(name));
       listing = map().listing(name);
     }
     return listing;
   }
 
-  /// The schemas of the shards that can have the documents of a filter, joined.
+  /// Returns the union of the schemas of the shards that can have matches for a filter.
   Schema schema(String name, Filter filter) {
     return Schema.join(
         name,
@@ -76,10 +77,10 @@ record Catalog(Router router) {
   }
 
   private List<Reply.Done> describe(String name, @Nullable Set<Integer> slots, boolean schema) {
-    return router.insist(
+    return router.retry(
         () -> {
           List<Route> routes = router.routes(slots);
-          Listing listing = find(name);
+          CollectionInfo listing = find(name);
           return listing == null
               ? List.of()
               : router.askAll(
@@ -90,33 +91,35 @@ record Catalog(Router router) {
   }
 
   void drop(String name) {
-    Listing listing = fresh(name);
+    CollectionInfo listing = fresh(name);
     if (listing != null) {
       change(new Event.DropCollection(listing.number()));
     }
   }
 
   void rename(String from, String to) {
-    Listing other = fresh(to);
+    CollectionInfo other = fresh(to);
     if (other != null && !from.equals(to) && count(to) == 0) {
       change(new Event.DropCollection(other.number()));
     }
     change(new Event.RenameCollection(require(from).number(), to));
   }
 
-  /// Has all shards build an index, or goes on with one that was begun.
+  /// Builds an index on all shards, or resumes a build that was started earlier.
   ///
-  /// @param verify is run when all have it, and refuses it by an exception
+  /// @param verify runs once all shards have built the index, and throws to reject it
   void createIndex(String name, Index wanted, Consumer<Index> verify) {
-    router.insistOn(null);
+    router.amendWithRetry(null);
     int collection = require(name).number();
     Map<Integer, Problem> failures = change(new Event.CreateIndex(collection, wanted));
-    Listing listing = map().listing(collection);
+    CollectionInfo listing = map().listing(collection);
     Index index = listing == null ? null : listing.index(wanted.name());
     if (index == null) {
       throw new ProblemException(
           Problem.of(
-              Problem.Kind.CONFLICT, "index_dropped", "the index was dropped while it was built"));
+              Problem.Kind.CONFLICT,
+              "index_dropped",
+              "the index was dropped while it was being built"));
     }
     try {
       Problem failure = failures.get(index.id());
@@ -135,7 +138,7 @@ record Catalog(Router router) {
   }
 
   boolean dropIndex(String name, String wanted) {
-    Listing listing = fresh(name);
+    CollectionInfo listing = fresh(name);
     Index index = listing == null ? null : listing.index(wanted);
     if (listing != null && index != null) {
       change(new Event.DropIndex(listing.number(), index.id()));
@@ -143,14 +146,14 @@ record Catalog(Router router) {
     return index != null;
   }
 
-  /// Returns why indexes cannot be built. A shard that is not ready yet catches up before it
-  /// serves.
+  /// Applies a catalog change on all shards, and returns the index builds that failed, by index id.
+  /// A shard that is not ready yet catches up before it serves requests.
   private Map<Integer, Problem> change(Event event) {
-    router.insistOn(event);
+    router.amendWithRetry(event);
     long catalog = map().header().catalog();
     Map<Integer, Problem> failures = new HashMap<>();
     router
-        .insist(
+        .retry(
             () ->
                 router.askAll(
                     map().shards().stream()
@@ -167,10 +170,10 @@ record Catalog(Router router) {
     return failures;
   }
 
-  /// A problem of a shard, with the name that users know its collection by.
-  static ProblemException named(ProblemException e, Listing listing) {
+  /// Replaces the stored collection name in a shard's error with the name that users know.
+  static ProblemException named(ProblemException e, CollectionInfo listing) {
     Problem problem = e.problem();
-    String stored = Listing.stored(listing.number());
+    String stored = CollectionInfo.stored(listing.number());
     if (!problem.message().contains(stored) && !problem.details().containsValue(stored)) {
       return e;
     }

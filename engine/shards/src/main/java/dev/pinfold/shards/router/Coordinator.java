@@ -4,9 +4,9 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.shards.map.Route;
 import dev.pinfold.shards.wire.Operation;
-import dev.pinfold.shards.wire.Refusals;
 import dev.pinfold.shards.wire.Reply;
 import dev.pinfold.shards.wire.Request;
+import dev.pinfold.shards.wire.RetryableErrors;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,11 +19,11 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// One attempt of a transaction: its part on each shard that it touches, and their commit. The
-/// protocol is in docs/locking/shards.md.
+/// The two-phase commit coordinator for one transaction attempt. It has a connection to each shard
+/// that the transaction touches. See docs/locking/shards.md for the protocol.
 ///
-/// For one thread.
-final class Coordinator implements Reach, AutoCloseable {
+/// Not thread-safe.
+final class Coordinator implements ShardReader, AutoCloseable {
   private static final System.Logger LOG = System.getLogger(Coordinator.class.getName());
 
   private final Router router;
@@ -31,13 +31,13 @@ final class Coordinator implements Reach, AutoCloseable {
   private final String label;
   private final String id;
 
-  /// By the ids of their shards, which are the order of locks.
-  private final NavigableMap<Integer, Leg> legs = new TreeMap<>();
+  /// The connections by shard id, which is also the lock order.
+  private final NavigableMap<Integer, ShardConnection> connections = new TreeMap<>();
 
-  private final Set<Leg> begun = new HashSet<>();
-  private final Set<Leg> written = new LinkedHashSet<>();
+  private final Set<ShardConnection> begun = new HashSet<>();
+  private final Set<ShardConnection> written = new LinkedHashSet<>();
 
-  /// The catalog by which it has looked up collections.
+  /// The catalog epoch in which the transaction looks up collections.
   private final long catalog;
 
   private @Nullable ProblemException failure;
@@ -53,7 +53,7 @@ final class Coordinator implements Reach, AutoCloseable {
     this.catalog = router.map().header().catalog();
   }
 
-  /// Why another attempt is needed; null if it is not.
+  /// Returns the failure that requires another attempt, or null.
   @Nullable ProblemException failure() {
     return failure;
   }
@@ -81,7 +81,7 @@ final class Coordinator implements Reach, AutoCloseable {
     try {
       return work.get();
     } catch (ProblemException e) {
-      if (Refusals.isPassing(e) && failure == null) {
+      if (RetryableErrors.isRetryable(e) && failure == null) {
         failure = e;
       }
       throw failure == null ? e : failure;
@@ -89,26 +89,26 @@ final class Coordinator implements Reach, AutoCloseable {
   }
 
   @Override
-  public List<Leg> legs(@Nullable Set<Integer> slots) {
-    return reading(() -> router.routes(slots).stream().map(this::leg).toList());
+  public List<ShardConnection> connections(@Nullable Set<Integer> slots) {
+    return reading(() -> router.routes(slots).stream().map(this::connection).toList());
   }
 
-  Leg leg(int slot) {
-    return legs(Set.of(slot)).getFirst();
+  ShardConnection connection(int slot) {
+    return connections(Set.of(slot)).getFirst();
   }
 
-  private Leg leg(Route route) {
-    Leg leg =
-        legs.computeIfAbsent(
+  private ShardConnection connection(Route route) {
+    ShardConnection connection =
+        connections.computeIfAbsent(
             route.shard(), _ -> router.open(new Route(route.shard(), route.slots(), catalog)));
-    if (!leg.route().slots().equals(route.slots())) {
-      throw Refusals.elsewhere("the slots of shard " + route.shard() + " have changed");
+    if (!connection.route().slots().equals(route.slots())) {
+      throw RetryableErrors.elsewhere("the slots of shard " + route.shard() + " have changed");
     }
-    return leg;
+    return connection;
   }
 
-  /// One that it has written to, or has at all; null if it has none.
-  @Nullable Leg anyLeg() {
+  /// Returns a shard that the transaction has written to, else any that it has used, else null.
+  @Nullable ShardConnection anyConnection() {
     return Stream.concat(written.stream(), begun.stream()).findFirst().orElse(null);
   }
 
@@ -118,62 +118,69 @@ final class Coordinator implements Reach, AutoCloseable {
   }
 
   @Override
-  public <T> List<T> ask(List<Leg> asked, Function<Leg, Request> request, Class<T> reply) {
+  public <T> List<T> ask(
+      List<ShardConnection> asked, Function<ShardConnection, Request> request, Class<T> reply) {
     return reading(() -> send(asked, request, reply, this::checkWounds));
   }
 
   private <T> List<T> send(
-      List<Leg> asked, Function<Leg, Request> request, Class<T> reply, Runnable meanwhile) {
-    return Leg.askAll(
+      List<ShardConnection> asked,
+      Function<ShardConnection, Request> request,
+      Class<T> reply,
+      Runnable meanwhile) {
+    return ShardConnection.askAll(
         asked,
-        leg ->
+        connection ->
             step(
-                leg,
-                request.apply(leg),
+                connection,
+                request.apply(connection),
                 asked.size() > 1
-                    || legs.tailMap(leg.route().shard(), false).values().stream()
+                    || connections.tailMap(connection.route().shard(), false).values().stream()
                         .anyMatch(begun::contains)),
         reply,
         meanwhile);
   }
 
-  private Request step(Leg leg, Request request, boolean holdsLater) {
+  private Request step(ShardConnection connection, Request request, boolean holdsLater) {
     Request.Step step = new Request.Step(holdsLater, request);
     if (request instanceof Request.Do(Operation operation, boolean _) && operation.writes()) {
-      written.add(leg);
+      written.add(connection);
     }
-    return begun.add(leg) ? new Request.Begin(leg.route(), id, age, label, step) : step;
+    return begun.add(connection)
+        ? new Request.Begin(connection.route(), id, age, label, step)
+        : step;
   }
 
-  /// While it waits on one shard, it may be in an older transaction's way on another.
+  /// Checks the other shards while waiting on one: an older transaction may have wounded this one
+  /// there.
   private void checkWounds() {
     reading(
         () ->
             send(
-                begun.stream().filter(leg -> !leg.conversation().awaits()).toList(),
+                begun.stream().filter(connection -> !connection.conversation().awaits()).toList(),
                 _ -> new Request.Check(),
                 Boolean.class,
                 () -> {}));
   }
 
   @Override
-  public void close(List<Leg> open, int cursor) {
+  public void close(List<ShardConnection> open, int cursor) {
     if (failure == null && !ended) {
       ask(open, _ -> new Request.Close(cursor), Boolean.class);
     }
   }
 
-  /// Does the only operation of a transaction, and commits it in the same step if no other shard
-  /// has to agree.
-  Reply.Done alone(Leg leg, Operation operation) {
+  /// Runs a transaction's only operation. Commits in the same round trip unless other shards must
+  /// take part.
+  Reply.Done alone(ShardConnection connection, Operation operation) {
     Reply.Done done;
     try {
       done =
           committing(
-              leg,
+              connection,
               () ->
                   send(
-                          List.of(leg),
+                          List.of(connection),
                           _ -> new Request.Do(operation, true),
                           Reply.Done.class,
                           () -> {})
@@ -186,7 +193,7 @@ final class Coordinator implements Reach, AutoCloseable {
     return done;
   }
 
-  /// Makes sure that what it has read was so, and ends it.
+  /// Confirms that the transaction read from current leaders, and ends it.
   void confirm() {
     if (!ended) {
       reading(() -> send(List.copyOf(begun), _ -> new Request.Confirm(), Boolean.class, () -> {}));
@@ -199,7 +206,7 @@ final class Coordinator implements Reach, AutoCloseable {
     if (ended && failure == null) {
       return;
     }
-    List<Leg> all = List.copyOf(begun);
+    List<ShardConnection> all = List.copyOf(begun);
     if (all.size() > 1) {
       reading(() -> send(all, _ -> new Request.Admit(), Boolean.class, () -> {}));
     }
@@ -208,7 +215,7 @@ final class Coordinator implements Reach, AutoCloseable {
       confirm();
       return;
     }
-    Leg decider = written.iterator().next();
+    ShardConnection decider = written.iterator().next();
     if (all.size() == 1) {
       committing(decider, () -> send(all, _ -> new Request.Commit(null), Boolean.class, () -> {}));
       ended = true;
@@ -217,49 +224,53 @@ final class Coordinator implements Reach, AutoCloseable {
     reading(
         () ->
             send(
-                all.stream().filter(leg -> !leg.equals(decider)).toList(),
-                leg ->
-                    written.contains(leg)
+                all.stream().filter(connection -> !connection.equals(decider)).toList(),
+                connection ->
+                    written.contains(connection)
                         ? new Request.Prepare(decider.route().shard())
                         : new Request.Confirm(),
                 Boolean.class,
                 () -> {}));
-    List<Leg> prepared = written.stream().skip(1).toList();
+    List<ShardConnection> prepared = written.stream().skip(1).toList();
     reading(() -> decide(decider, prepared));
     ended = true;
     try {
       send(prepared, _ -> new Request.Commit(null), Boolean.class, () -> {});
     } catch (ProblemException e) {
-      // That shard learns the decision by itself, and has readers wait until then.
+      // That shard will ask for the decision itself, and blocks readers until it knows.
       LOG.log(
           System.Logger.Level.DEBUG,
-          () -> "a shard was not told that " + id + " is committed: " + e);
+          () -> "cannot notify a shard that transaction " + id + " committed: " + e);
     }
   }
 
-  private <T> T committing(Leg leg, Supplier<T> commit) {
+  private <T> T committing(ShardConnection connection, Supplier<T> commit) {
     return reading(
         () -> {
           try {
             return commit.get();
           } catch (ProblemException e) {
-            throw Refusals.isUnknown(e) && !leg.conversation().wasNeverConnected() ? unknown(e) : e;
+            throw RetryableErrors.isUnknown(e) && !connection.conversation().wasNeverConnected()
+                ? unknown(e)
+                : e;
           }
         });
   }
 
-  private boolean decide(Leg decider, List<Leg> prepared) {
+  private boolean decide(ShardConnection decider, List<ShardConnection> prepared) {
     long sent = System.nanoTime();
     int shard = decider.route().shard();
     try {
       return send(
               List.of(decider),
-              _ -> new Request.Commit(prepared.stream().map(leg -> leg.route().shard()).toList()),
+              _ ->
+                  new Request.Commit(
+                      prepared.stream().map(connection -> connection.route().shard()).toList()),
               Boolean.class,
               () -> {})
           .getFirst();
     } catch (ProblemException e) {
-      if (!Refusals.isUnknown(e)) {
+      if (!RetryableErrors.isUnknown(e)) {
         throw e;
       }
       decider.close();
@@ -267,14 +278,14 @@ final class Coordinator implements Reach, AutoCloseable {
         return true;
       }
       throw System.nanoTime() - sent < Request.Outcome.KEPT.toNanos()
-          ? Refusals.elsewhere("the leader of shard " + shard + " has changed")
+          ? RetryableErrors.elsewhere("the leader of shard " + shard + " has changed")
           : unknown(e);
     }
   }
 
   private boolean outcome(int shard) {
     try {
-      return router.insist(() -> router.ask(shard, new Request.Outcome(shard, id), Boolean.class));
+      return router.retry(() -> router.ask(shard, new Request.Outcome(shard, id), Boolean.class));
     } catch (ProblemException e) {
       throw unknown(e);
     }
@@ -285,14 +296,14 @@ final class Coordinator implements Reach, AutoCloseable {
         Problem.of(
             Problem.Kind.UNAVAILABLE,
             "outcome_unknown",
-            "the leader of a shard was lost during the commit: the change was made whole, or not at all"),
+            "a shard leader failed during the commit: the transaction either committed completely or not at all"),
         cause);
   }
 
-  /// Ends all parts. Those that are prepared ask for the decision.
+  /// Ends the transaction on all shards. Prepared participants then ask for the decision.
   @Override
   public void close() {
     ended = true;
-    legs.values().forEach(Leg::end);
+    connections.values().forEach(ShardConnection::end);
   }
 }

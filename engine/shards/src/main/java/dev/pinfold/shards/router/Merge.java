@@ -16,39 +16,39 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The items of a cursor on several shards, in one order. It can begin again behind its last item,
-/// so it outlasts splits and moves if its [Reach] does.
+/// Merges the cursors of several shards into one ordered stream. It can reopen after its last item,
+/// so it survives splits and moves if its [ShardReader] does.
 ///
-/// For one thread. Must be closed.
+/// Not thread-safe. Must be closed.
 final class Merge implements AutoCloseable {
   private static final int FIRST_ROWS = 128;
   private static final int ROWS_MAX = 4_096;
 
-  /// What the batches of all shards take together, and one at least.
+  /// The total size of the batches of all shards, and the minimum size of one batch.
   private static final int BYTES_MAX = 4 << 20;
   private static final int BYTES_MIN = 16 << 10;
 
-  /// What is read.
+  /// Describes the scan to run on each shard.
   interface Scan {
-    /// What the shards are asked for.
+    /// Returns the request for the shards.
     ///
-    /// @param order that the rows of a query are to come in; null leaves it to each shard
-    /// @param behind the place of the last item; empty for the beginning
+    /// @param order the required order of query results, or null to let each shard choose
+    /// @param behind the position of the last item returned, or empty to start at the beginning
     Request.Scan from(@Nullable Order order, byte[] behind);
 
-    /// The order that any shard can give; null if it must not change.
+    /// Returns an order that every shard can produce, or null if the order must not change.
     default @Nullable Order plain() {
       return null;
     }
   }
 
   private static final class Part {
-    private final Leg leg;
+    private final ShardConnection connection;
     private Reply.Batch batch;
     private int at;
 
-    Part(Leg leg, Reply.Batch batch) {
-      this.leg = leg;
+    Part(ShardConnection connection, Reply.Batch batch) {
+      this.connection = connection;
       this.batch = batch;
     }
 
@@ -57,7 +57,7 @@ final class Merge implements AutoCloseable {
     }
   }
 
-  private final Reach reach;
+  private final ShardReader reader;
   private final @Nullable Set<Integer> slots;
   private final int collection;
   private final Scan scan;
@@ -69,28 +69,28 @@ final class Merge implements AutoCloseable {
   private @Nullable Order order;
   private byte[] place = {};
 
-  /// That of the last item.
+  /// The part that the last item came from.
   private @Nullable Part taken;
 
   private boolean broken;
 
-  /// @param slots that can have items; null for all
-  /// @param wanted how many items at most, or 0
+  /// @param slots the slots that can contain items, or null for all
+  /// @param wanted the maximum number of items, or 0 for no limit
   Merge(
-      Reach reach,
+      ShardReader reader,
       @Nullable Set<Integer> slots,
       int collection,
       Scan scan,
       boolean down,
       int wanted) {
-    this.reach = reach;
+    this.reader = reader;
     this.slots = slots;
     this.collection = collection;
     this.scan = scan;
     this.down = down;
-    this.cursor = reach.cursor();
+    this.cursor = reader.cursor();
     this.rows = wanted == 0 ? FIRST_ROWS : Math.min(wanted, ROWS_MAX);
-    reach.reading(this::open);
+    reader.reading(this::open);
   }
 
   private int compare(Part a, Part b) {
@@ -99,18 +99,18 @@ final class Merge implements AutoCloseable {
   }
 
   private boolean open() {
-    List<Leg> legs = reach.legs(slots);
-    List<Reply.Batch> batches = open(legs, order);
+    List<ShardConnection> connections = reader.connections(slots);
+    List<Reply.Batch> batches = open(connections, order);
     List<Order> orders =
         batches.stream().flatMap(batch -> Stream.ofNullable(batch.order())).distinct().toList();
     if (orders.size() > 1) {
-      batches = agree(legs, orders);
+      batches = agree(connections, orders);
     }
     parts.clear();
     heads.clear();
     taken = null;
-    for (int i = 0; i < legs.size(); i++) {
-      parts.add(new Part(legs.get(i), batches.get(i)));
+    for (int i = 0; i < connections.size(); i++) {
+      parts.add(new Part(connections.get(i), batches.get(i)));
     }
     if (!orders.isEmpty()) {
       Order agreed = Objects.requireNonNull(batches.getFirst().order());
@@ -121,35 +121,37 @@ final class Merge implements AutoCloseable {
     return true;
   }
 
-  private List<Reply.Batch> open(List<Leg> legs, @Nullable Order wanted) {
+  private List<Reply.Batch> open(List<ShardConnection> connections, @Nullable Order wanted) {
     Request request =
-        new Request.Open(cursor, collection, scan.from(wanted, place), rows, bytes(legs.size()));
-    return reach.ask(legs, _ -> request, Reply.Batch.class);
+        new Request.Open(
+            cursor, collection, scan.from(wanted, place), rows, bytes(connections.size()));
+    return reader.ask(connections, _ -> request, Reply.Batch.class);
   }
 
   private static int bytes(int shards) {
     return Math.max(BYTES_MIN, BYTES_MAX / Math.max(1, shards));
   }
 
-  /// An index costs a small shard little, while doing without may cost a large one much.
-  private List<Reply.Batch> agree(List<Leg> legs, List<Order> orders) {
+  /// Makes all shards use the same order. Prefers an index: using one costs a small shard little,
+  /// while not using one can cost a large shard a lot.
+  private List<Reply.Batch> agree(List<ShardConnection> connections, List<Order> orders) {
     try {
-      return open(legs, Collections.max(orders, Comparator.comparingInt(Order::index)));
+      return open(connections, Collections.max(orders, Comparator.comparingInt(Order::index)));
     } catch (ProblemException e) {
       if (!e.problem().code().equals("stale_page_token") || scan.plain() == null) {
         throw e;
       }
-      return open(legs, scan.plain());
+      return open(connections, scan.plain());
     }
   }
 
-  /// The next item; null behind the last.
+  /// Returns the next item, or null after the last one.
   Reply.@Nullable Item next() {
     Part last = taken;
     if (last != null && ++last.at < last.batch.items().size()) {
       heads.add(last);
     } else if (last != null && last.batch.more()) {
-      reach.reading(() -> refill(last));
+      reader.reading(() -> refill(last));
     }
     taken = heads.poll();
     if (taken == null) {
@@ -166,9 +168,9 @@ final class Merge implements AutoCloseable {
       broken = true;
       rows = Math.min(ROWS_MAX, 2 * rows);
       part.batch =
-          reach
+          reader
               .ask(
-                  List.of(part.leg),
+                  List.of(part.connection),
                   _ -> new Request.More(cursor, rows, bytes(parts.size())),
                   Reply.Batch.class)
               .getFirst();
@@ -181,20 +183,21 @@ final class Merge implements AutoCloseable {
     return true;
   }
 
-  /// Null unless it is of a query on some shard.
+  /// Returns the order of the results, or null unless a shard has run a query.
   @Nullable Order order() {
     return order;
   }
 
-  /// The plans of the shards, with their figures so far.
+  /// Returns the query plans of the shards, with their statistics so far.
   List<Explanation> plans() {
     return parts.stream().flatMap(part -> Stream.ofNullable(part.batch.plan())).toList();
   }
 
   @Override
   public void close() {
-    reach.close(
-        parts.stream().filter(part -> part.batch.more()).map(part -> part.leg).toList(), cursor);
+    reader.close(
+        parts.stream().filter(part -> part.batch.more()).map(part -> part.connection).toList(),
+        cursor);
     parts.clear();
     heads.clear();
     taken = null;

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// The results of a query, from the shards that can have any.
+/// The results of a query, merged from all shards that can have matches.
 final class MergedRows implements Results, Merge.Scan {
   private final ShardedSource source;
   private final Query query;
@@ -24,17 +24,17 @@ final class MergedRows implements Results, Merge.Scan {
   private Reply.@Nullable Item item;
   private long given;
 
-  /// @param slots that can have results; null for all
+  /// @param slots the slots that can contain matches, or null for all
   MergedRows(
       ShardedSource source,
-      Reach reach,
+      ShardReader reader,
       int collection,
       Query query,
       @Nullable Set<Integer> slots) {
     this.source = source;
     this.query = query;
     this.slots = slots;
-    this.merge = new Merge(reach, slots, collection, this, false, query.limit());
+    this.merge = new Merge(reader, slots, collection, this, false, query.limit());
   }
 
   @Override
@@ -85,7 +85,8 @@ final class MergedRows implements Results, Merge.Scan {
     return item().place();
   }
 
-  /// That of the shard that reads most, with the figures of all.
+  /// Returns the plan of the shard that expects to read the most, with statistics summed over all
+  /// shards.
   @Override
   public Explanation explain() {
     List<Explanation> plans = merge.plans();

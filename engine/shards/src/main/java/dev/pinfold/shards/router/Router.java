@@ -8,9 +8,9 @@ import dev.pinfold.shards.map.Shard;
 import dev.pinfold.shards.map.ShardMap;
 import dev.pinfold.shards.map.Slots;
 import dev.pinfold.shards.wire.Connections;
-import dev.pinfold.shards.wire.Refusals;
 import dev.pinfold.shards.wire.Reply;
 import dev.pinfold.shards.wire.Request;
+import dev.pinfold.shards.wire.RetryableErrors;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,54 +30,55 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the leaders of shards, and keeps a map as fresh as requests need it.
+/// Routes requests to shard leaders, and refreshes the shard map when it turns out to be stale.
 ///
 /// Safe for use by many threads.
 public final class Router {
-  /// So many nodes without a copy are asked too when no leader is found: their maps may be newer.
+  /// The number of nodes without a replica to probe when no leader is found. Their maps may be
+  /// newer.
   private static final int STRANGERS = 3;
 
   private static final int AGE_BITS = 11;
 
   private final ShardMap map;
   private final Connections connections;
-  private final Duration patience;
+  private final Duration timeout;
   private final Map<Integer, String> leaders = new ConcurrentHashMap<>();
   private final AtomicLong lastMicros = new AtomicLong();
   private final int mark = new SecureRandom().nextInt(1 << AGE_BITS);
 
-  /// @param patience for how long a request is made again while its shard cannot take it
-  public Router(ShardMap map, Connections connections, Duration patience) {
+  /// @param timeout how long to retry a request while its shard is unavailable
+  public Router(ShardMap map, Connections connections, Duration timeout) {
     this.map = map;
     this.connections = connections;
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   public ShardMap map() {
     return map;
   }
 
-  /// The timestamp of a transaction or a view. Clocks that differ cost fairness, and nothing else.
+  /// Returns a timestamp for a transaction or view. Clock skew affects only fairness.
   long age() {
     Instant now = Instant.now();
     long micros = now.getEpochSecond() * 1_000_000 + now.getNano() / 1_000;
     return lastMicros.updateAndGet(last -> Math.max(last + 1, micros)) << AGE_BITS | mark;
   }
 
-  Patience patience() {
-    return new Patience(patience);
+  RetryBackoff backoff() {
+    return new RetryBackoff(timeout);
   }
 
-  /// Does what may be done twice, until the shards that it needs take it.
+  /// Runs idempotent work, and retries it while a shard that it needs is unavailable.
   ///
   /// @throws ProblemException `shard_unavailable`
-  public <T extends @Nullable Object> T insist(Supplier<T> work) {
-    Patience waiting = patience();
+  public <T extends @Nullable Object> T retry(Supplier<T> work) {
+    RetryBackoff waiting = backoff();
     while (true) {
       try {
         return work.get();
       } catch (ProblemException e) {
-        if (!Refusals.isPassing(e)) {
+        if (!RetryableErrors.isRetryable(e)) {
           throw e;
         }
         waiting.after(e);
@@ -85,12 +86,12 @@ public final class Router {
     }
   }
 
-  /// The routes to the owners of some slots, or of all.
+  /// Returns the routes to the owners of the given slots, or to all shards if null.
   List<Route> routes(@Nullable Set<Integer> slots) {
     List<Route> routes = map.routes(slots);
     if (routes == null) {
       amend(null);
-      throw Refusals.elsewhere("the cluster begins when all its first nodes have started");
+      throw RetryableErrors.elsewhere("the cluster is waiting for all initial nodes to start");
     }
     return routes;
   }
@@ -99,61 +100,63 @@ public final class Router {
     return routes(Set.of(slot)).getFirst();
   }
 
-  /// Asks the leader of a shard, once.
+  /// Sends a request to a shard's leader, without retrying.
   public <T> T ask(int shard, Request request, Class<T> reply) {
-    try (Leg leg = open(new Route(shard, Slots.NONE, 0))) {
-      return leg.ask(request, reply);
+    try (ShardConnection connection = open(new Route(shard, Slots.NONE, 0))) {
+      return connection.ask(request, reply);
     }
   }
 
-  /// Asks the owners of some slots at once, until they answer.
+  /// Sends requests to the owners of the given slots in parallel, with retries.
   <T> List<T> askOwners(
       @Nullable Set<Integer> slots, Function<Route, Request> request, Class<T> reply) {
-    return insist(() -> askAll(routes(slots), request, reply));
+    return retry(() -> askAll(routes(slots), request, reply));
   }
 
   <T> List<T> askAll(List<Route> routes, Function<Route, Request> request, Class<T> reply) {
-    List<Leg> legs = new ArrayList<>();
+    List<ShardConnection> opened = new ArrayList<>();
     try {
-      routes.forEach(route -> legs.add(open(route)));
-      return Leg.askAll(legs, leg -> request.apply(leg.route()), reply, () -> {});
+      routes.forEach(route -> opened.add(open(route)));
+      return ShardConnection.askAll(
+          opened, connection -> request.apply(connection.route()), reply, () -> {});
     } finally {
-      legs.forEach(Leg::close);
+      opened.forEach(ShardConnection::close);
     }
   }
 
-  /// Tells the directory, once. The map has all its amendments then.
+  /// Sends an event to the directory, without retrying, and brings the map up to date.
   ///
-  /// @param event null to read only
+  /// @param event the event, or null to only refresh the map
   public void amend(@Nullable Event event) {
     ask(Shard.DIRECTORY, new Request.Propose(event, map.epoch()), Reply.Amended.class)
         .amendments()
         .forEach(map::apply);
   }
 
-  /// Likewise, until it has answered.
-  public void insistOn(@Nullable Event event) {
-    insist(
+  /// Does the same as [#amend], with retries.
+  public void amendWithRetry(@Nullable Event event) {
+    retry(
         () -> {
           amend(event);
           return true;
         });
   }
 
-  Leg open(Route route) {
+  ShardConnection open(Route route) {
     String known = leaders.get(route.shard());
-    return new Leg(
+    return new ShardConnection(
         this, route, connections.open(known == null ? findLeader(route.shard()) : known));
   }
 
-  /// Learns from a failure where the next request should go.
+  /// Updates the cached leader and the map after a failed request.
   void failed(int shard, String address, ProblemException failure) {
-    if (Refusals.isUnknown(failure) || (Refusals.isElsewhere(failure) && !leads(address, shard))) {
+    if (RetryableErrors.isUnknown(failure)
+        || (RetryableErrors.isElsewhere(failure) && !leads(address, shard))) {
       leaders.remove(shard, address);
     }
   }
 
-  /// Asks a node, and takes what is newer in its map.
+  /// Asks a node whether it leads a shard, and applies the newer parts of its map.
   private boolean leads(String address, int shard) {
     try {
       Reply.Probed probed =
@@ -161,7 +164,7 @@ public final class Router {
       probed.amendments().forEach(map::apply);
       return probed.leads();
     } catch (ProblemException e) {
-      if (!Refusals.isUnknown(e)) {
+      if (!RetryableErrors.isUnknown(e)) {
         throw e;
       }
       return false;
@@ -184,8 +187,8 @@ public final class Router {
       found = firstLeader(others.subList(0, Math.min(STRANGERS, others.size())), id);
     }
     if (found == null) {
-      throw Refusals.elsewhere(
-          (id == Shard.DIRECTORY ? "the directory" : "shard " + id)
+      throw RetryableErrors.elsewhere(
+          (id == Shard.DIRECTORY ? "the shard directory" : "shard " + id)
               + " has no leader among "
               + holders.stream().map(Node::name).collect(Collectors.joining(", ")));
     }
@@ -193,8 +196,8 @@ public final class Router {
     return found;
   }
 
-  /// Asks nodes at once. One that is silent is not waited for long, as others may be elected
-  /// meanwhile.
+  /// Probes nodes in parallel and returns the leader's address, or null. Waits only briefly for an
+  /// unresponsive node, because another node may be elected in the meantime.
   private @Nullable String firstLeader(List<Node> nodes, int shard) {
     BlockingQueue<String> answers = new LinkedBlockingQueue<>();
     nodes.forEach(
@@ -210,7 +213,7 @@ public final class Router {
       }
       return null;
     } catch (InterruptedException _) {
-      throw Refusals.cancelled();
+      throw RetryableErrors.cancelled();
     }
   }
 }

@@ -23,8 +23,8 @@ import dev.pinfold.documents.value.Portable;
 import dev.pinfold.documents.value.TypeCounts;
 import dev.pinfold.documents.value.ValueLimits;
 import dev.pinfold.documents.value.ValueReader;
+import dev.pinfold.shards.map.CollectionInfo;
 import dev.pinfold.shards.map.Index;
-import dev.pinfold.shards.map.Listing;
 import dev.pinfold.shards.map.Route;
 import dev.pinfold.shards.wire.Reply;
 import dev.pinfold.shards.wire.Request;
@@ -36,7 +36,7 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// A collection on shards. Each write is on the disks of a majority before it returns.
+/// A collection in a sharded cluster. A write returns once a majority of replicas has it on disk.
 final class ShardedCollection extends Collection {
   private final Catalog catalog;
   private volatile String name;
@@ -61,7 +61,7 @@ final class ShardedCollection extends Collection {
     return ShardedTransaction.run(catalog, label, List.of(), true, operation);
   }
 
-  /// The schemas stay.
+  /// Does nothing: shards keep their schemas.
   @Override
   protected void emptied() {}
 
@@ -153,10 +153,10 @@ final class ShardedCollection extends Collection {
   private byte @Nullable [] fetch(String id, @Nullable String path) {
     Router router = catalog.router();
     int slot = catalog.slot(id);
-    return router.insist(
+    return router.retry(
         () -> {
           Route route = router.route(slot);
-          Listing listing = catalog.find(name);
+          CollectionInfo listing = catalog.find(name);
           return listing == null
               ? null
               : router
@@ -192,8 +192,8 @@ final class ShardedCollection extends Collection {
     progress.accept(count());
   }
 
-  /// Writers keep to a unique index from when all shards have it. What was there before is compared
-  /// here.
+  /// Checks the existing documents for duplicates. Writes enforce a unique index only from the time
+  /// when all shards have built it.
   private void requireDistinct(Index index) {
     if (!index.unique()) {
       return;
@@ -223,13 +223,13 @@ final class ShardedCollection extends Collection {
 
   @Override
   public List<IndexDefinition> indexes() {
-    Listing listing = catalog.find(name);
+    CollectionInfo listing = catalog.find(name);
     return listing == null ? List.of() : listing.ready();
   }
 
   @Override
   public IndexRule rule(IndexDefinition index) {
-    Listing listing = catalog.find(name);
+    CollectionInfo listing = catalog.find(name);
     Index known = listing == null ? null : listing.index(index.name());
     return known == null ? IndexRule.NONE : known.rule();
   }
@@ -267,7 +267,7 @@ final class ShardedCollection extends Collection {
         copy(last);
       }
 
-      // All is durable when it is written.
+      // Every write is already durable.
       @Override
       public void sync() {}
     };

@@ -10,7 +10,7 @@ import dev.pinfold.documents.ReadView;
 import dev.pinfold.documents.transaction.Check;
 import dev.pinfold.documents.transaction.Durability;
 import dev.pinfold.documents.transaction.Engine;
-import dev.pinfold.shards.map.Listing;
+import dev.pinfold.shards.map.CollectionInfo;
 import dev.pinfold.shards.map.Shard;
 import dev.pinfold.shards.plan.Load;
 import dev.pinfold.shards.plan.Overview;
@@ -22,13 +22,15 @@ import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The documents of all shards as one database. Safe for use by many threads.
+/// Presents the documents of all shards as one database.
+///
+/// Safe for use by many threads.
 public final class ShardedDatabase extends Database {
   private final Router router;
   private final Catalog catalog;
   private final Runnable close;
 
-  /// @param close is run when it is closed
+  /// @param close runs when the database is closed
   public ShardedDatabase(Router router, Runnable close) {
     super(Durability.SYNCED);
     this.router = router;
@@ -42,7 +44,7 @@ public final class ShardedDatabase extends Database {
         Problem.of(
             Problem.Kind.INVALID,
             "not_on_shards",
-            "shards have no common files, locks, feed or numbers of commits"));
+            "not supported on a sharded cluster: shards share no files, locks, change feed or commit numbers"));
   }
 
   @Override
@@ -57,13 +59,13 @@ public final class ShardedDatabase extends Database {
 
   @Override
   public List<String> collections() {
-    router.insistOn(null);
-    return router.map().listings().stream().map(Listing::name).sorted().toList();
+    router.amendWithRetry(null);
+    return router.map().listings().stream().map(CollectionInfo::name).sorted().toList();
   }
 
   @Override
   public int collectionNumber(String name) {
-    Listing listing = catalog.find(name);
+    CollectionInfo listing = catalog.find(name);
     return listing == null ? -1 : listing.number();
   }
 
@@ -90,13 +92,13 @@ public final class ShardedDatabase extends Database {
     return ShardedTransaction.run(catalog, label, access.declared(), false, body);
   }
 
-  /// Returns null: the copies of shards mend themselves.
+  /// Returns null, because shard replicas repair themselves.
   @Override
   public @Nullable Problem failure() {
     return null;
   }
 
-  /// Each commit is durable when it returns.
+  /// Does nothing, because every commit is durable when it returns.
   @Override
   public void sync() {}
 
@@ -120,12 +122,11 @@ public final class ShardedDatabase extends Database {
         reports.stream().flatMap(report -> report.findings().stream()).toList());
   }
 
-  /// What the shards take on the disks of their leaders, as they last reported: all of it as
-  /// documents.
+  /// Returns the last reported disk usage of the shard leaders. Indexes are counted as documents.
   @Override
   public Map<String, Map<String, Long>> statistics() {
     Overview all =
-        router.insist(
+        router.retry(
             () ->
                 router.ask(
                     Shard.DIRECTORY, new Request.Survey(0, Integer.MAX_VALUE), Overview.class));

@@ -14,8 +14,8 @@ import dev.pinfold.documents.storage.Keys;
 import dev.pinfold.documents.storage.RecordCursor;
 import dev.pinfold.documents.value.NodeNames;
 import dev.pinfold.documents.value.Portable;
+import dev.pinfold.shards.map.CollectionInfo;
 import dev.pinfold.shards.map.Index;
-import dev.pinfold.shards.map.Listing;
 import dev.pinfold.shards.map.Slots;
 import dev.pinfold.shards.wire.Reply;
 import dev.pinfold.shards.wire.Request;
@@ -28,25 +28,30 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A collection on shards as queries read it. Documents come in their portable form.
+/// A sharded collection as a source for queries. Documents are in the portable encoding.
 final class ShardedSource extends SchemaSource {
   private static final int READ_AT_ONCE = 256;
 
   private final Catalog catalog;
-  private final Reach reach;
+  private final ShardReader reader;
   private final String name;
 
-  /// Null if there is no such collection.
-  private final @Nullable Listing listing;
+  /// Null if the collection does not exist.
+  private final @Nullable CollectionInfo listing;
 
   private @Nullable Schema schema;
 
-  /// @param uncounted whether a transaction reads it, which may have written to it
+  /// @param uncounted whether the reader is a transaction, whose own writes the counts do not
+  ///     include
   ShardedSource(
-      Catalog catalog, Reach reach, String name, @Nullable Listing listing, boolean uncounted) {
+      Catalog catalog,
+      ShardReader reader,
+      String name,
+      @Nullable CollectionInfo listing,
+      boolean uncounted) {
     super(uncounted);
     this.catalog = catalog;
-    this.reach = reach;
+    this.reader = reader;
     this.name = name;
     this.listing = listing;
   }
@@ -55,7 +60,7 @@ final class ShardedSource extends SchemaSource {
     return listing == null ? 0 : listing.number();
   }
 
-  /// None if there is no such collection.
+  /// Returns the slots to read, which are none if the collection does not exist.
   private @Nullable Set<Integer> where(@Nullable Set<Integer> slots) {
     return listing == null ? Set.of() : slots;
   }
@@ -88,7 +93,7 @@ final class ShardedSource extends SchemaSource {
             .toList();
   }
 
-  /// Not known here.
+  /// Returns 0, because only the shards know index sizes.
   @Override
   public long size(IndexDefinition index, byte[] from, byte[] to) {
     return 0;
@@ -97,7 +102,7 @@ final class ShardedSource extends SchemaSource {
   @Override
   public Results query(Query query) {
     return new MergedRows(
-        this, reach, number(), query, where(FilterSlots.of(query.filter(), catalog.map().hash())));
+        this, reader, number(), query, where(FilterSlots.of(query.filter(), catalog.map().hash())));
   }
 
   @Override
@@ -109,7 +114,7 @@ final class ShardedSource extends SchemaSource {
   public RecordCursor documents(int fromSlot, int toSlot, byte @Nullable [] after) {
     return new Items(
         new Merge(
-            reach,
+            reader,
             where(null),
             number(),
             (_, behind) ->
@@ -125,7 +130,7 @@ final class ShardedSource extends SchemaSource {
     return entries(index, from, to, down, Reply.Item::place);
   }
 
-  /// @param key makes the cursor's key of an entry
+  /// @param key converts an index entry to the cursor's key
   RecordCursor entries(
       IndexDefinition index,
       byte[] from,
@@ -139,7 +144,7 @@ final class ShardedSource extends SchemaSource {
                 behind.length == 0 || down ? from : Arrays.copyOf(behind, behind.length + 1),
                 behind.length > 0 && down ? behind : to,
                 down);
-    return new Items(new Merge(reach, where(null), number(), scan, down, 0), key);
+    return new Items(new Merge(reader, where(null), number(), scan, down, 0), key);
   }
 
   @Override
@@ -148,23 +153,23 @@ final class ShardedSource extends SchemaSource {
     return documents(List.of(id)).get(id);
   }
 
-  /// Those that are there of some documents, by their ids.
+  /// Returns the given documents by id, omitting those that do not exist.
   Map<String, byte[]> documents(List<String> ids) {
     Map<String, byte[]> found = new HashMap<>();
     for (int from = 0; from < ids.size(); from += READ_AT_ONCE) {
       Map<String, Integer> slots = new HashMap<>();
       ids.subList(from, Math.min(ids.size(), from + READ_AT_ONCE))
           .forEach(id -> slots.put(id, catalog.slot(id)));
-      reach
+      reader
           .reading(
               () ->
-                  reach.ask(
-                      reach.legs(where(Set.copyOf(slots.values()))),
-                      leg ->
+                  reader.ask(
+                      reader.connections(where(Set.copyOf(slots.values()))),
+                      connection ->
                           new Request.Read(
                               number(),
                               slots.entrySet().stream()
-                                  .filter(each -> leg.route().slots().has(each.getValue()))
+                                  .filter(each -> connection.route().slots().has(each.getValue()))
                                   .map(Map.Entry::getKey)
                                   .toList()),
                       Reply.Batch.class))
@@ -212,7 +217,7 @@ final class ShardedSource extends SchemaSource {
 
     @Override
     public void seek(byte[] wanted) {
-      throw new UnsupportedOperationException("queries open another cursor instead");
+      throw new UnsupportedOperationException("a sharded cursor cannot seek: open a new one");
     }
 
     @Override

@@ -16,12 +16,12 @@ import dev.pinfold.documents.value.DocumentBody;
 import dev.pinfold.documents.value.Path;
 import dev.pinfold.documents.value.Portable;
 import dev.pinfold.documents.value.ValueReader;
+import dev.pinfold.shards.map.CollectionInfo;
 import dev.pinfold.shards.map.CounterShare;
-import dev.pinfold.shards.map.Listing;
 import dev.pinfold.shards.wire.Operation;
-import dev.pinfold.shards.wire.Refusals;
 import dev.pinfold.shards.wire.Reply;
 import dev.pinfold.shards.wire.Request;
+import dev.pinfold.shards.wire.RetryableErrors;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -37,21 +37,23 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// The reads and writes of a transaction on shards. For one thread.
+/// A transaction in a sharded cluster.
+///
+/// Not thread-safe.
 final class ShardedTransaction extends DatabaseTransaction {
   private final Catalog catalog;
   private final Coordinator coordinator;
 
-  /// What it has declared, and what it has touched: the next attempt waits for all that in order.
+  /// The declared accesses and those made so far. The next attempt locks them all in order.
   private final Set<Access.Declared> accesses;
 
-  /// Whether its first operation is its only one.
+  /// Whether the transaction has only one operation.
   private final boolean single;
 
-  private final Map<String, Listing> listings = new HashMap<>();
+  private final Map<String, CollectionInfo> listings = new HashMap<>();
   private final Map<String, Long> deltas = new HashMap<>();
 
-  /// Whether a write was made, and refused by another shard.
+  /// Whether a write was applied on one shard and rejected by another.
   private boolean broken;
 
   private ShardedTransaction(
@@ -62,11 +64,11 @@ final class ShardedTransaction extends DatabaseTransaction {
     this.single = single;
   }
 
-  /// Runs a transaction to its commit.
+  /// Runs a transaction, with retries, until it commits.
   ///
-  /// @param single whether the body has one operation, and nothing behind it can fail
-  /// @throws ProblemException `transaction_restarted`, `shard_unavailable`, `outcome_unknown`, and
-  /// what the body throws
+  /// @param single whether the body has one operation and cannot fail after it
+  /// @throws ProblemException `transaction_restarted`, `shard_unavailable`, `outcome_unknown`, or
+  ///     any that the body throws
   static <T extends @Nullable Object> T run(
       Catalog catalog,
       String label,
@@ -75,7 +77,7 @@ final class ShardedTransaction extends DatabaseTransaction {
       Function<? super ShardedTransaction, T> body) {
     Router router = catalog.router();
     long age = router.age();
-    Patience patience = router.patience();
+    RetryBackoff backoff = router.backoff();
     Set<Access.Declared> accesses = new LinkedHashSet<>(declared);
     int triesMax = EngineOptions.DEFAULT.triesMax();
     for (int tries = 0; tries < triesMax; ) {
@@ -88,10 +90,10 @@ final class ShardedTransaction extends DatabaseTransaction {
         if (failure == null) {
           throw e;
         }
-        if (Refusals.isGivingWay(failure)) {
-          Patience.pause(tries++);
+        if (RetryableErrors.isGivingWay(failure)) {
+          RetryBackoff.pause(tries++);
         } else {
-          patience.after(failure);
+          backoff.after(failure);
         }
       }
     }
@@ -101,9 +103,9 @@ final class ShardedTransaction extends DatabaseTransaction {
                 "transaction_restarted",
                 "the transaction ("
                     + label
-                    + ") was begun "
+                    + ") was aborted "
                     + triesMax
-                    + " times and each time gave way to an older one; try again, or declare what it touches")
+                    + " times by conflicts with older transactions; retry it, or declare its accesses in advance")
             .with("tries", triesMax));
   }
 
@@ -114,7 +116,7 @@ final class ShardedTransaction extends DatabaseTransaction {
     T result;
     try {
       result = body.apply(this);
-    } catch (RuntimeException e) { // It may have failed by what a deposed leader has told it.
+    } catch (RuntimeException e) { // The failure may be due to stale data from a deposed leader.
       coordinator.confirm();
       throw e;
     }
@@ -123,29 +125,31 @@ final class ShardedTransaction extends DatabaseTransaction {
           Problem.of(
               Problem.Kind.INVALID,
               "transaction_broken",
-              "a change failed half-way and the body went on: nothing of the transaction is written; let the problem end the transaction"));
+              "the transaction was rolled back because its body continued after a partly applied change failed; let the exception propagate"));
     }
     if (!deltas.isEmpty()) {
-      Leg any = coordinator.anyLeg();
+      ShardConnection any = coordinator.anyConnection();
       ask(
           List.of(
-              any == null ? coordinator.leg(catalog.slot(deltas.keySet().iterator().next())) : any),
+              any == null
+                  ? coordinator.connection(catalog.slot(deltas.keySet().iterator().next()))
+                  : any),
           _ -> new Operation.Add(deltas));
     }
     coordinator.commit();
     return result;
   }
 
-  /// Acquires the locks of its accesses, shard by shard.
+  /// Acquires the locks for the known accesses, in shard order.
   private void acquire() {
-    SortedMap<Leg, List<Operation.Wanted>> plan =
-        new TreeMap<>(Comparator.comparingInt(leg -> leg.route().shard()));
+    SortedMap<ShardConnection, List<Operation.Wanted>> plan =
+        new TreeMap<>(Comparator.comparingInt(connection -> connection.route().shard()));
     for (Access.Declared each : accesses) {
       int collection = listing(each.collection()).number();
       switch (each) {
         case Access.ToPath to ->
             plan.computeIfAbsent(
-                    coordinator.leg(catalog.map().slot(to.id())), _ -> new ArrayList<>())
+                    coordinator.connection(catalog.map().slot(to.id())), _ -> new ArrayList<>())
                 .add(
                     new Operation.Wanted(
                         collection, to.id(), to.path().toString(), to.writes(), null));
@@ -157,50 +161,62 @@ final class ShardedTransaction extends DatabaseTransaction {
                   "",
                   false,
                   QueryCodec.encode(new Query(to.filter(), Sort.NONE, 0, null)));
-          legs(to.filter())
-              .forEach(leg -> plan.computeIfAbsent(leg, _ -> new ArrayList<>()).add(wanted));
+          connections(to.filter())
+              .forEach(
+                  connection ->
+                      plan.computeIfAbsent(connection, _ -> new ArrayList<>()).add(wanted));
         }
       }
     }
-    plan.forEach((leg, wanted) -> ask(List.of(leg), _ -> new Operation.Acquire(wanted)));
+    plan.forEach(
+        (connection, wanted) -> ask(List.of(connection), _ -> new Operation.Acquire(wanted)));
   }
 
-  private List<Leg> legs(Filter filter) {
-    return coordinator.legs(FilterSlots.of(filter, catalog.map().hash()));
+  private List<ShardConnection> connections(Filter filter) {
+    return coordinator.connections(FilterSlots.of(filter, catalog.map().hash()));
   }
 
-  private Listing listing(String collection) {
+  private CollectionInfo listing(String collection) {
     return listings.computeIfAbsent(collection, catalog::require);
   }
 
-  private List<Reply.Done> ask(List<Leg> legs, Function<Leg, Operation> operation) {
+  private List<Reply.Done> ask(
+      List<ShardConnection> connections, Function<ShardConnection, Operation> operation) {
     return coordinator.ask(
-        legs, leg -> new Request.Do(operation.apply(leg), false), Reply.Done.class);
+        connections,
+        connection -> new Request.Do(operation.apply(connection), false),
+        Reply.Done.class);
   }
 
   private Reply.Done on(String collection, String id, Path path, IntFunction<Operation> made) {
     coordinator.requireRunning();
     int slot = catalog.slot(id);
-    Listing listing = listing(collection);
+    CollectionInfo listing = listing(collection);
     Operation operation = made.apply(listing.number());
     accesses.add(new Access.ToPath(collection, id, path, operation.writes()));
-    return write(listing, List.of(coordinator.leg(slot)), _ -> operation).getFirst();
+    return write(listing, List.of(coordinator.connection(slot)), _ -> operation).getFirst();
   }
 
-  /// Does an operation, and has all shards agree to the values that it gives to unique indexes.
+  /// Runs an operation, then checks on all shards any values that it adds to unique indexes.
   private List<Reply.Done> write(
-      Listing listing, List<Leg> legs, Function<Leg, Operation> operation) {
+      CollectionInfo listing,
+      List<ShardConnection> connections,
+      Function<ShardConnection, Operation> operation) {
     try {
       List<Reply.Done> done =
-          single && legs.size() == 1
-              ? List.of(coordinator.alone(legs.getFirst(), operation.apply(legs.getFirst())))
-              : ask(legs, operation);
+          single && connections.size() == 1
+              ? List.of(
+                  coordinator.alone(
+                      connections.getFirst(), operation.apply(connections.getFirst())))
+              : ask(connections, operation);
       List<UniqueValues.Given> given =
           done.stream().flatMap(each -> each.given().stream()).toList();
       if (!given.isEmpty()) {
         boolean was = broken;
         broken = true;
-        ask(coordinator.legs(null), _ -> new Operation.RequireUnique(listing.number(), given));
+        ask(
+            coordinator.connections(null),
+            _ -> new Operation.RequireUnique(listing.number(), given));
         broken = was;
       }
       return done;
@@ -209,21 +225,23 @@ final class ShardedTransaction extends DatabaseTransaction {
     }
   }
 
-  /// Puts documents in their portable form, and counts those that are new.
+  /// Writes documents in the portable encoding, and returns how many were new.
   long putAll(String collection, Map<String, byte[]> documents) {
-    Map<Leg, Map<String, byte[]>> parts = new LinkedHashMap<>();
-    Listing listing = listing(collection);
+    Map<ShardConnection, Map<String, byte[]>> parts = new LinkedHashMap<>();
+    CollectionInfo listing = listing(collection);
     documents.forEach(
         (id, document) -> {
           parts
-              .computeIfAbsent(coordinator.leg(catalog.slot(id)), _ -> new LinkedHashMap<>())
+              .computeIfAbsent(coordinator.connection(catalog.slot(id)), _ -> new LinkedHashMap<>())
               .put(id, document);
           accesses.add(new Access.ToPath(collection, id, Path.ROOT, true));
         });
     return write(
             listing,
             List.copyOf(parts.keySet()),
-            leg -> new Operation.PutAll(listing.number(), Objects.requireNonNull(parts.get(leg))))
+            connection ->
+                new Operation.PutAll(
+                    listing.number(), Objects.requireNonNull(parts.get(connection))))
         .stream()
         .mapToLong(Reply.Done::number)
         .sum();
@@ -305,21 +323,25 @@ final class ShardedTransaction extends DatabaseTransaction {
     Operation lock =
         new Operation.LockColumns(listing(collection).number(), QueryCodec.encode(query));
     accesses.add(new Access.ToMatches(collection, query.filter()));
-    ask(legs(query.filter()), _ -> lock);
+    ask(connections(query.filter()), _ -> lock);
   }
 
   @Override
   protected void lockDocuments(String collection, Set<String> ids, boolean update) {
-    Map<Leg, List<String>> parts = new LinkedHashMap<>();
+    Map<ShardConnection, List<String>> parts = new LinkedHashMap<>();
     for (String id : ids) {
-      parts.computeIfAbsent(coordinator.leg(catalog.slot(id)), _ -> new ArrayList<>()).add(id);
+      parts
+          .computeIfAbsent(coordinator.connection(catalog.slot(id)), _ -> new ArrayList<>())
+          .add(id);
       accesses.add(new Access.ToPath(collection, id, Path.ROOT, update));
     }
     ask(
         List.copyOf(parts.keySet()),
-        leg ->
+        connection ->
             new Operation.LockDocuments(
-                listing(collection).number(), Objects.requireNonNull(parts.get(leg)), update));
+                listing(collection).number(),
+                Objects.requireNonNull(parts.get(connection)),
+                update));
   }
 
   @Override

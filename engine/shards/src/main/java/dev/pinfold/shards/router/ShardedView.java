@@ -13,12 +13,12 @@ import dev.pinfold.documents.schema.Schema;
 import dev.pinfold.documents.storage.RecordCursor;
 import dev.pinfold.documents.value.Portable;
 import dev.pinfold.documents.value.ValueReader;
+import dev.pinfold.shards.map.CollectionInfo;
 import dev.pinfold.shards.map.CounterShare;
 import dev.pinfold.shards.map.Index;
-import dev.pinfold.shards.map.Listing;
-import dev.pinfold.shards.wire.Refusals;
 import dev.pinfold.shards.wire.Reply;
 import dev.pinfold.shards.wire.Request;
+import dev.pinfold.shards.wire.RetryableErrors;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -34,16 +34,17 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A view of shards. Safe for use by many threads, which take turns.
+/// A read view of a sharded cluster. Safe for use by many threads; calls are serialized.
 final class ShardedView extends ReadView {
   private final Router router;
   private final Catalog catalog;
 
-  /// Whether it is one moment of all shards, or has moments of those that are read.
+  /// Whether the view is one snapshot of all shards. If not, it takes snapshots of shards as they
+  /// are read.
   private final boolean whole;
 
-  private final List<Cut> cuts = new ArrayList<>();
-  private final Map<String, Optional<Listing>> listings = new ConcurrentHashMap<>();
+  private final List<ClusterSnapshot> snapshots = new ArrayList<>();
+  private final Map<String, Optional<CollectionInfo>> listings = new ConcurrentHashMap<>();
   private final Shards shards = new Shards();
   private final long age;
   private int cursors;
@@ -55,11 +56,11 @@ final class ShardedView extends ReadView {
     this.whole = whole;
     this.age = router.age();
     if (whole) {
-      cuts.add(router.insist(() -> new Cut(router, router.routes(null), age)));
+      snapshots.add(router.retry(() -> new ClusterSnapshot(router, router.routes(null), age)));
     }
   }
 
-  private @Nullable Listing listing(String collection) {
+  private @Nullable CollectionInfo listing(String collection) {
     return listings
         .computeIfAbsent(collection, name -> Optional.ofNullable(catalog.find(name)))
         .orElse(null);
@@ -72,7 +73,7 @@ final class ShardedView extends ReadView {
 
   @Override
   protected @Nullable IndexDefinition index(String collection, String name) {
-    Listing listing = listing(collection);
+    CollectionInfo listing = listing(collection);
     Index index = listing == null ? null : listing.index(name);
     return index == null || !index.ready() ? null : index.definition();
   }
@@ -89,10 +90,11 @@ final class ShardedView extends ReadView {
             item -> IndexEntry.key(index.id(), item.place()));
   }
 
-  /// It is read behind the moment, and only widens: so it has all that the documents have.
+  /// Reads the schema after the snapshot. Schemas only widen, so it covers every document in the
+  /// view.
   @Override
   public Schema schema(String collection, Filter filter) {
-    shards.reading(() -> shards.legs(FilterSlots.of(filter, catalog.map().hash())));
+    shards.reading(() -> shards.connections(FilterSlots.of(filter, catalog.map().hash())));
     return catalog.schema(collection, filter);
   }
 
@@ -128,7 +130,8 @@ final class ShardedView extends ReadView {
     shards
         .reading(
             () ->
-                shards.ask(shards.legs(null), _ -> new Request.Count(prefix), Reply.Counted.class))
+                shards.ask(
+                    shards.connections(null), _ -> new Request.Count(prefix), Reply.Counted.class))
         .forEach(
             counted ->
                 counted
@@ -143,26 +146,26 @@ final class ShardedView extends ReadView {
   @Override
   public synchronized void close() {
     closed = true;
-    cuts.forEach(Cut::close);
-    cuts.clear();
+    snapshots.forEach(ClusterSnapshot::close);
+    snapshots.clear();
   }
 
-  private final class Shards implements Reach {
+  private final class Shards implements ShardReader {
     @Override
-    public List<Leg> legs(@Nullable Set<Integer> slots) {
+    public List<ShardConnection> connections(@Nullable Set<Integer> slots) {
       synchronized (ShardedView.this) {
         requireOpen();
-        for (Cut cut : cuts) {
-          List<Leg> legs = cut.legs(slots);
-          if (legs != null) {
-            return legs;
+        for (ClusterSnapshot snapshot : snapshots) {
+          List<ShardConnection> connections = snapshot.connections(slots);
+          if (connections != null) {
+            return connections;
           }
         }
         if (slots != null && slots.isEmpty()) {
           return List.of();
         }
-        cuts.add(new Cut(router, router.routes(slots), age));
-        return Objects.requireNonNull(cuts.getLast().legs(slots));
+        snapshots.add(new ClusterSnapshot(router, router.routes(slots), age));
+        return Objects.requireNonNull(snapshots.getLast().connections(slots));
       }
     }
 
@@ -172,23 +175,26 @@ final class ShardedView extends ReadView {
       }
     }
 
-    private boolean isKept(Leg leg) {
-      return cuts.stream().anyMatch(cut -> cut.has(leg));
+    private boolean isKept(ShardConnection connection) {
+      return snapshots.stream().anyMatch(snapshot -> snapshot.has(connection));
     }
 
     @Override
-    public <T> List<T> ask(List<Leg> legs, Function<Leg, Request> request, Class<T> reply) {
+    public <T> List<T> ask(
+        List<ShardConnection> connections,
+        Function<ShardConnection, Request> request,
+        Class<T> reply) {
       synchronized (ShardedView.this) {
         requireOpen();
-        if (!legs.stream().allMatch(this::isKept)) {
-          throw Refusals.elsewhere("the view has lost a shard");
+        if (!connections.stream().allMatch(this::isKept)) {
+          throw RetryableErrors.elsewhere("the read view has lost its connection to a shard");
         }
         try {
-          return Leg.askAll(legs, request, reply, () -> {});
+          return ShardConnection.askAll(connections, request, reply, () -> {});
         } catch (ProblemException e) {
-          if (Refusals.isPassing(e)) {
-            cuts.forEach(Cut::close);
-            cuts.clear();
+          if (RetryableErrors.isRetryable(e)) {
+            snapshots.forEach(ClusterSnapshot::close);
+            snapshots.clear();
           }
           throw e;
         }
@@ -205,40 +211,40 @@ final class ShardedView extends ReadView {
     @Override
     public <T extends @Nullable Object> T reading(Supplier<T> read) {
       if (!whole) {
-        return router.insist(read);
+        return router.retry(read);
       }
       try {
         synchronized (ShardedView.this) {
           requireOpen();
-          if (cuts.isEmpty()) {
-            throw Refusals.elsewhere("the view has lost a shard");
+          if (snapshots.isEmpty()) {
+            throw RetryableErrors.elsewhere("the read view has lost its connection to a shard");
           }
           return read.get();
         }
       } catch (ProblemException e) {
-        throw Refusals.isPassing(e)
+        throw RetryableErrors.isRetryable(e)
             ? new ProblemException(
                 Problem.of(
                     Problem.Kind.BUSY,
                     "view_lost",
-                    "a copy of a shard that had the view's moment has stopped or moved: take another view"),
+                    "a replica that served this read view has stopped or moved: open a new view"),
                 e)
             : e;
       }
     }
 
     @Override
-    public void close(List<Leg> legs, int cursor) {
+    public void close(List<ShardConnection> connections, int cursor) {
       synchronized (ShardedView.this) {
         try {
           if (!closed) {
             ask(
-                legs.stream().filter(this::isKept).toList(),
+                connections.stream().filter(this::isKept).toList(),
                 _ -> new Request.Close(cursor),
                 Boolean.class);
           }
-        } catch (ProblemException e) { // A shard that is lost has no cursor.
-          if (!Refusals.isPassing(e)) {
+        } catch (ProblemException e) { // A lost connection has already closed its cursors.
+          if (!RetryableErrors.isRetryable(e)) {
             throw e;
           }
         }

@@ -1,5 +1,5 @@
-/// The way of a request to its shards: a [dev.pinfold.documents.Database] whose documents lie on
-/// many nodes.
+/// The client side of sharding: a [dev.pinfold.documents.Database] that routes requests to shard
+/// leaders, merges query results and coordinates cross-shard transactions.
 @NullMarked
 package dev.pinfold.shards.router;
 

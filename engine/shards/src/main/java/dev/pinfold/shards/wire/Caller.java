@@ -5,13 +5,14 @@ import dev.pinfold.replication.link.Link;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/// The other end of a link, for the node that answers. For one thread at a time.
+/// The server side of a link: receives requests and sends responses. For use by one thread at a
+/// time.
 public record Caller(Link link) {
-  /// Its next request; null if none comes in time.
+  /// Returns the next request, or null if none arrives before the timeout.
   ///
   /// @throws ProblemException [Link#BROKEN]
-  public @Nullable Request next(Duration patience) {
-    Frames.Message message = Frames.poll(link, patience);
+  public @Nullable Request next(Duration timeout) {
+    Frames.Message message = Frames.poll(link, timeout);
     return message == null ? null : Json.decode(message.json(), Request.class);
   }
 

@@ -5,7 +5,7 @@ import dev.pinfold.replication.link.Dialer;
 import dev.pinfold.replication.link.Link;
 import dev.pinfold.replication.link.MutualTls;
 import dev.pinfold.replication.link.Topic;
-import dev.pinfold.shards.map.Amendment;
+import dev.pinfold.shards.map.MapUpdate;
 import dev.pinfold.shards.map.Shard;
 import java.time.Duration;
 import java.util.Deque;
@@ -16,12 +16,12 @@ import java.util.concurrent.LinkedBlockingDeque;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Opens conversations with the nodes of a cluster, on links that are used again.
+/// A pool of links to the nodes of a cluster.
 ///
 /// Safe for use by many threads.
 public final class Connections implements AutoCloseable {
-  /// In which a node that is there answers what needs no work.
-  public static final Duration PATIENCE = Duration.ofSeconds(4);
+  /// The timeout for requests that a running node can serve immediately.
+  public static final Duration TIMEOUT = Duration.ofSeconds(4);
 
   private static final int IDLE_MAX = 256;
 
@@ -29,9 +29,9 @@ public final class Connections implements AutoCloseable {
   private final Supplier<String> cluster;
   private final Map<String, Deque<Link>> idle = new ConcurrentHashMap<>();
 
-  /// @param name of who calls
-  /// @param tls null for none
-  /// @param cluster its id
+  /// @param name the caller's name
+  /// @param tls the caller's certificates, or null to connect without TLS
+  /// @param cluster supplies the cluster id
   public Connections(String name, @Nullable MutualTls tls, Supplier<String> cluster) {
     this.dialer = new Dialer(name, tls == null ? null : tls.read());
     this.cluster = cluster;
@@ -57,12 +57,13 @@ public final class Connections implements AutoCloseable {
     }
   }
 
-  /// Asks what is answered at once. If it is not, further requests take a new connection.
+  /// Sends a request that should get an immediate response. After a failure, later requests use a
+  /// new connection.
   ///
   /// @throws ProblemException [Link#BROKEN]
   public <T> T ask(String address, Request request, Class<T> reply) {
     try (Conversation conversation = open(address)) {
-      return conversation.ask(request, reply, PATIENCE);
+      return conversation.ask(request, reply, TIMEOUT);
     } catch (ProblemException e) {
       forget(address);
       throw e;
@@ -84,13 +85,14 @@ public final class Connections implements AutoCloseable {
     }
   }
 
-  /// The map of whatever cluster a node is in; nothing if it is in none.
+  /// Fetches a node's shard map, whichever cluster it is in. The result is empty if the node has no
+  /// cluster.
   ///
   /// @throws ProblemException [Link#BROKEN]
-  public List<Amendment> discover(String address) {
+  public List<MapUpdate> discover(String address) {
     try (Link link = dialer.open(address, Topic.REPORT, "")) {
       return new Conversation(this, address, link)
-          .ask(new Request.Probe(Shard.DIRECTORY, 0), Reply.Probed.class, PATIENCE)
+          .ask(new Request.Probe(Shard.DIRECTORY, 0), Reply.Probed.class, TIMEOUT)
           .amendments();
     } catch (ProblemException e) {
       forget(address);

@@ -5,12 +5,13 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.replication.link.Link;
 import java.time.Duration;
 
-/// Requests to one node, each answered before the next. For one thread at a time.
+/// A sequence of requests to one node, with one request in flight at a time. For use by one thread
+/// at a time.
 public final class Conversation implements AutoCloseable {
   private static final Duration FIRST_LOOK = Duration.ofMillis(20);
   private static final Duration LOOK = Duration.ofMillis(100);
 
-  /// After so long a silence the node is asked whether it is there.
+  /// The node is pinged after this time without a response.
   private static final Duration SILENCE = Duration.ofSeconds(1);
 
   private final Connections connections;
@@ -29,12 +30,12 @@ public final class Conversation implements AutoCloseable {
     return address;
   }
 
-  /// Whether a reply is yet to be taken.
+  /// Returns whether a response is outstanding.
   public boolean awaits() {
     return awaits;
   }
 
-  /// Whether it is certain that nothing has reached the node.
+  /// Returns whether it is certain that no request reached the node.
   public boolean wasNeverConnected() {
     return link.wasNeverConnected();
   }
@@ -49,22 +50,22 @@ public final class Conversation implements AutoCloseable {
     return receive(reply, () -> {});
   }
 
-  /// Asks what is answered at once.
+  /// Sends a request and waits a limited time for the response.
   ///
-  /// @throws ProblemException [Link#BROKEN] if it is not in time
-  public <T> T ask(Request request, Class<T> reply, Duration patience) {
+  /// @throws ProblemException [Link#BROKEN] if the timeout passes
+  public <T> T ask(Request request, Class<T> reply, Duration timeout) {
     send(request);
-    Frames.Message message = Frames.poll(link, patience);
+    Frames.Message message = Frames.poll(link, timeout);
     if (message == null) {
       throw silent();
     }
     return take(message, reply);
   }
 
-  /// Waits for a reply, for as long as the node is there.
+  /// Waits for a response as long as the node responds to pings.
   ///
-  /// @param meanwhile is run again and again if that takes long
-  /// @throws ProblemException the node's, or [Link#BROKEN]
+  /// @param meanwhile runs periodically while the response is slow
+  /// @throws ProblemException the node's error, or [Link#BROKEN]
   public <T> T receive(Class<T> reply, Runnable meanwhile) {
     long heard = System.nanoTime();
     Frames.Message message = Frames.poll(link, FIRST_LOOK);
@@ -92,22 +93,24 @@ public final class Conversation implements AutoCloseable {
   private ProblemException silent() {
     return new ProblemException(
         Problem.of(
-            Problem.Kind.UNAVAILABLE, Link.BROKEN, "the node at " + address + " does not answer"));
+            Problem.Kind.UNAVAILABLE,
+            Link.BROKEN,
+            "the node at " + address + " is not responding"));
   }
 
-  /// Ends the view or transaction that it has begun, and closes it.
+  /// Ends the current view or transaction, and closes the conversation.
   public void end() {
     try {
       if (!closed && !awaits && link.isOpen()) {
         Frames.send(link, new Request.End());
       }
-    } catch (ProblemException _) { // The end of the link ends that too.
+    } catch (ProblemException _) { // Closing the link also ends the view or transaction.
       link.close();
     }
     close();
   }
 
-  /// Leaves the link to another conversation, unless a reply is missing.
+  /// Returns the link to the pool, or closes it if a response is outstanding.
   @Override
   public void close() {
     if (closed) {

@@ -8,17 +8,17 @@ import java.time.Duration;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Messages of any size on a link: each frame ends with a byte that says what it is.
+/// Splits messages into frames on a link. The last byte of each frame gives its type.
 final class Frames {
   private static final int BYTES_MAX = 1 << 20;
 
-  /// More than the largest transaction takes.
+  /// The maximum message size, which exceeds that of the largest transaction.
   private static final int MESSAGE_BYTES_MAX = 512 << 20;
 
   private static final byte LAST = 0;
   private static final byte MORE = 1;
   private static final byte PROBLEM = 2;
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private Frames() {}
 
@@ -32,12 +32,12 @@ final class Frames {
     }
   }
 
-  /// A message as it has arrived.
+  /// A received message.
   record Message(byte[] json, boolean isProblem) {}
 
-  /// The next message; null if none begins in time.
-  static @Nullable Message poll(Link link, Duration patience) {
-    byte[] frame = link.poll(patience);
+  /// Returns the next message, or null if none starts before the timeout.
+  static @Nullable Message poll(Link link, Duration timeout) {
+    byte[] frame = link.poll(timeout);
     if (frame == null) {
       return null;
     }
@@ -54,9 +54,9 @@ final class Frames {
             Problem.of(
                 Problem.Kind.LIMIT,
                 "message_too_large",
-                "a message between nodes has more than " + MESSAGE_BYTES_MAX + " bytes"));
+                "a message between nodes exceeds the limit of " + MESSAGE_BYTES_MAX + " bytes"));
       }
-      frame = link.receive(PATIENCE);
+      frame = link.receive(TIMEOUT);
     }
   }
 }

@@ -6,36 +6,36 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What a transaction locks or writes on a shard. A prepared one is stored as its operations, and
-/// done again by the next leader.
+/// A lock, read or write by a transaction on one shard. A prepared transaction is stored as its
+/// operations, and the next leader replays them.
 public sealed interface Operation {
-  /// One on a collection.
+  /// An operation on a collection.
   sealed interface OnCollection extends Operation {
     int collection();
   }
 
-  /// One on a document.
+  /// An operation on one document.
   sealed interface OnDocument extends OnCollection {
     String id();
   }
 
-  /// Acquires declared locks, before anything else.
+  /// Acquires the declared locks. This is the first operation of a transaction.
   @JsonTypeName("Acquire")
   record Acquire(List<Wanted> accesses) implements Operation {}
 
-  /// An access to a path of a document, or to what a query may match.
+  /// An access to a path in a document, or to the possible matches of a query.
   record Wanted(int collection, String id, String path, boolean writes, byte @Nullable [] query) {}
 
-  /// Reads under a lock.
+  /// Reads a value under a lock.
   ///
-  /// @param path null for the whole document in its portable form
+  /// @param path the path to read, or null for the whole document in the portable encoding
   @JsonTypeName("Fetch")
   record Fetch(int collection, String id, @Nullable String path) implements OnDocument {}
 
   @JsonTypeName("Put")
   record Put(int collection, String id, byte[] json, boolean insert) implements OnDocument {}
 
-  /// Puts documents in their portable form, and counts those that are new.
+  /// Writes documents in the portable encoding, and counts the new ones.
   @JsonTypeName("PutAll")
   record PutAll(int collection, Map<String, byte[]> documents) implements OnCollection {}
 
@@ -62,11 +62,11 @@ public sealed interface Operation {
   @JsonTypeName("LockDocuments")
   record LockDocuments(int collection, List<String> ids, boolean update) implements OnCollection {}
 
-  /// Locks values of a unique index, and fails if another document has them.
+  /// Locks values of a unique index, and fails if another document has one of them.
   @JsonTypeName("RequireUnique")
   record RequireUnique(int collection, List<UniqueValues.Given> values) implements OnCollection {}
 
-  /// Whether it may need room.
+  /// Returns whether the operation may use more disk space.
   default boolean grows() {
     return this instanceof Put
         || this instanceof PutAll

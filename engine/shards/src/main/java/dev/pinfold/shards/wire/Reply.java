@@ -4,32 +4,32 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.documents.query.Explanation;
 import dev.pinfold.documents.query.Order;
 import dev.pinfold.documents.transaction.UniqueValues;
-import dev.pinfold.shards.map.Amendment;
+import dev.pinfold.shards.map.MapUpdate;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What nodes answer.
+/// The responses to [Request]s.
 public final class Reply {
   private Reply() {}
 
-  /// To a probe.
-  public record Probed(boolean leads, List<Amendment> amendments) {}
+  /// The response to a probe.
+  public record Probed(boolean leads, List<MapUpdate> amendments) {}
 
-  /// What a map lacks.
-  public record Amended(List<Amendment> amendments) {}
+  /// The updates that the caller's map is missing.
+  public record Amended(List<MapUpdate> amendments) {}
 
-  /// To a heartbeat.
+  /// The response to a heartbeat.
   ///
-  /// @param pressures of the nodes that have any
-  public record Tidings(
-      List<Amendment> amendments, Map<String, Double> pressures, Map<String, String> alerts) {}
+  /// @param pressures the disk pressure by node name, for nodes where it is above 0
+  public record HeartbeatAck(
+      List<MapUpdate> amendments, Map<String, Double> pressures, Map<String, String> alerts) {}
 
   /// The result of an operation.
   ///
-  /// @param number a count or an id; 1 for yes
-  /// @param given values that all shards have to be asked about
+  /// @param number a count, an id, or 1 for true
+  /// @param given the unique index values that must be checked on all shards
   public record Done(
       byte @Nullable [] value, long number, List<UniqueValues.Given> given, boolean committed) {
     public Done(byte @Nullable [] value, long number) {
@@ -37,47 +37,47 @@ public final class Reply {
     }
   }
 
-  /// A shard has followed a catalog.
+  /// Confirms that a shard has applied a catalog epoch.
   ///
-  /// @param failures why indexes cannot be built, by their ids
+  /// @param failures the errors of failed index builds, by index id
   public record Synced(Map<Integer, Problem> failures) {}
 
-  /// Transactions that wait for their decision.
+  /// The ids of the transactions that are waiting for a commit decision.
   public record Prepared(Set<String> transactions) {}
 
-  /// A document or an entry of an index.
+  /// A document or an index entry.
   ///
-  /// @param place in the order of its cursor
-  /// @param document in its portable form; empty for an entry
+  /// @param place the item's position in its cursor's order
+  /// @param document the document in the portable encoding, or empty for an index entry
   public record Item(byte[] place, String id, byte[] document) {}
 
-  /// Some items of a cursor, which is closed if there are no more.
+  /// A batch of items from a cursor. The cursor is closed if `more` is false.
   ///
-  /// @param order null unless it is of a query
-  /// @param plan likewise
+  /// @param order the order of the results, or null if the cursor is not a query
+  /// @param plan the query plan, or null if the cursor is not a query
   public record Batch(
       List<Item> items, boolean more, @Nullable Order order, @Nullable Explanation plan) {}
 
-  /// Counters by their names.
+  /// Counter values by name.
   public record Counted(Map<String, Long> counters) {}
 
-  /// The transactions of several shards at the moment of a view.
+  /// The cross-shard transactions that were in flight when a view took its snapshot.
   ///
-  /// @param pending those that may be committed elsewhere, and are not here
-  /// @param held those that cannot commit before the view is confirmed
+  /// @param pending those that may be committed on another shard but are not committed on this one
+  /// @param held those that cannot commit until the view is confirmed
   public record Seen(Set<String> pending, Set<String> held) {}
 
-  /// A document that moves.
+  /// A document in a slot transfer.
   ///
-  /// @param document in its portable form; null if it is gone
+  /// @param document the document in the portable encoding, or null if it was deleted
   public record Moved(int collection, String id, byte @Nullable [] document) {}
 
-  /// Documents for the target of a transfer.
+  /// A batch of documents for the target of a transfer.
   ///
-  /// @param commit the last whose changes are in it; of a pull, one before it was read
-  /// @param more whether there are further ones now
-  /// @param counters of the slots, once the source has ended all transactions behind its fence and
-  /// has no more; else null
+  /// @param commit the last commit whose changes are included; for a pull, a commit before the read
+  /// @param more whether more documents are available now
+  /// @param counters the counter shares of the slots, in the final batch after the fenced source
+  ///     has drained its transactions; otherwise null
   public record Delivery(
       List<Moved> documents, long commit, boolean more, @Nullable Map<String, Long> counters) {}
 }

@@ -10,53 +10,54 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What a node is asked. Each names the [Reply] that it gets; the others get `true`.
+/// A request to a node. Each comment names the [Reply] type; if it names none, the response is
+/// `true`.
 public sealed interface Request {
-  /// Whether it is there.
+  /// Checks that the node is running.
   @JsonTypeName("Ping")
   record Ping() implements Request {}
 
-  /// Whether it leads a shard, and what its map has behind an epoch: [Reply.Probed].
+  /// Asks whether the node leads a shard, and for its map updates after an epoch: [Reply.Probed].
   @JsonTypeName("Probe")
   record Probe(int shard, long since) implements Request {}
 
-  /// For the leader of the directory.
+  /// A request to the directory leader.
   sealed interface ToDirectory extends Request {}
 
-  /// [Reply.Amended], with all that was amended before the request.
+  /// Applies an event: [Reply.Amended], which includes all updates made before the request.
   ///
-  /// @param event null to read only
+  /// @param event the event, or null to only read the updates
   @JsonTypeName("Propose")
   record Propose(@Nullable Event event, long since) implements ToDirectory {}
 
-  /// The regular report of a node: [Reply.Tidings], as soon as there are any.
+  /// A node's periodic report: [Reply.HeartbeatAck], which is sent early if the map changes.
   ///
-  /// @param loads of the shards that it leads
-  /// @param voters of those and of the directory: how many copies answer, and have their votes
-  /// @param pressure from 0 while it has room to 1 when it is full
+  /// @param loads the load of each shard that the node leads
+  /// @param voters the number of responsive voters in each Raft group that the node leads
+  /// @param pressure the disk pressure, from 0 (enough free space) to 1 (full)
   @JsonTypeName("Heartbeat")
   record Heartbeat(
       String node, long since, List<Load> loads, Map<Integer, Integer> voters, double pressure)
       implements ToDirectory {}
 
-  /// An [Overview] with shards from an id on.
+  /// Gets an [Overview] that lists shards from an id upward.
   @JsonTypeName("Survey")
   record Survey(int from, int limit) implements ToDirectory {}
 
-  /// A [Plan], which is begun too if that is wanted.
+  /// Makes a [Plan], and starts it if `begin` is true.
   @JsonTypeName("MakePlan")
   record MakePlan(boolean begin) implements ToDirectory {}
 
-  /// A shard is to be split: the [Plan] that was begun.
+  /// Splits a shard. The response is the [Plan] that was started.
   @JsonTypeName("Divide")
   record Divide(int shard, @Nullable String tier) implements ToDirectory {}
 
-  /// For the leader of a shard.
+  /// A request to a shard leader.
   sealed interface ToShard extends Request {
     int shard();
   }
 
-  /// One that counts only while the shard is as its sender knows it.
+  /// A request that is valid only while the sender's route is current.
   sealed interface Routed extends ToShard {
     Route route();
 
@@ -66,124 +67,126 @@ public sealed interface Request {
     }
   }
 
-  /// A document, or the JSON of a part of it: [Reply.Done].
+  /// Reads a document, or the JSON at a path in it: [Reply.Done].
   @JsonTypeName("Get")
   record Get(Route route, int collection, String id, @Nullable String path) implements Routed {}
 
-  /// The number of a collection's documents, and its schema if that is wanted: [Reply.Done].
+  /// Gets a collection's document count or its schema: [Reply.Done].
   @JsonTypeName("Describe")
   record Describe(Route route, int collection, boolean schema) implements Routed {}
 
-  /// The shard is to have the collections and indexes of an epoch: [Reply.Synced].
+  /// Waits until the shard has applied a catalog epoch: [Reply.Synced].
   @JsonTypeName("Sync")
   record Sync(int shard, long catalog) implements ToShard {}
 
-  /// The [dev.pinfold.documents.transaction.Check.Report] of the leader's copy.
+  /// Checks the leader's replica: [dev.pinfold.documents.transaction.Check.Report].
   @JsonTypeName("Inspect")
   record Inspect(Route route, boolean files) implements Routed {}
 
-  /// Whether a transaction that this shard decides is committed. If it is not, it never will be.
+  /// Asks the deciding shard whether a transaction committed. If it did not, it never will.
   @JsonTypeName("Outcome")
   record Outcome(int shard, String transaction) implements ToShard {
-    /// For so long at least a decision stays on record.
+    /// The minimum time for which a commit decision is kept.
     public static final Duration KEPT = Duration.ofSeconds(30);
   }
 
-  /// The transactions that are prepared here: [Reply.Prepared].
+  /// Lists the shard's prepared transactions: [Reply.Prepared].
   @JsonTypeName("ListPrepared")
   record ListPrepared(int shard) implements ToShard {}
 
-  /// The next documents of some slots: [Reply.Delivery].
+  /// Reads the next documents in a range of slots: [Reply.Delivery].
   ///
-  /// @param collection 0 for the first
-  /// @param after the id that they lie behind, or null
+  /// @param collection the collection to resume in, or 0 to start with the first
+  /// @param after the document id to resume after, or null
   @JsonTypeName("Pull")
   record Pull(int shard, Slots slots, int collection, @Nullable String after) implements ToShard {}
 
-  /// The documents of some slots that have changed behind a commit: [Reply.Delivery].
+  /// Reads the documents in a range of slots that changed after a commit: [Reply.Delivery].
   @JsonTypeName("Follow")
   record Follow(int shard, long transfer, Slots slots, long after) implements ToShard {}
 
-  /// Begins a view, which has the link until [End]; or takes its moment again: [Reply.Seen].
+  /// Opens a view, or retakes its snapshot: [Reply.Seen]. The view uses the link until [End].
   ///
-  /// @param alone whether it is of no other shard, and so needs no [Confirm]
+  /// @param alone whether the view covers only this shard, and so needs no [Confirm]
   @JsonTypeName("Look")
   record Look(Route route, long age, boolean alone) implements Routed {}
 
-  /// Begins a shard's part in a transaction, which has the link until it ends.
+  /// Begins a transaction on a shard. The transaction uses the link until it ends.
   @JsonTypeName("Begin")
   record Begin(Route route, String transaction, long age, String label, Step first)
       implements Routed {}
 
-  /// A step of it.
+  /// One step of a transaction.
   ///
-  /// @param holdsLater whether the transaction holds locks on a later shard, or waits for several
-  /// at once
-  /// @param request a [Do], or one that reads, checks or ends it
+  /// @param holdsLater whether the transaction holds locks on a shard with a higher id, or is
+  ///     waiting for several shards at once
+  /// @param request a [Do], or a request that reads, checks or ends the transaction
   @JsonTypeName("Step")
   record Step(boolean holdsLater, Request request) implements Request {}
 
-  /// [Reply.Done].
+  /// Runs an operation: [Reply.Done].
   ///
-  /// @param commit whether it is the only one, and is to be committed unless other shards must
-  /// agree
+  /// @param commit whether it is the transaction's only operation and should be committed
+  ///     immediately, unless other shards must take part
   @JsonTypeName("Do")
   record Do(Operation operation, boolean commit) implements Request {}
 
-  /// Fails if the transaction is wounded.
+  /// Fails if an older transaction has wounded this one.
   @JsonTypeName("Check")
   record Check() implements Request {}
 
-  /// A transaction of several shards has all its locks: views are to wait for its end.
+  /// Announces that a cross-shard transaction has all its locks. Views must wait until it ends.
   @JsonTypeName("Admit")
   record Admit() implements Request {}
 
-  /// It is to be kept, with its locks, until a shard has decided.
+  /// Prepares the transaction: stores it and keeps its locks until the deciding shard has decided.
   @JsonTypeName("Prepare")
   record Prepare(int decider) implements Request {}
 
-  /// Commits and ends.
+  /// Commits and ends the transaction.
   ///
-  /// @param prepared the shards that this decides for; null if it is alone, or was prepared itself
+  /// @param prepared the prepared shards if this commit decides for them; null for a single-shard
+  ///     transaction or a prepared participant
   @JsonTypeName("Commit")
   record Commit(@Nullable List<Integer> prepared) implements Request {}
 
-  /// Whether what was read counts. A transaction fails otherwise, and ends with it.
+  /// Confirms that the reads were valid. For a transaction, this ends it, and fails if they were
+  /// not.
   @JsonTypeName("Confirm")
   record Confirm() implements Request {}
 
-  /// Ends a view, or a transaction that is not committed. It has no reply.
+  /// Ends a view or aborts a transaction. It has no response.
   @JsonTypeName("End")
   record End() implements Request {}
 
-  /// Within a view or a transaction.
+  /// A read within a view or transaction.
   sealed interface Reading extends Request {}
 
-  /// Those that are there of some documents: [Reply.Batch].
+  /// Reads documents by id, omitting those that do not exist: [Reply.Batch].
   @JsonTypeName("Read")
   record Read(int collection, List<String> ids) implements Reading {}
 
-  /// Within a view: [Reply.Counted].
+  /// Reads the counters with a name prefix, within a view: [Reply.Counted].
   @JsonTypeName("Count")
   record Count(String prefix) implements Request {}
 
-  /// Opens a cursor, in the place of one of that number: [Reply.Batch].
+  /// Opens a cursor, replacing any with the same number: [Reply.Batch].
   @JsonTypeName("Open")
   record Open(int cursor, int collection, Scan scan, int rows, int bytes) implements Reading {}
 
-  /// [Reply.Batch].
+  /// Reads the next items of a cursor: [Reply.Batch].
   @JsonTypeName("More")
   record More(int cursor, int rows, int bytes) implements Reading {}
 
   @JsonTypeName("Close")
   record Close(int cursor) implements Reading {}
 
-  /// What a cursor goes through.
+  /// The data that a cursor scans.
   sealed interface Scan {}
 
   /// The results of a query.
   ///
-  /// @param slot the only one that can have any, or null
+  /// @param slot the only slot that can contain matches, or null
   @JsonTypeName("OfRows")
   record OfRows(byte[] query, @Nullable Integer slot) implements Scan {}
 

@@ -1,5 +1,5 @@
-/// What nodes and clients say to each other, and how that travels. All is JSON; the names of
-/// records and of their components stay.
+/// The protocol between nodes and clients, and its transport. All messages are JSON. Type tags and
+/// component names are part of the format and must not change.
 @NullMarked
 package dev.pinfold.shards.wire;
 

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.pinfold.shards.map.Amendment;
 import dev.pinfold.shards.map.Event;
+import dev.pinfold.shards.map.MapUpdate;
 import dev.pinfold.shards.map.Shard;
 import dev.pinfold.shards.map.ShardMap;
 import dev.pinfold.shards.wire.Json;
@@ -105,7 +105,8 @@ class PlannerTest {
     simulation.tell(new Event.SetDraining("n1", true));
     assertEquals(List.of(), plan(simulation).steps());
     assertEquals(
-        "no node can take a copy of shard 0 from n1: add one", plan(simulation).stuck().getFirst());
+        "no node has capacity for a replica of shard 0 from n1: add a node",
+        plan(simulation).stuck().getFirst());
   }
 
   @Test
@@ -117,7 +118,7 @@ class PlannerTest {
     long id = map.transfers().getFirst().id();
     List.of(new Event.Copied(id), new Event.Cleaned(id), new Event.CaughtUp(id))
         .forEach(simulation::tell);
-    assertTrue(map.orders(1).isFenced());
+    assertTrue(map.assignment(1).isFenced());
     List.of(new Event.Undo(id), new Event.Copied(id), new Event.Cleaned(id))
         .forEach(simulation::tell);
     assertEquals(List.of(), map.transfers());
@@ -137,7 +138,7 @@ class PlannerTest {
     simulation
         .map
         .since(copy.epoch())
-        .forEach(amendment -> copy.apply(Json.decode(Json.encode(amendment), Amendment.class)));
+        .forEach(update -> copy.apply(Json.decode(Json.encode(update), MapUpdate.class)));
     assertEquals(simulation.map.whole(), copy.whole());
     assertEquals(simulation.map.routes(null), copy.routes(null));
   }

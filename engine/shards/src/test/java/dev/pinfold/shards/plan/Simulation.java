@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.documents.storage.SlotHash;
-import dev.pinfold.shards.map.Amendment;
 import dev.pinfold.shards.map.Copy;
 import dev.pinfold.shards.map.Event;
+import dev.pinfold.shards.map.MapUpdate;
 import dev.pinfold.shards.map.Node;
 import dev.pinfold.shards.map.Rules;
 import dev.pinfold.shards.map.Shard;
@@ -131,7 +131,7 @@ final class Simulation {
 
     map.apply(
         map.epoch() == 0
-            ? Amendment.first("simulated", new SlotHash(1, 2, true), node, "")
+            ? MapUpdate.first("simulated", new SlotHash(1, 2, true), node, "")
             : Rules.amend(map, new Event.Join(node), now));
     replan();
   }

@@ -29,7 +29,7 @@ class WireFormatTest {
           Map.entry("Event", Event.class),
           Map.entry("Probed", Reply.Probed.class),
           Map.entry("Amended", Reply.Amended.class),
-          Map.entry("Tidings", Reply.Tidings.class),
+          Map.entry("Tidings", Reply.HeartbeatAck.class),
           Map.entry("Done", Reply.Done.class),
           Map.entry("Synced", Reply.Synced.class),
           Map.entry("Prepared", Reply.Prepared.class),

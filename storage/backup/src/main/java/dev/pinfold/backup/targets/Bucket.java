@@ -4,13 +4,14 @@ import java.net.URI;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// A place in an object store that speaks S3, and how to get in.
+/// The location and credentials of an archive in an S3-compatible object store.
 ///
-/// @param prefix of the names of objects: empty, or with a slash at its end
-/// @param endpoint of the store; null for Amazon's in that region
-/// @param authorities a PEM file with those that vouch for the endpoint; null for those of Java
-/// @param credentials a file as Amazon's tools have it, whose profile `default` counts; null for
-///     the variables `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`
+/// @param prefix the prefix of object names: empty, or ending with a slash
+/// @param endpoint the store's URL, or null for Amazon S3 in the region
+/// @param authorities a PEM file with the CA certificates to trust, or null for Java's default
+///     trust store
+/// @param credentials an AWS credentials file, whose `default` profile is used; or null for the
+///     environment variables `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`
 public record Bucket(
     String name,
     String prefix,

@@ -18,16 +18,17 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Objects as files of a directory, on another disk or a mounted share that has hard links.
+/// Stores objects as files in a directory, such as on another disk or a network share. The file
+/// system must support hard links.
 ///
-/// The directory is made if need be, its parent never: a share that is not mounted is told, and not
-/// taken for an empty archive.
+/// The directory is created if necessary, but its parent never is. An unmounted share therefore
+/// causes an error instead of looking like an empty archive.
 public final class DirectoryTarget implements Target {
 
-  /// Where files are written before they have their names.
+  /// The folder in which files are written before they get their final names.
   private static final String INCOMING = "incoming";
 
-  /// Age from which an incoming file is that of a process that was killed.
+  /// An incoming file older than this was left by a killed process.
   private static final Duration ABANDONED = Duration.ofHours(1);
 
   private final Path root;
@@ -76,7 +77,7 @@ public final class DirectoryTarget implements Target {
   private void requireParent() throws IOException {
     Path parent = root.getParent();
     if (parent != null && Files.notExists(parent)) {
-      throw new IOException("there is no directory " + parent + ": mount it, or make it");
+      throw new IOException("directory " + parent + " does not exist: mount or create it");
     }
   }
 
@@ -85,7 +86,7 @@ public final class DirectoryTarget implements Target {
     Path file = root.resolve(name);
     try {
       if (Files.size(file) > BYTES_MAX) {
-        throw new IOException(name + " is too large to be a part of a backup");
+        throw new IOException(name + " is too large to be a backup object");
       }
       return Files.readAllBytes(file);
     } catch (NoSuchFileException _) {

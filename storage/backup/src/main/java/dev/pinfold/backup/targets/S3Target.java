@@ -32,15 +32,15 @@ import software.amazon.awssdk.services.s3.model.S3Error;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.utils.Md5Utils;
 
-/// Objects in a bucket. The store must obey `If-None-Match` when an object is put.
+/// Stores objects in an S3 bucket. The store must support `If-None-Match` on uploads.
 ///
-/// It speaks to its endpoint and to nothing else: no service of a cloud is asked for credentials.
+/// It connects only to its endpoint, and never asks a cloud metadata service for credentials.
 public final class S3Target implements Target {
 
   private static final Duration CONNECT = Duration.ofSeconds(5);
   private static final Duration SILENCE = Duration.ofSeconds(30);
 
-  /// For a call with its retries: a chunk gets through at 30 kB a second.
+  /// The timeout for a call including its retries. It is enough for a chunk at 30 kB per second.
   private static final Duration CALL = Duration.ofMinutes(5);
 
   private static final int DELETED_AT_ONCE = 1_000;
@@ -50,7 +50,7 @@ public final class S3Target implements Target {
   private final Bucket bucket;
   private final S3Client client;
 
-  /// Asks the store nothing yet.
+  /// Creates a client without connecting to the store.
   ///
   /// @throws ProblemException `backup_credentials`, `unusable_tls_files`
   public S3Target(Bucket bucket) {
@@ -67,7 +67,7 @@ public final class S3Target implements Target {
             .defaultsMode(DefaultsMode.STANDARD)
             .credentialsProvider(credentials(bucket.credentials()))
             .overrideConfiguration(calls -> calls.apiCallTimeout(CALL))
-            // MD5 in a header is the checksum that all stores know.
+            // Content-MD5 is the checksum that all stores support.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
             .addPlugin(LegacyMd5Plugin.create())
@@ -95,13 +95,13 @@ public final class S3Target implements Target {
       provider.resolveCredentials();
       return provider;
     } catch (RuntimeException _) {
-      // Without its cause, which may quote the file.
+      // Omit the cause, which may quote secrets from the file.
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
               "backup_credentials",
               file == null
-                  ? "the object store needs credentials: name a file with them, or set"
+                  ? "the object store needs credentials: specify a credentials file, or set"
                       + " AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
                   : file
                       + " must have the lines [default], aws_access_key_id = ... and"
@@ -145,18 +145,18 @@ public final class S3Target implements Target {
   @Override
   public byte @Nullable [] get(String name) throws IOException {
     try {
-      // Inside the call, so that an answer that is cut off is asked for again.
+      // Read the body inside the call, so that a truncated response is retried.
       return client.getObject(
           get -> get.bucket(bucket.name()).key(bucket.prefix() + name),
           (answer, body) -> {
             if (answer.contentLength() > BYTES_MAX) {
-              throw new IOException(name + " is too large to be a part of a backup");
+              throw new IOException(name + " is too large to be a backup object");
             }
             byte[] bytes = new byte[answer.contentLength().intValue()];
             try {
               new DataInputStream(body).readFully(bytes);
             } catch (IOException e) {
-              throw RetryableException.create(name + " was cut off", e);
+              throw RetryableException.create("the download of " + name + " was truncated", e);
             }
             return bytes;
           });
@@ -209,14 +209,14 @@ public final class S3Target implements Target {
     }
   }
 
-  /// Without the ids of requests, so that the same failure has the same words.
+  /// Converts an error and omits request ids, so that repeated failures have the same message.
   private static IOException failed(SdkException e) {
     if (e instanceof S3Exception refusal && refusal.awsErrorDetails() != null) {
       return new IOException(
-          "the store answers "
+          "the object store returned HTTP "
               + refusal.statusCode()
               + ": "
-              + Objects.requireNonNullElse(refusal.awsErrorDetails().errorMessage(), "no reason"),
+              + Objects.requireNonNullElse(refusal.awsErrorDetails().errorMessage(), "no message"),
           e);
     }
     return new IOException(e.rawMessage(), e);

@@ -5,33 +5,36 @@ import java.util.List;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/// A store of objects, each small enough for memory. A name is `FOLDER/NAME`.
+/// An object store for an archive. Each object fits in memory and has a name of the form
+/// `FOLDER/NAME`.
 ///
-/// An object has its name only when it is complete, and is durable when the call that puts it
-/// returns. A call that fails may have had its effect. Safe for use by many threads and processes.
+/// An object becomes visible only when it is complete, and is durable when the call that stores it
+/// returns. A failed call may still have taken effect.
+///
+/// Safe for use by many threads and processes.
 public interface Target extends AutoCloseable {
 
-  /// Size beyond which an object is none of an archive's, and is not read.
+  /// The maximum object size. A larger object cannot belong to an archive and is not read.
   int BYTES_MAX = 512 << 20;
 
-  /// Stores an object; replaces one of that name.
+  /// Stores an object, replacing any with the same name.
   void put(String name, byte[] bytes) throws IOException;
 
-  /// Stores an object, unless there is one of that name.
+  /// Stores an object unless one with the same name exists.
   ///
-  /// @return whether it was stored: of several who try at once, one is told so
+  /// @return whether it was stored; exactly one of several concurrent callers gets true
   boolean putIfAbsent(String name, byte[] bytes) throws IOException;
 
-  /// An object; null if there is none of that name.
+  /// Returns an object, or null if it does not exist.
   byte @Nullable [] get(String name) throws IOException;
 
-  /// The sizes of the objects in a folder, by their whole names.
+  /// Returns the sizes of the objects in a folder, by full name.
   SortedMap<String, Long> list(String folder) throws IOException;
 
-  /// Deletes those of some objects that are there.
+  /// Deletes objects, ignoring those that do not exist.
   void delete(List<String> names) throws IOException;
 
-  /// Where it is, for people; without secrets.
+  /// Returns the location for messages, without secrets.
   String location();
 
   @Override

@@ -1,5 +1,5 @@
-/// Where an archive lies: a directory, or a bucket of an object store. Targets keep named bytes,
-/// and know nothing of what those are.
+/// The storage for archives: a directory or an S3 bucket. A target stores named byte arrays and
+/// does not interpret them.
 @NullMarked
 package dev.pinfold.backup.targets;
 

@@ -1,0 +1,163 @@
+package dev.pinfold.mongo.store;
+
+import dev.pinfold.documents.Access;
+import dev.pinfold.documents.DatabaseTransaction;
+import dev.pinfold.documents.transaction.Durability;
+import dev.pinfold.documents.value.Edit;
+import dev.pinfold.documents.value.Path;
+import dev.pinfold.mongo.language.Selection;
+import dev.pinfold.mongo.language.Update;
+import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.Values;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.bson.BsonDocument;
+import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
+
+/// Reads and writes outside transactions. Each document change is a separate commit.
+///
+/// An operator update write-locks the paths that it changes and read-locks the paths in its filter.
+/// Everything it depends on is then stable, so it reads the document without a lock and writes only
+/// those paths. Updates of other paths run concurrently and share its fsync.
+public final class AutoCommitWorkspace implements Workspace, AutoCloseable {
+  static final List<List<String>> WHOLE = List.of(List.of());
+
+  /// An update of more paths is cheaper as one write of the whole document.
+  private static final int PATHS_MAX = 16;
+
+  private final Store store;
+  private final Set<Snapshot> open = ConcurrentHashMap.newKeySet();
+  private Store.@Nullable Receipt receipt;
+  private int commits;
+
+  /// @param receipt the retryable write's receipt, which is stored with the first commit
+  public AutoCommitWorkspace(Store store, Store.@Nullable Receipt receipt) {
+    this.store = store;
+    this.receipt = receipt;
+  }
+
+  @Override
+  public Stream<BsonDocument> find(Namespace namespace, Selection selection) {
+    List<BsonValue> ids = Pushdown.ids(selection);
+    if (ids != null && ids.size() == 1) {
+      return selection.among(Stream.ofNullable(store.get(namespace, Ids.key(ids.getFirst()))));
+    }
+    Snapshot snapshot = store.forQuery();
+    open.add(snapshot);
+    return snapshot
+        .find(namespace, selection, _ -> {})
+        .onClose(
+            () -> {
+              open.remove(snapshot);
+              snapshot.close();
+            });
+  }
+
+  @Override
+  public void insert(Namespace namespace, List<BsonDocument> documents) {
+    store.catalog().ensure(namespace);
+    List<String> keys = documents.stream().map(Ids::of).map(Ids::key).toList();
+    Access access = store.database.access();
+    keys.forEach(key -> access.writes(namespace.stored(), key));
+    commit(
+        access,
+        transaction -> {
+          List<Map.Entry<Namespace, Change>> made = new ArrayList<>();
+          for (int i = 0; i < keys.size(); i++) {
+            made.add(Map.entry(namespace, new Change(null, documents.get(i), false)));
+            store.write(transaction, namespace, keys.get(i), made.getLast().getValue(), WHOLE);
+          }
+          return made;
+        });
+  }
+
+  @Override
+  public @Nullable Change edit(Namespace namespace, BsonValue id, Edit edit) {
+    if (!store.catalog().has(namespace)) {
+      return null;
+    }
+    String key = Ids.key(id);
+    Update update = edit.update();
+    List<List<String>> paths =
+        update == null || edit.check() != null || !isByPaths(namespace, update.written())
+            ? WHOLE
+            : update.written();
+    Access access = store.database.access();
+    paths.forEach(path -> access.writes(namespace.stored(), key, Ids.path(path)));
+    if (update != null && !paths.equals(WHOLE)) {
+      update.read().stream()
+          .filter(path -> !path.equals(List.of("_id")))
+          .forEach(path -> access.reads(namespace.stored(), key, Ids.path(path)));
+    }
+    AtomicReference<@Nullable Change> made = new AtomicReference<>();
+    commit(
+        access,
+        transaction -> {
+          Change change = edit.of(store.get(namespace, key));
+          made.set(change);
+          if (change == null || change.isNone()) {
+            return List.of();
+          }
+          requireFitting(change.after());
+          store.write(transaction, namespace, key, change, paths);
+          return List.of(Map.entry(namespace, change));
+        });
+    return made.get();
+  }
+
+  /// Returns whether the paths can be written one by one. A compound index on several of them must
+  /// not see the intermediate state.
+  private boolean isByPaths(Namespace namespace, List<List<String>> paths) {
+    if (paths.size() == 1) {
+      return true;
+    }
+    List<Path.Segment> members =
+        paths.stream().flatMap(path -> Ids.path(path).segments().stream().limit(1)).toList();
+    return !paths.isEmpty()
+        && paths.size() <= PATHS_MAX
+        && store.catalog().require(namespace).indexes().stream()
+            .noneMatch(
+                index ->
+                    index.paths().stream()
+                            .filter(path -> members.contains(path.segments().getFirst()))
+                            .count()
+                        > 1);
+  }
+
+  private static void requireFitting(@Nullable BsonDocument document) {
+    if (document != null && Values.size(document) > Values.DOCUMENT_BYTES_MAX / 8) {
+      Code.B_S_O_N_OBJECT_TOO_LARGE.unless(
+          Ids.write(document).length <= Values.DOCUMENT_BYTES_MAX,
+          "the document would be too large");
+    }
+  }
+
+  /// Commits a change. The first commit is synced in a group commit; [#sync] syncs all later ones.
+  private void commit(
+      Access access, Function<DatabaseTransaction, List<Map.Entry<Namespace, Change>>> body) {
+    if (store.commit(
+        access, commits == 0 ? Durability.SYNCED : Durability.BUFFERED, receipt, body)) {
+      receipt = null;
+      commits++;
+    }
+  }
+
+  /// Makes all writes durable.
+  public void sync() {
+    if (commits > 1) {
+      store.database.sync();
+    }
+  }
+
+  @Override
+  public void close() {
+    open.forEach(Snapshot::close);
+  }
+}

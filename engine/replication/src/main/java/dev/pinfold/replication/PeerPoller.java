@@ -1,0 +1,127 @@
+package dev.pinfold.replication;
+
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.replication.link.Dialer;
+import dev.pinfold.replication.link.Link;
+import dev.pinfold.replication.link.Topic;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Polls the other members for their status. Consensus does not depend on the results.
+///
+/// Safe for use by many threads.
+final class PeerPoller implements AutoCloseable {
+
+  private static final Duration EVERY = Duration.ofMillis(500);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+  /// The result of the last poll.
+  ///
+  /// @param report the report, or null if none arrived
+  /// @param failure why no report arrived
+  /// @param silences the number of consecutive polls that timed out
+  private record Heard(@Nullable Report report, String failure, int silences) {}
+
+  private static final Heard UNASKED = new Heard(null, "it has not responded yet", 0);
+
+  private final Dialer dialer;
+  private final Supplier<Set<String>> addresses;
+  private final Consumer<Report> returned;
+  private final Map<String, Heard> heard = new ConcurrentHashMap<>();
+  private final Set<String> asking = ConcurrentHashMap.newKeySet();
+  private final Thread thread = Thread.ofVirtual().name("member-survey").unstarted(this::run);
+
+  /// @param returned is called when a member responds again after several timeouts
+  PeerPoller(Dialer dialer, Supplier<Set<String>> addresses, Consumer<Report> returned) {
+    this.dialer = dialer;
+    this.addresses = addresses;
+    this.returned = returned;
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  private void run() {
+    while (!Thread.currentThread().isInterrupted()) {
+      Set<String> wanted = addresses.get();
+      heard.keySet().retainAll(wanted);
+      for (String address : wanted) {
+        if (asking.add(address)) {
+          Thread.startVirtualThread(() -> ask(address));
+        }
+      }
+      LockSupport.parkNanos(EVERY.toNanos());
+    }
+  }
+
+  private void ask(String address) {
+    int silences = heard.getOrDefault(address, UNASKED).silences();
+    long start = System.nanoTime();
+    try (Link link = dialer.open(address, Topic.REPORT, "")) {
+      Report report = link.receive(Report.class, TIMEOUT);
+      heard.put(address, new Heard(report, "", 0));
+      if (silences > 1) {
+        Thread.startVirtualThread(() -> returned.accept(report));
+      }
+    } catch (ProblemException e) {
+      boolean silent = System.nanoTime() - start >= TIMEOUT.toNanos() / 2;
+      heard.put(address, new Heard(null, e.problem().message(), silences + (silent ? 1 : 0)));
+      dialer.redial(address);
+    } finally {
+      asking.remove(address);
+    }
+  }
+
+  /// Returns the last report from an address, or null if the last poll failed.
+  @Nullable Report of(String address) {
+    return heard.getOrDefault(address, UNASKED).report();
+  }
+
+  /// Returns why the last poll of an address failed.
+  String failure(String address) {
+    return heard.getOrDefault(address, UNASKED).failure();
+  }
+
+  /// Returns the reports of the members that are in a cluster's Raft group.
+  ///
+  /// @param cluster the cluster id, or empty for any cluster
+  Stream<Report> in(String cluster) {
+    return heard.values().stream()
+        .flatMap(last -> Stream.ofNullable(last.report()))
+        .filter(
+            report ->
+                report.progress() != null && report.charter().members().containsKey(report.name()))
+        .filter(report -> cluster.isEmpty() || report.cluster().equals(cluster));
+  }
+
+  /// Returns the other member that claims leadership in the highest term, or null if none does.
+  @Nullable Report leader(String cluster) {
+    return in(cluster)
+        .filter(report -> report.state() == Report.State.LEADER)
+        .max(Comparator.comparingLong(Report::term))
+        .orElse(null);
+  }
+
+  /// Opens a link to a member that [#in] returned.
+  Link open(Report other, Topic topic) {
+    return dialer.open(
+        Objects.requireNonNull(other.charter().members().get(other.name())),
+        topic,
+        other.cluster());
+  }
+
+  @Override
+  public void close() {
+    thread.interrupt();
+  }
+}

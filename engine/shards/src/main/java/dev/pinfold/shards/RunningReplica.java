@@ -1,0 +1,139 @@
+package dev.pinfold.shards;
+
+import dev.pinfold.documents.Replica;
+import dev.pinfold.documents.transaction.Engine;
+import dev.pinfold.replication.ClusterStatus;
+import dev.pinfold.replication.Leadership;
+import dev.pinfold.replication.Member;
+import dev.pinfold.replication.MemberOptions;
+import dev.pinfold.replication.Readership;
+import dev.pinfold.replication.Tenant;
+import dev.pinfold.replication.Tenure;
+import dev.pinfold.replication.link.Link;
+import dev.pinfold.shards.leader.DirectoryLeader;
+import dev.pinfold.shards.leader.Host;
+import dev.pinfold.shards.leader.Leader;
+import dev.pinfold.shards.leader.ShardLeader;
+import dev.pinfold.shards.map.Copy;
+import dev.pinfold.shards.map.Shard;
+import dev.pinfold.shards.map.ShardMap;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// A shard replica on this node. It is a member of the shard's Raft group, and has a [Leader] while
+/// it leads the group.
+///
+/// Safe for use by many threads.
+final class RunningReplica implements Tenant, AutoCloseable {
+  private final int shard;
+  private final NodeOptions options;
+  private final Host host;
+  private final Path directory;
+  private final Member member;
+  private volatile @Nullable Leader leader;
+  private volatile @Nullable Readership readership;
+
+  RunningReplica(Shard shard, Copy copy, Path directory, NodeOptions options, Host host) {
+    this.shard = shard.id();
+    this.options = options;
+    this.host = host;
+    this.directory = directory;
+    ShardMap map = host.router().map();
+    Path database = directory.resolve("database");
+    boolean founds = shard.stage() == Shard.Stage.NEW;
+    SortedMap<String, String> members = new TreeMap<>();
+    for (Copy each : founds ? List.of(copy) : shard.copies()) {
+      Optional.ofNullable(map.node(each.node()))
+          .ifPresent(node -> members.put(each.member(), node.address(each.port())));
+    }
+    if (founds && !Replica.isIn(database)) {
+      Engine.createShard(database, options.engine().engine(), map.hash());
+    }
+    this.member =
+        new Member(
+            new MemberOptions(
+                copy.member(),
+                members,
+                new InetSocketAddress(options.listenHost(), copy.port()),
+                options.tls(),
+                database,
+                directory.resolve("member"),
+                options.engine(),
+                0,
+                options.tuning()),
+            this);
+    try {
+      member.start();
+    } catch (RuntimeException e) {
+      member.close();
+      throw e;
+    }
+  }
+
+  @Override
+  public boolean keepsMembers() {
+    return true;
+  }
+
+  int shard() {
+    return shard;
+  }
+
+  Path directory() {
+    return directory;
+  }
+
+  /// Returns null unless this replica is the leader.
+  @Nullable Leader leader() {
+    Leader now = leader;
+    return now == null || now.hasEnded() ? null : now;
+  }
+
+  int voters() {
+    return (int) member.status().members().stream().filter(ClusterStatus.Seen::isIn).count();
+  }
+
+  @Override
+  public Runnable begin(Tenure tenure) {
+    return switch (tenure) {
+      case Readership reading -> {
+        readership = reading;
+        yield () -> {};
+      }
+      case Leadership leading -> {
+        Leader begun =
+            shard == Shard.DIRECTORY
+                ? new DirectoryLeader(
+                    options.self().name(), host.router().map(), options.steering(), member, leading)
+                : new ShardLeader(shard, host, member, leading, () -> readership);
+        leader = begun;
+        yield begun::close;
+      }
+    };
+  }
+
+  /// Closes the link: requests use the node's port, not the replica's.
+  @Override
+  public void answer(Link link) {
+    link.close();
+  }
+
+  /// Transfers leadership if this replica leads, so that stopping it fails no request.
+  void retire() {
+    Leader now = leader();
+    if (now != null) {
+      now.retire();
+      member.retire();
+    }
+  }
+
+  @Override
+  public void close() {
+    member.close();
+  }
+}

@@ -1,0 +1,124 @@
+package dev.pinfold.shards.map;
+
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Builds a [MapUpdate].
+final class MapUpdateBuilder {
+  final ShardMap map;
+  final long now;
+  final List<Node> nodes = new ArrayList<>();
+  final List<Shard> shards = new ArrayList<>();
+  final List<Transfer> transfers = new ArrayList<>();
+  final List<CollectionInfo> listings = new ArrayList<>();
+  final MapUpdate.Removed removed =
+      new MapUpdate.Removed(
+          new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+  int lastShard;
+  long lastNumber;
+  int lastListing;
+
+  /// Whether the update changes the catalog, so that shards must reject routes of earlier epochs.
+  boolean changesCatalog;
+
+  private final Map<String, Set<Integer>> ports = new HashMap<>();
+
+  MapUpdateBuilder(ShardMap map, long now) {
+    this.map = map;
+    this.now = now;
+    this.lastShard = map.header().lastShard();
+    this.lastNumber = map.header().lastNumber();
+    this.lastListing = map.header().lastListing();
+  }
+
+  /// Returns the update, or null if nothing changed.
+  @Nullable MapUpdate update() {
+    if (Stream.of(
+            nodes,
+            shards,
+            transfers,
+            listings,
+            removed.nodes(),
+            removed.shards(),
+            removed.transfers(),
+            removed.listings())
+        .allMatch(List::isEmpty)) {
+      return null;
+    }
+    Header last = map.header();
+    long epoch = last.epoch() + 1;
+    return new MapUpdate(
+        false,
+        new Header(
+            last.format(),
+            last.cluster(),
+            last.key(),
+            epoch,
+            changesCatalog ? epoch : last.catalog(),
+            lastShard,
+            lastNumber,
+            lastListing),
+        nodes,
+        shards,
+        transfers,
+        listings,
+        removed);
+  }
+
+  static ProblemException conflict(String code, String message) {
+    return new ProblemException(Problem.of(Problem.Kind.CONFLICT, code, message));
+  }
+
+  Node node(String name) {
+    Node node = map.node(name);
+    if (node == null) {
+      throw new ProblemException(
+          Problem.of(Problem.Kind.NOT_FOUND, "node_not_found", "node " + name + " does not exist"));
+    }
+    return node;
+  }
+
+  Shard shard(int id) {
+    Shard shard = map.shard(id);
+    if (shard == null) {
+      throw new ProblemException(
+          Problem.of(Problem.Kind.NOT_FOUND, "shard_not_found", "shard " + id + " does not exist"));
+    }
+    return shard;
+  }
+
+  /// Allocates a replica on a node. Ports are assigned in rotation, so that a freed port is not
+  /// soon reused for another shard.
+  Copy copyOn(String name, Copy.Role role, long replaces) {
+    Node node = node(name);
+    Set<Integer> taken =
+        ports.computeIfAbsent(
+            name,
+            _ ->
+                map.shardsOn(name).stream()
+                    .flatMap(shard -> shard.copies().stream())
+                    .filter(copy -> copy.node().equals(name))
+                    .map(Copy::port)
+                    .collect(Collectors.toCollection(HashSet::new)));
+    if (!node.isUsable() || taken.size() >= node.copiesMax()) {
+      throw conflict(
+          "node_unusable", "node " + name + " is draining, lost, or at its replica limit");
+    }
+    long number = ++lastNumber;
+    for (long turn = number; ; turn++) {
+      int port = node.port() + 1 + (int) (turn % node.copiesMax());
+      if (taken.add(port)) {
+        return new Copy(number, name, port, role, replaces);
+      }
+    }
+  }
+}
