@@ -11,6 +11,10 @@ import java.util.UUID;
 /// ```
 public record RequestId(UUID uuid) implements Comparable<RequestId> {
 
+  /// The reserved owner number of retentions. A retention is an internal request that keeps a
+  /// replaced root pinned until its replacement is pinned.
+  public static final int RETENTION_OWNER = Integer.MAX_VALUE;
+
   private static final long MILLIS_MAX = 1L << 48;
 
   /// An id of its parts.
@@ -59,6 +63,11 @@ public record RequestId(UUID uuid) implements Comparable<RequestId> {
   /// The number of the owner.
   public int owner() {
     return (int) (uuid.getLeastSignificantBits() >>> 30);
+  }
+
+  /// Returns whether this is the id of a [retention][#RETENTION_OWNER].
+  public boolean isRetention() {
+    return owner() == RETENTION_OWNER;
   }
 
   /// By time, then by owner and tie.

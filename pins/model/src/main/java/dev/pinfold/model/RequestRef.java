@@ -17,13 +17,19 @@ public record RequestRef(
     return id.owner();
   }
 
-  /// The request that a pin's view in the cluster API is: the first that came through that API,
-  /// else the first; null if there is none.
+  /// Returns the leading request, whose options the cluster API shows: the oldest keyed request,
+  /// or else the oldest request. A retention leads only if no owner has a request. Returns null for
+  /// an empty list.
   ///
   /// @param refs in the order of their ids
   public static @Nullable RequestId leading(List<RequestRef> refs) {
     for (RequestRef ref : refs) {
       if (ref.keyed()) {
+        return ref.id();
+      }
+    }
+    for (RequestRef ref : refs) {
+      if (!ref.id().isRetention()) {
         return ref.id();
       }
     }

@@ -178,7 +178,9 @@ class PinningApiTest {
     assertError(404, "NOT_FOUND", api.get("/pins/" + id(old)));
     assertEquals(after, awaitPinned(id(replaced)).path("pin"));
     assertEquals(1, list("?" + EVERY_STATUS).path("count").asInt());
-    server.cluster().get("/allocations/" + Cids.of("replace: before")).expect(404);
+    Await.until(
+        "the old root is released",
+        () -> server.cluster().get("/allocations/" + Cids.of("replace: before")).status() == 404);
     server.cluster().get("/allocations/" + Cids.of("replace: after")).expect(200);
   }
 

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.http.MemoryTransport;
+import dev.pinfold.model.Cid;
+import dev.pinfold.pins.Command;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -52,6 +54,28 @@ class PinsTest {
   private void pin(String name, String metadata) {
     String body = "{\"name\":\"%s\",\"metadata\":%s}".formatted(name, metadata);
     assertEquals(200, server.put("/v1/owners/alice/pins/" + TestServer.cid(name), body).status());
+  }
+
+  @Test
+  void showsAnErrorInPlaceOfPinnedWhileTheDaemonIsDown() {
+    server.put(PIN, "{}");
+    server.services.work().verify(List.of(new Command.Verify(Cid.parse(CID), "p1", true)));
+    server.put(
+        "/v1/peers/p1", "{\"session\":\"s1\",\"ipfs\":{\"up\":false,\"error\":\"refused\"}}");
+    String reason = "the peer's IPFS daemon is down: refused";
+    JsonNode pin = server.get("/v1/pins/" + CID).json();
+    assertEquals("queued", pin.path("status").asText());
+    assertEquals("pin_error", pin.at("/placements/p1/status").asText());
+    assertEquals(reason, pin.at("/placements/p1/error").asText());
+    JsonNode listed = server.get("/v1/pins?owner=alice").json().at("/pins/0");
+    assertEquals("queued", listed.path("status").asText());
+    assertEquals(reason, listed.path("error").asText());
+    assertTrue(server.get("/v1/peers/p1").json().at("/ipfs/down_since").isTextual());
+
+    server.beat("p1", "s1");
+    pin = server.get("/v1/pins/" + CID).json();
+    assertEquals("pinned", pin.path("status").asText());
+    assertEquals("pinned", pin.at("/placements/p1/status").asText());
   }
 
   @Test

@@ -51,6 +51,20 @@ final class PinRequestsTest {
     pinning.close();
   }
 
+  @Test
+  void aRequestIsNotShownAsPinnedWhileNoLiveDaemonHoldsIt() {
+    String path = "/pins/" + pinning.add(PIN);
+    pinning.pinned(CID);
+    pinning.clock.advance(Duration.ofHours(1));
+    Answer down = pinning.get(path).expect(200);
+    assertEquals("queued", down.text("status"));
+    assertTrue(down.text("info.status_details").contains("has sent no heartbeat since"));
+    assertEquals(List.of("queued"), pinning.get("/pins").expect(200).results("status"));
+
+    pinning.live(TestPinning.PEER, "", List.of(TestPinning.DELEGATE));
+    assertEquals("pinned", pinning.get(path).expect(200).text("status"));
+  }
+
   // ---- POST /pins
 
   @Test

@@ -4,13 +4,19 @@ import static dev.pinfold.http.cluster.TestCluster.cid;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.http.cluster.TestCluster;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonValue.JsonObject;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
+import dev.pinfold.pins.Command.Observation;
+import dev.pinfold.pins.service.Housekeeping;
+import dev.pinfold.pins.service.ServiceSettings;
+import dev.pinfold.pins.service.Sweeps;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -42,6 +48,19 @@ class PinCommandsTest {
 
   private Pin pin(Cid cid) {
     return Objects.requireNonNull(proxy.cluster.store.pin(cid));
+  }
+
+  private void housekeeping() {
+    TestCluster cluster = proxy.cluster;
+    // The pass finds what `observe` writes directly to the store.
+    cluster.pass(Duration.ofSeconds(5));
+    new Housekeeping(
+            cluster.service,
+            cluster.peers,
+            new Sweeps(cluster.service, cluster.peers, cluster.registry),
+            ServiceSettings.DEFAULT,
+            cluster.clock)
+        .round();
   }
 
   private static String pins(Cid... cids) {
@@ -99,12 +118,17 @@ class PinCommandsTest {
   }
 
   @Test
-  void anUpdateTakesTheOldPinAway() {
+  void anUpdateUnpinsTheOldRootOnceTheNewOneIsPinned() {
     proxy.told("pin/add?name=edition&arg=" + ONE);
+    proxy.cluster.observe("peer-1", ONE, Observation.PINNED);
     assertEquals(pins(ONE, TWO), proxy.told("pin/update?unpin=false&arg=" + ONE + "&arg=" + TWO));
     assertEquals(Set.of(ONE, TWO), proxy.pinned());
     assertEquals("edition", pin(TWO).spec().name());
     proxy.told("pin/update?arg=" + ONE + "&arg=" + TWO);
+    housekeeping();
+    assertEquals(Set.of(ONE, TWO), proxy.pinned());
+    proxy.cluster.observe("peer-1", TWO, Observation.PINNED);
+    housekeeping();
     assertEquals(Set.of(TWO), proxy.pinned());
     proxy.told("pin/update?arg=" + TWO + "&arg=" + TWO);
     assertEquals(Set.of(TWO), proxy.pinned());

@@ -63,6 +63,7 @@ public final class PastRequests {
     numbers.forEach(number -> ofOwner(number, each));
     for (Pin pin : pins) {
       pin.requests().stream()
+          .filter(ref -> !ref.id().isRetention())
           .map(RequestRef::owner)
           .distinct()
           .filter(owner -> !numbers.contains(owner))
@@ -83,7 +84,7 @@ public final class PastRequests {
       throw new ProblemException(missing, e);
     }
     Pin pin = store.pin(cid);
-    if (pin == null || pin.requests().isEmpty()) {
+    if (pin == null || pin.requests().stream().allMatch(ref -> ref.id().isRetention())) {
       throw new ProblemException(missing);
     }
     return pin;

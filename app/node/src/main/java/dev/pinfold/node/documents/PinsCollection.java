@@ -75,6 +75,7 @@ record PinsCollection(Services services) implements VirtualCollection {
 
   private Stream<PinRequest> requests(Stream<Pin> pins) {
     return pins.flatMap(pin -> pin.requests().stream())
+        .filter(ref -> !ref.id().isRetention())
         .flatMap(ref -> Stream.ofNullable(services.store().request(ref.id())));
   }
 

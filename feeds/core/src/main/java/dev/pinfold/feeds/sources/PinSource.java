@@ -151,6 +151,7 @@ public final class PinSource implements Source {
         }
       }
     }
+    requests.removeIf(request -> request.id().isRetention());
     return new PinRow(
         key,
         pin,

@@ -109,6 +109,7 @@ public final class Housekeeping implements AutoCloseable {
           countQueues();
           return false;
         });
+    more |= step(service.retentions()::step);
     more |= step(sweeps::step);
     more |=
         step(

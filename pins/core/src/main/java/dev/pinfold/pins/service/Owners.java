@@ -6,6 +6,7 @@ import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.Registry;
 import java.io.IOException;
@@ -121,8 +122,12 @@ public final class Owners {
             .with("owner", name));
   }
 
-  /// Name of an owner; its number in words if it is gone.
+  /// Returns an owner's name, `owner <number>` for a removed owner, or `(retention)` for
+  /// [RequestId#RETENTION_OWNER].
   public String nameOf(int number) {
+    if (number == RequestId.RETENTION_OWNER) {
+      return "(retention)";
+    }
     String name = names.get(number, this::storedName);
     return name == null ? "owner " + number : name;
   }

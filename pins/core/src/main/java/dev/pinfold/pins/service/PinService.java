@@ -44,6 +44,7 @@ public final class PinService {
   private final SpecRules specs;
   private final Quotas quotas;
   private final Arrivals arrivals;
+  private final Retentions retentions;
   private final LongAdder pinned = new LongAdder();
 
   public PinService(
@@ -55,6 +56,7 @@ public final class PinService {
     this.specs = new SpecRules(settings);
     this.quotas = new Quotas(store);
     this.arrivals = new Arrivals();
+    this.retentions = new Retentions(this, store, clock);
   }
 
   /// The store, for reading.
@@ -76,6 +78,15 @@ public final class PinService {
     return peers.allocator();
   }
 
+  /// Returns an allocator that accepts fewer peers than a pin's minimum.
+  Allocator lenientAllocator() {
+    return importing(peers.allocator(), List.of());
+  }
+
+  Retentions retentions() {
+    return retentions;
+  }
+
   // ---- asking
 
   /// Makes a request, or changes the owner's.
@@ -85,14 +96,39 @@ public final class PinService {
     return want(owner, List.of(wish)).getFirst().orThrow();
   }
 
-  /// Makes or changes requests independently.
+  /// Creates or changes requests independently of each other. If a request is an
+  /// [update][PinSpec#pinUpdate] of another pin, that pin is retained until the new one is pinned,
+  /// even if the owner unpins it earlier.
   ///
   /// @return an outcome for each, in their order
   public List<Outcome> want(Owner owner, List<Wish> wishes) {
     owner.checkMayWrite();
     Instant now = clock.instant();
     return submit(
-        wishes, wish -> submission(owner, wish, now), valid -> applyWithinQuota(owner, valid));
+        wishes,
+        wish -> submission(owner, wish, now, List.of()),
+        valid ->
+            applyWithinQuota(owner, valid).stream()
+                .map(outcome -> retainUpdated(owner, outcome))
+                .toList());
+  }
+
+  /// Retains the source of an update. If that fails, so does the update, and the client keeps the
+  /// source.
+  private Outcome retainUpdated(Owner owner, Outcome outcome) {
+    PinRequest request = outcome instanceof Outcome.Done done ? done.request() : null;
+    Cid from = request == null ? null : request.spec().pinUpdate();
+    if (request == null || from == null || from.equals(request.cid())) {
+      return outcome;
+    }
+    try {
+      Pin pin = store.pin(from);
+      PinRequest source = pin == null ? null : own(owner, pin);
+      Outcome failure = source == null ? null : retentions.retain(source, request);
+      return failure == null ? outcome : failure;
+    } catch (ProblemException e) {
+      return new Outcome.Unknown(e.problem());
+    }
   }
 
   /// Applies those of which a submission can be made, and refuses the others.
@@ -118,9 +154,11 @@ public final class PinService {
     return List.of(outcomes);
   }
 
-  private Submission submission(Owner owner, Wish wish, Instant now) {
+  /// @param holders peers that probably have some of the blocks
+  private Submission submission(Owner owner, Wish wish, Instant now, List<String> holders) {
     PinSpec spec = wish.spec();
-    Allocator chosen = peers.allocator();
+    Allocator chosen =
+        holders.isEmpty() ? peers.allocator() : preferring(peers.allocator(), holders);
     Cid from = spec.pinUpdate();
     if (from != null) {
       Pin existing = store.pin(from);
@@ -263,13 +301,16 @@ public final class PinService {
     return updated.build();
   }
 
-  /// Prefers the peers that have the blocks already, unless the owner prefers others.
+  /// Prefers the peers that already have some of the blocks, unless the owner prefers others or the
+  /// pin already has peers.
   private static Allocator preferring(Allocator allocator, List<String> holders) {
     return new Allocator() {
       @Override
       public List<String> allocate(Demand demand) {
         return allocator.allocate(
-            demand.preferred().isEmpty() ? demand.preferring(holders) : demand);
+            demand.preferred().isEmpty() && demand.current().isEmpty()
+                ? demand.preferring(holders)
+                : demand);
       }
 
       @Override
@@ -296,16 +337,21 @@ public final class PinService {
     };
   }
 
-  /// Replaces a request. The new one is made before the old one is removed: what both want is held
-  /// throughout. Needs no room in the quota.
+  /// Replaces a request. The old request is removed at once, but its root stays pinned until the
+  /// new one is pinned or removed. A replacement succeeds even if the owner's quota is used up.
+  ///
+  /// The writes are ordered so that a crash loses nothing: the new request, the retention of the
+  /// old root, then the removal of the old request. A retry with the same operation completes them.
   ///
   /// @throws ProblemException `not_pinned`
   public Outcome.Done replace(
       Owner owner, RequestId old, Cid cid, PinSpec spec, @Nullable Operation operation) {
     owner.checkMayWrite();
     Wish wish = new Wish(cid, spec, false, operation, null);
-    Submission made = submission(owner, wish, clock.instant());
     PinRequest existing = request(owner, old);
+    Pin pin = existing == null ? null : store.pin(existing.cid());
+    Submission made =
+        submission(owner, wish, clock.instant(), pin == null ? List.of() : pin.allocations());
     if (existing == null) {
       // This very operation may have replaced it.
       Outcome before = operation == null ? null : store.outcomeOf(operation);
@@ -315,6 +361,11 @@ public final class PinService {
       return before.orThrow();
     }
     Outcome.Done done = apply(List.of(made)).getFirst().orThrow();
+    PinRequest request = Objects.requireNonNull(done.request());
+    Outcome failure = retentions.retain(existing, request);
+    if (failure != null) {
+      return failure.orThrow();
+    }
     Outcome released =
         release(owner, List.of(new Withdrawal(existing.cid(), old, end(operation), null)))
             .getFirst();
@@ -323,10 +374,7 @@ public final class PinService {
       released.orThrow();
     } else if (!done.repeated()) {
       // Another call has removed the old one meanwhile: there is nothing to replace.
-      PinRequest request = done.request();
-      if (request != null) {
-        release(owner, List.of(Withdrawal.of(request.cid(), request.id())));
-      }
+      release(owner, List.of(Withdrawal.of(request.cid(), request.id())));
       throw notPinned();
     }
     return done;
@@ -349,8 +397,7 @@ public final class PinService {
     owner.checkMayWrite();
     Instant now = clock.instant();
     // Peers that are too few today are no reason to refuse another name.
-    Allocator allocator =
-        edit.replication() == null ? importing(peers.allocator(), List.of()) : peers.allocator();
+    Allocator allocator = edit.replication() == null ? lenientAllocator() : peers.allocator();
     return submit(
         requests,
         request ->
@@ -460,6 +507,7 @@ public final class PinService {
     Set<String> woken = new HashSet<>();
     for (int i = 0; i < outcomes.size(); i++) {
       if (outcomes.get(i) instanceof Outcome.Done(Pin pin, _, _) && pin != null) {
+        retentions.pinChanged(pin.cid());
         if (submissions.get(i).command() instanceof Command.Acknowledge told
             && told.observation() == Command.Observation.PINNED) {
           pinned.increment();

@@ -144,6 +144,7 @@ public final class RequestSearch {
             : store.pins(query.cids()).stream()
                 .filter(Objects::nonNull)
                 .flatMap(pin -> pin.requests().stream())
+                .filter(ref -> !ref.id().isRetention())
                 .map(RequestRef::owner)
                 .distinct()
                 .toList();

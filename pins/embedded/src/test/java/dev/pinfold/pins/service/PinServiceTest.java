@@ -288,6 +288,8 @@ class PinServiceTest {
     assertNotEquals(old.id(), made.id());
     assertEquals(OTHER, made.cid());
     assertEquals(List.of(made.id()), requests(alice).stream().map(PinRequest::id).toList());
+    stage.tell(OTHER, stage.pin(OTHER).allocations().getFirst(), Observation.PINNED);
+    stage.housekeeping.round();
     assertTrue(stage.pin(CID).isReleased());
   }
 

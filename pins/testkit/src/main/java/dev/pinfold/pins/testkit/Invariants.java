@@ -81,6 +81,7 @@ public final class Invariants {
     return refs.stream()
         .filter(RequestRef::keyed)
         .findFirst()
+        .or(() -> refs.stream().filter(ref -> !ref.id().isRetention()).findFirst())
         .or(() -> refs.stream().findFirst())
         .map(RequestRef::id)
         .orElse(null);

@@ -95,6 +95,13 @@ public abstract class PinStoreContract {
   }
 
   @Nested
+  class Replacements extends ReplacementsContract {
+    Replacements() {
+      super(PinStoreContract.this);
+    }
+  }
+
+  @Nested
   class Concurrency extends ConcurrencyContract {
     Concurrency() {
       super(PinStoreContract.this);

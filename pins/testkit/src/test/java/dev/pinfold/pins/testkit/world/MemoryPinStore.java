@@ -195,7 +195,11 @@ final class MemoryPinStore implements PinStore {
 
   @Override
   public RequestPage requests(RequestQuery query, int max, @Nullable String token) {
-    throw unasked();
+    List<PinRequest> found = requests.values().stream().filter(query::matches).toList();
+    if (token != null || found.size() > max) {
+      throw unasked();
+    }
+    return new RequestPage(found.reversed(), null);
   }
 
   @Override

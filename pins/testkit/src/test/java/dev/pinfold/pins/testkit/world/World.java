@@ -24,6 +24,7 @@ import dev.pinfold.pins.service.ServiceSettings;
 import dev.pinfold.pins.service.Sweeps;
 import dev.pinfold.pins.service.Wish;
 import dev.pinfold.pins.service.Withdrawal;
+import dev.pinfold.pins.testkit.MemoryRegistry;
 import dev.pinfold.pins.testkit.Samples;
 import dev.pinfold.pins.testkit.SettableClock;
 import java.security.SecureRandom;

@@ -1,4 +1,4 @@
-package dev.pinfold.pins.testkit.world;
+package dev.pinfold.pins.testkit;
 
 import dev.pinfold.pins.Registry;
 import java.util.Map;
@@ -7,8 +7,8 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// A registry in memory. Used by one thread.
-final class MemoryRegistry implements Registry {
+/// An in-memory registry for tests of the services. Not thread-safe.
+public final class MemoryRegistry implements Registry {
 
   private final Map<String, TreeMap<String, byte[]>> kinds = new TreeMap<>();
 
