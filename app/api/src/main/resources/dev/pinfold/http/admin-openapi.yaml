@@ -1,6 +1,6 @@
 openapi: 3.1.0
 info:
-  title: Pinfold admin API
+  title: Pinfold
   version: 0.1.0
   summary: Manage the owners, peers and pins of a Pinfold server
   description: |-

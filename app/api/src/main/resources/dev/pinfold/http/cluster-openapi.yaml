@@ -1,6 +1,6 @@
 openapi: 3.1.0
 info:
-  title: Pinfold IPFS Cluster API
+  title: Pinfold, as IPFS Cluster
   version: 1.1.6
   summary: The IPFS Cluster REST API, served by Pinfold
   description: |-

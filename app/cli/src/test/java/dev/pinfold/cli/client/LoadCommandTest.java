@@ -132,7 +132,7 @@ class LoadCommandTest {
 
     CommandRun run = CommandRun.of(words(export, later, table));
     assertSays(3, "resuming an interrupted load", run);
-    assertSays(3, "later.json: line 2: none: This is no CID", run);
+    assertSays(3, "later.json: line 2: none: Invalid CID", run);
     assertSays(3, "has 601 pins", run);
     assertSays(0, "", CommandRun.of("db", "check", "--db", data().resolve("pins").toString()));
     try (RunningServer loaded = RunningServer.start(data(), Map.of(), 0);
