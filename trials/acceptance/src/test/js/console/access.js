@@ -1,4 +1,4 @@
-// Who may: behind nginx with a prefix of the path, and on a server that asks nobody.
+// Access control: behind nginx with a path prefix, and on a server without authentication.
 
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'

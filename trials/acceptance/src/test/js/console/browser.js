@@ -1,4 +1,4 @@
-// Tabs of a real browser, used by what a reader sees: roles, labels and words.
+// Drives tabs of a real browser, finding elements as a user does: by role, label and text.
 
 import { execSync } from 'node:child_process'
 import { chromium } from 'playwright-core'

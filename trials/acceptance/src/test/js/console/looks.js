@@ -1,4 +1,4 @@
-// Each page at three widths, light and dark, English and Russian: judged by axe-core, and kept as a picture.
+// Checks each page with axe-core and saves screenshots: three widths, both themes, both languages.
 
 import axe from 'axe-core'
 import { check, cidOf, equal, same } from '../shared/checks.mjs'

@@ -1,4 +1,4 @@
-// A million pins behind the lists, and a job that outlives its tab and its server.
+// Lists of a million pins, and a job that survives closing its tab and restarting the server.
 
 import { writeFileSync } from 'node:fs'
 import { check, cidOf, equal, eventually, ok, same } from '../shared/checks.mjs'
@@ -48,7 +48,8 @@ await check('it is stopped', async () => {
   await tab.press('Stop')
   await tab.sees('Stopped')
   const left = await server.count('owner=*')
-  // A page may have been done and not counted when the server was killed, and one may be under way.
+  // One batch may have been applied but not counted when the server was killed, and another may be
+  // in flight.
   ok(left > 0 && Math.abs(1e6 - left - (await job()).done) <= 400, `${left} are left`)
 })
 

@@ -1,4 +1,5 @@
-// Servers for the scripts, whose arguments are a directory and the words of the command `pinfold`.
+// Starts servers for the scripts, whose arguments are a directory and the command line that runs
+// `pinfold`.
 
 import { spawn } from 'node:child_process'
 import { randomInt } from 'node:crypto'

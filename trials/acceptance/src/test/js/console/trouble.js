@@ -1,4 +1,4 @@
-// A server that answers with errors, is slow, is away; members that lose their leader.
+// Failures: a server that returns errors, stalls or is down, and a cluster that loses its leader.
 
 import { check, equal, eventually } from '../shared/checks.mjs'
 import { end, Tab } from './browser.js'

@@ -20,12 +20,12 @@ import org.w3c.dom.Document;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 
-/// The rules that hold the modules apart, for the whole repository.
+/// Checks the dependency rules between modules and packages for the whole repository.
 class HouseTest {
 
   private static final Path ROOT = Path.of("..", "..").toAbsolutePath().normalize();
 
-  /// The folders at the top, from the bottom of the house to its roof.
+  /// The top-level directories, from the lowest layer to the highest.
   private static final List<String> WINGS =
       List.of("base", "testbeds", "engine", "storage", "pins", "feeds", "app", "trials");
 
@@ -87,7 +87,7 @@ class HouseTest {
     return floor;
   }
 
-  /// The modules that the build lists, with their descriptions, by their paths.
+  /// Returns the POM of each module in the build, by module path.
   private static Map<String, Document> modules() throws Exception {
     Map<String, Document> modules = new LinkedHashMap<>();
     NodeList names = parse(ROOT.resolve("pom.xml")).getElementsByTagName("module");

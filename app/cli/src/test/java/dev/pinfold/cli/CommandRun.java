@@ -13,14 +13,14 @@ import java.util.Map;
 import java.util.function.Consumer;
 import picocli.CommandLine;
 
-/// A run of the `pinfold` command in this process: what it printed, and how it ended.
+/// The output and exit code of one in-process run of the `pinfold` command.
 ///
 /// @param code its exit code
-/// @param out what it printed to standard output, if that was not given
-/// @param err what it printed to standard error
+/// @param out the standard output, unless the caller supplied a stream
+/// @param err the standard error output
 public record CommandRun(int code, String out, String err) {
 
-  /// None of those that somebody has set for a server of their own.
+  /// Hides the developer's own profiles.
   private static final Map<String, String> ENVIRONMENT = Map.of("XDG_CONFIG_HOME", "/nowhere");
 
   /// Builds the picocli model of all commands.
@@ -57,7 +57,7 @@ public record CommandRun(int code, String out, String err) {
 
   /// Runs a command that may be interrupted.
   ///
-  /// @param before gets, before it runs, what interrupts it
+  /// @param before receives an action that interrupts the command, before the command starts
   public static CommandRun run(
       InputStream in, OutputStream out, Consumer<Runnable> before, String... arguments) {
     return run(ENVIRONMENT, in, out, before, arguments);

@@ -22,7 +22,7 @@ class ManualPagesTest {
     assertEquals(".TH PINFOLD\\-PIN\\-ADD 1", lines.getFirst());
     assertTrue(lines.contains(".B \\-w, \\-\\-wait"), page);
     assertTrue(lines.contains(".BR pinfold\\-pin (1)"), page);
-    // A value of a default must not stand there as its name.
+    // Variables such as ${DEFAULT-VALUE} must be substituted.
     assertTrue(!page.contains("${"), page);
     String completion = Files.readString(directory.resolve("pinfold.bash"));
     assertTrue(completion.contains("_picocli_pinfold_pin_add"), "no completion of pin add");

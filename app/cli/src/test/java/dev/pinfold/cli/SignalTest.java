@@ -17,14 +17,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A process that is told to end by a signal.
+/// Checks how the process exits on a signal.
 @Timeout(60)
 class SignalTest {
 
-  /// More than pipes and buffers hold: when all is written, some has been read.
+  /// Exceeds the pipe buffers, so a completed write proves that the process has started reading.
   private static final int LINES = 50_000;
 
-  /// Sooner than the patience of a process with a command that does not end.
+  /// Shorter than the process's shutdown timeout.
   private static final int SECONDS_MAX = 8;
 
   @TempDir Path directory;
@@ -55,7 +55,7 @@ class SignalTest {
       process.destroy();
       assertTrue(process.waitFor(SECONDS_MAX, TimeUnit.SECONDS), "it hangs");
     } catch (IOException e) {
-      // What is left in the buffer finds nobody to read it.
+      // The process has exited, so the buffered input cannot be delivered.
       assertTrue(process.waitFor(SECONDS_MAX, TimeUnit.SECONDS), "it hangs");
     } finally {
       process.destroyForcibly();
@@ -68,7 +68,7 @@ class SignalTest {
     assertEquals(0, CommandRun.of("db", "check", "--db", database).code());
   }
 
-  /// A server that has too much to do says nothing for longer than a process may take to end.
+  /// An overloaded server may send nothing for longer than the shutdown timeout.
   @Test
   void anImportIntoABusyServerSaysHowToGoOn() throws Exception {
     Path err = directory.resolve("err");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Results that cannot be delivered.
+/// Checks the handling of write failures on standard output.
 class StandardOutputTest {
 
   private static final int DOCUMENTS = 3_000;

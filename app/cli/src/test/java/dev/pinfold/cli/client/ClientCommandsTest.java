@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The commands that ask a server, over one server for all of them.
+/// Runs the client commands against one shared server.
 class ClientCommandsTest {
 
   private static final ObjectMapper JSON = new ObjectMapper();

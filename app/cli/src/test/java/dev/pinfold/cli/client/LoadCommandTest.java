@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `pinfold load`, against `pinfold import` of the same files.
+/// Compares `pinfold load` with `pinfold import` of the same files.
 class LoadCommandTest {
 
   private static final int PINS = 600;

@@ -9,12 +9,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// A server in this process, and commands that ask it.
+/// An in-process server, with a helper that runs commands against it.
 public record RunningServer(Server server) implements AutoCloseable {
 
-  /// Starts one.
+  /// Starts a server on free ports.
   ///
-  /// @param peers how many are in it that hold nothing
+  /// @param peers the number of simulated peers
   public static RunningServer start(Path data, Map<String, String> more, int peers) {
     Map<String, String> keys = new HashMap<>(more);
     keys.put("data", data.toString());

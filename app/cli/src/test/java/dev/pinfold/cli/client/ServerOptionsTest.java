@@ -19,8 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// How commands find a server, over one that speaks TLS, has an authority of its own, and asks for
-/// credentials.
+/// Checks how commands select and authenticate to a server that uses TLS with its own CA.
 class ServerOptionsTest {
 
   private static final String TOKEN = "a-token-of-the-test";
@@ -156,7 +155,7 @@ class ServerOptionsTest {
     Map<String, String> profiles = Map.of("PINFOLD_PROFILES", file("profiles.yaml"));
     assertEquals(new CommandRun(0, "", ""), with(profiles, "pin", "ls"));
     assertEquals(0, with(profiles, "owner", "ls").code());
-    // Its credentials and its authority are for no other server.
+    // The profile's credentials and CA must not be used for another server.
     assertTold(
         "no authority that is trusted here",
         "--ca FILE",

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/// Listings of old clusters, whole and broken.
+/// Checks complete and truncated pin listings from a source cluster.
 class SourceClusterTest {
 
   /// What a cluster was asked, and what came of it.

@@ -16,7 +16,7 @@ import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What someone at a terminal sees.
+/// Checks the output of the `pinfold db` commands.
 class DatabaseCommandsTest {
 
   private static final ObjectMapper MAPPER = new ObjectMapper();

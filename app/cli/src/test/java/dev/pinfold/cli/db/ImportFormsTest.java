@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The same documents however a file has them, and what is said of files that have none.
+/// Checks that every input format yields the same documents, and the errors for invalid files.
 @Timeout(60)
 class ImportFormsTest {
 

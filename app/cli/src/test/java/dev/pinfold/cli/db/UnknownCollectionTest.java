@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A collection that was never written to is not an empty one.
+/// Checks that a collection that was never written is reported as missing, not as empty.
 class UnknownCollectionTest {
 
   private static final List<List<String>> READING =

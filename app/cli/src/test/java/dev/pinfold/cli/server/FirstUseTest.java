@@ -18,8 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What goes wrong when somebody starts a server: it is said once, in words, with a next step that
-/// exists.
+/// Checks that each startup error is reported once, with a hint that names real options.
 class FirstUseTest {
 
   @TempDir Path directory;
@@ -28,7 +27,7 @@ class FirstUseTest {
     return Files.writeString(directory.resolve("pinfold.yaml"), text, encoding);
   }
 
-  /// Runs `pinfold serve` on free ports, which does not come as far as to be ready.
+  /// Runs `pinfold serve` on free ports, expecting it to fail before it is ready.
   private CommandRun serve(String... more) {
     List<String> arguments = new ArrayList<>(List.of("serve", "--set", "log.level=error"));
     for (String api : new String[] {"cluster", "pinning", "admin"}) {

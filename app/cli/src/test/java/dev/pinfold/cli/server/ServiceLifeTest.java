@@ -16,12 +16,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class ServiceLifeTest {
 
-  /// Sooner than the patience of a process with a command that does not end.
+  /// Shorter than the process's shutdown timeout.
   private static final int SECONDS_MAX = 8;
 
   @TempDir Path directory;
 
-  /// systemd takes any other status than 0 for a failure.
+  /// systemd treats any exit status other than 0 as a failure.
   @Test
   void aServiceThatIsToldToEndHasDoneItsWork() throws Exception {
     Path err = directory.resolve("err");
