@@ -139,7 +139,7 @@ class CqlServerTest {
       asleep.pause();
       Await.until(
           "the other has taken over its number",
-          () -> awake.log().contains("a writer that died was recovered"));
+          () -> awake.log().contains("recovered dead writer"));
       asleep.resume();
       Await.until("it has started again", () -> starts(asleep) > starts);
       asleep.cluster().post("/pins/" + Cids.of("after")).expect(200);

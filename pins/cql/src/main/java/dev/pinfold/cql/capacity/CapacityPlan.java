@@ -3,17 +3,17 @@ package dev.pinfold.cql.capacity;
 import java.util.Comparator;
 import java.util.List;
 
-/// The size of a ScyllaDB or Cassandra cluster for a store of pins.
+/// The required size of a ScyllaDB or Cassandra cluster for a pin store.
 ///
 /// ```java
 /// CapacityPlan plan = CapacityPlan.of(demand, Sizes.measured());
 /// ```
 ///
-/// @param tables contents of each table
-/// @param workload statements a second
+/// @param tables the contents of each table
+/// @param workload the statements per second
 /// @param cluster the required nodes
-/// @param drivers uses of disk, the largest first
-/// @param findings exceeded bounds, the worst first
+/// @param drivers the consumers of disk space, largest first
+/// @param findings the exceeded limits, worst first
 public record CapacityPlan(
     Demand demand,
     List<TableLoad> tables,

@@ -2,17 +2,17 @@ package dev.pinfold.cql.capacity;
 
 import java.util.List;
 
-/// The required nodes.
+/// The nodes that a capacity plan requires.
 ///
-/// @param replicaBytes all rows, once
-/// @param bytes all rows, with all their replicas, in all data centres
-/// @param nodesForDisk of a data centre
-/// @param nodesForWrites of a data centre
-/// @param nodes of all data centres; at least as many in each as a row has replicas
-/// @param bytesOfNode data on each node
-/// @param writesOfNode rows written by each node a second
-/// @param addSeconds time until a new node has its share
-/// @param repairSeconds time of a repair of all nodes
+/// @param replicaBytes the size of all rows, without replication
+/// @param bytes the size of all rows, with all replicas in all data centres
+/// @param nodesForDisk the nodes per data centre that the data size requires
+/// @param nodesForWrites the nodes per data centre that the write rate requires
+/// @param nodes the total nodes; each data centre has at least the replication factor
+/// @param bytesOfNode the data size per node
+/// @param writesOfNode the rows written per node per second
+/// @param addSeconds the time to bootstrap a new node
+/// @param repairSeconds the time to repair all nodes
 public record Cluster(
     double replicaBytes,
     double bytes,

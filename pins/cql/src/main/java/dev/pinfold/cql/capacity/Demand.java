@@ -4,24 +4,24 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.pins.rules.PinRules;
 
-/// Contents and load of a store, and its hardware.
+/// The input of a capacity plan: a store's contents, load and hardware.
 ///
-/// @param pins number of CIDs
-/// @param requestsPerPin mean number of requests on a CID
-/// @param busiestPin greatest number of requests on a CID; made within three days
-/// @param owners number of owners with requests
-/// @param largestOwner number of requests of the largest owner
-/// @param peers number of IPFS peers
-/// @param copies number of peers for a pin
-/// @param nameBytes of a request's name
-/// @param metadataEntries of a request
-/// @param changesPerSecond new requests and unpins, half each
-/// @param expiring the share of requests with an expiry
-/// @param operationIds the share of changes with the id of an operation
-/// @param replication replicas of each row in a data centre
-/// @param dataCentres number of data centres with replicas
-/// @param servers of Pinfold that write; 0 to calculate their number
-/// @param node hardware of a node of the cluster
+/// @param pins the number of CIDs
+/// @param requestsPerPin the mean number of requests per CID
+/// @param busiestPin the most requests on one CID, all created within three days
+/// @param owners the number of owners with requests
+/// @param largestOwner the number of requests of the largest owner
+/// @param peers the number of IPFS peers
+/// @param copies the number of peers per pin
+/// @param nameBytes the length of a request's name
+/// @param metadataEntries the metadata entries per request
+/// @param changesPerSecond the rate of changes, half new requests and half unpins
+/// @param expiring the fraction of requests with an expiry time
+/// @param operationIds the fraction of changes with an idempotency key
+/// @param replication the replication factor per data centre
+/// @param dataCentres the number of data centres with replicas
+/// @param servers the number of Pinfold servers that write; 0 to calculate it
+/// @param node the hardware of one database node
 public record Demand(
     double pins,
     double requestsPerPin,
@@ -40,12 +40,12 @@ public record Demand(
     double servers,
     Node node) {
 
-  /// A node of the cluster.
+  /// The hardware of one database node.
   ///
-  /// @param disk in bytes
-  /// @param utilisation the share of the disk for data; compaction needs the rest
-  /// @param writes maximum number of rows a second, as a replica
-  /// @param stream maximum bytes a second that it sends, receives or compares while it serves
+  /// @param disk the disk size in bytes
+  /// @param utilisation the fraction of the disk available for data; compaction needs the rest
+  /// @param writes the maximum rows per second that it writes as a replica
+  /// @param stream the maximum bytes per second that it streams or repairs while serving
   public record Node(double disk, double utilisation, double writes, double stream) {
     public Node {
       Quantity.checked("node-disk", disk, disk, 1e9, 1e15);
@@ -93,7 +93,7 @@ public record Demand(
         Problem.of(
                 Problem.Kind.INVALID,
                 "contradictory_plan",
-                "Two numbers of the plan contradict each other; change one of them.")
+                "Two inputs of the capacity plan contradict each other; change one of them.")
             .with("field", field)
             .with("value", Quantity.count(value))
             .with("other", other)

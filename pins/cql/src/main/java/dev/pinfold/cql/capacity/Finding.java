@@ -1,11 +1,11 @@
 package dev.pinfold.cql.capacity;
 
-/// An exceeded bound of a plan.
+/// A limit that a capacity plan exceeds.
 ///
-/// @param subject a table or another part of the plan
-/// @param found the planned figure
-/// @param bound the exceeded bound
-/// @param advice for the operator
+/// @param subject the affected table or other part of the plan
+/// @param found the planned value
+/// @param bound the limit
+/// @param advice the recommended action
 public record Finding(
     Severity severity, String subject, String found, String bound, String advice) {
 

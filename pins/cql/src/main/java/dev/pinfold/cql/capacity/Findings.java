@@ -8,7 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/// Compares a plan with the bounds of engines and of the store.
+/// Compares a capacity plan with the limits of the databases and of the store.
 final class Findings {
 
   /// Slower reads and compaction of a partition from here on.
@@ -29,22 +29,21 @@ final class Findings {
       Map.ofEntries(
           Map.entry(
               "pins",
-              "over so many pins, keep them in several keyspaces; more slots need another schema"),
+              "split this many pins across several keyspaces; more slots would require another schema"),
           Map.entry(
               "pins.before",
-              "let changes of one CID come slower, or in several keyspaces; these rows go after 3"
+              "reduce the rate of changes per CID, or use several keyspaces; these rows expire after 3"
                   + " days"),
-          Map.entry("pins.outcomes", "keep operations for a shorter time (operations-kept)"),
+          Map.entry("pins.outcomes", "shorten the retention of operations (operations-kept)"),
+          Map.entry("requests_by_owner", "reduce the request rate per owner, or split the owner"),
+          Map.entry("pins_by_peer", "add peers to reduce the work per peer"),
           Map.entry(
-              "requests_by_owner", "let requests of one owner come slower, or split the owner"),
-          Map.entry("pins_by_peer", "use more peers, so that each has less to do"),
-          Map.entry(
-              "pin_ttl_queue", "let fewer requests end by themselves, or use several keyspaces"),
+              "pin_ttl_queue", "reduce the number of expiring requests, or use several keyspaces"),
           Map.entry(
               "forget_queue",
               "send operation ids only where they are needed, or use several keyspaces"),
           Map.entry("registry", "put several customers under one owner, or use several keyspaces"),
-          Map.entry("feed_segments", "use more servers, so that each writes less"));
+          Map.entry("feed_segments", "add servers to reduce the writes per server"));
 
   private final List<Finding> findings = new ArrayList<>();
 
@@ -102,7 +101,7 @@ final class Findings {
           "pins",
           "a partition of " + Quantity.bytes(bytes) + " with all its kinds of rows",
           Quantity.bytes(BROKEN_BYTES),
-          "let fewer changes come, or use several keyspaces");
+          "reduce the rate of changes, or use several keyspaces");
     }
   }
 
@@ -113,14 +112,14 @@ final class Findings {
           "servers",
           Quantity.count(servers) + " servers",
           Integer.toString(StoreBounds.WRITERS),
-          "use several keyspaces, each with servers of its own");
+          "use several keyspaces, each with its own servers");
     } else if (servers > SERVERS_WARNED) {
       add(
           Severity.WARNING,
           "servers",
           Quantity.count(servers) + " servers",
           Quantity.count(SERVERS_WARNED),
-          "reading the feed and counts goes through all of them; use larger ones");
+          "reading the feed or the counts queries every server's rows; use fewer, larger servers");
     }
   }
 
@@ -131,7 +130,7 @@ final class Findings {
           "peers",
           Quantity.count(demand.peers()) + " peers",
           Integer.toString(Peers.PEERS_MAX),
-          "servers refuse more (too_many_peers); use several services");
+          "servers reject additional peers (too_many_peers); run several services");
     }
     if (demand.replication() < 3) {
       add(
@@ -139,7 +138,7 @@ final class Findings {
           "replication",
           Quantity.count(demand.replication()) + " replicas",
           "3",
-          "a quorum of fewer bears no loss of a node; servers start with them only where"
+          "with fewer replicas, a quorum cannot survive a node failure; servers start only if"
               + " cql.development is on");
     }
     if (cluster.repairSeconds() > GRACE_SECONDS / 2) {
@@ -148,7 +147,7 @@ final class Findings {
           "repair",
           Quantity.time(cluster.repairSeconds()),
           Quantity.time(GRACE_SECONDS / 2),
-          "use more and smaller nodes: what is not repaired in 10 days may come back when deleted");
+          "use more, smaller nodes: deleted data can reappear unless it is repaired within 10 days");
     }
   }
 }

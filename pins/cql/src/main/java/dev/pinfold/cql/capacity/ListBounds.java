@@ -2,14 +2,15 @@ package dev.pinfold.cql.capacity;
 
 import dev.pinfold.cql.pins.StoreBounds;
 
-/// Bounds for the partitions of sliced lists.
+/// Upper bounds on the partition sizes of sliced lists.
 ///
-/// A full slice is narrowed, but late: only one insertion in some thousand makes a server count the
-/// entries, and until all servers know the new width, they fill the old slice for some seconds.
+/// A full slice is narrowed with a delay. Only one insertion in a few thousand triggers a count of
+/// its entries, and servers keep filling the old slice for a few seconds until they learn the new
+/// width.
 final class ListBounds {
 
-  /// No server counts for so many times the usual number of entries with a probability of e to the
-  /// power of minus this.
+  /// A safety factor. The probability that no server counts a slice during this many times the mean
+  /// sampling interval is e to the power of minus this value.
   private static final double UNLUCKY = 10;
 
   /// Time for which wide slices collect in one partition.

@@ -7,7 +7,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Large numbers in the notation of people: `1e12`, `10k`, `1T`, `8TB`.
+/// Parses and formats large numbers in human-readable notation: `1e12`, `10k`, `1T`, `8TB`.
 public final class Quantity {
 
   private static final Pattern FORM =
@@ -52,7 +52,7 @@ public final class Quantity {
         Problem.of(
                 Problem.Kind.INVALID,
                 "invalid_quantity",
-                "That is no number that can be planned with; write 1000, 1e12, 10k, 1T, 8TB.")
+                "Invalid or out-of-range quantity; use a value such as 1000, 1e12, 10k, 1T or 8TB.")
             .with("field", field)
             .with("value", value)
             .with("allowed", plain(least) + " to " + plain(most)));

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.Properties;
 
-/// Measured bytes of the rows of each table: see `trials/bench/README.md`.
+/// The measured row sizes of each table. See `trials/bench/README.md`.
 public final class Sizes {
 
   /// Estimate for small tables, which were not measured.

@@ -1,16 +1,16 @@
 package dev.pinfold.cql.capacity;
 
-/// Contents of a table, without replicas.
+/// The estimated contents of a table, without replication.
 ///
-/// @param table its name, with the kind of rows if there are several
-/// @param rows number of rows
-/// @param partitions number of their partitions
-/// @param meanRows of a partition
-/// @param worstRows of the largest partition
-/// @param dataBytes of a row, before compression
-/// @param diskBytes of all rows of one replica
-/// @param worstBytes of the largest partition, before compression
-/// @param bound the limit of a partition's size
+/// @param table the table name, with the row kind if it has several
+/// @param rows the number of rows
+/// @param partitions the number of partitions
+/// @param meanRows the mean rows per partition
+/// @param worstRows the rows in the largest partition
+/// @param dataBytes the uncompressed size of a row
+/// @param diskBytes the size on disk of one replica of all rows
+/// @param worstBytes the uncompressed size of the largest partition
+/// @param bound a description of what limits the partition size
 public record TableLoad(
     String table,
     double rows,

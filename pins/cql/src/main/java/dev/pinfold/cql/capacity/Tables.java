@@ -159,7 +159,7 @@ final class Tables {
         requests,
         1,
         sizes.row("requests_by_owner.names"),
-        "requests of one name; here each has its own");
+        "requests with one name; the plan assumes unique names");
   }
 
   private TableLoad directory() {
@@ -176,7 +176,7 @@ final class Tables {
         rows / worst,
         worst,
         sizes.row("list_slices"),
-        "19 hours of narrow slices, ten years of others");
+        "19 hours of narrow slices, or ten years of wide ones");
   }
 
   /// One or two rows for each long list.
@@ -273,7 +273,7 @@ final class Tables {
         writers,
         segments,
         sizes.small(),
-        "a row for each segment of ten days of a server");
+        "one row per segment, for ten days of one server");
   }
 
   private TableLoad counts() {
@@ -284,7 +284,7 @@ final class Tables {
         subjects,
         writers,
         sizes.row("pin_counts"),
-        "servers, of which there are 1,024 at most");
+        "servers, at most 1,024");
   }
 
   private TableLoad countedPeers() {

@@ -1,12 +1,12 @@
 package dev.pinfold.cql.capacity;
 
-/// A recurring task, with its statements as the store sends them.
+/// A recurring task, with the statements that the store sends for it.
 ///
-/// @param name for people
-/// @param perSecond its frequency
-/// @param reads reading statements each time
-/// @param rows rows of plain writes each time
-/// @param conditional conditional statements each time
+/// @param name the display name
+/// @param perSecond the frequency
+/// @param reads the read statements per execution
+/// @param rows the unconditionally written rows per execution
+/// @param conditional the conditional statements per execution
 public record Work(String name, double perSecond, double reads, double rows, double conditional) {
 
   /// Rows that a replica writes for one conditional write: the promise, the proposal, and the

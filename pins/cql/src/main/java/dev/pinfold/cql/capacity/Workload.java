@@ -2,14 +2,14 @@ package dev.pinfold.cql.capacity;
 
 import java.util.List;
 
-/// Statements of a store with as many new pins as removed ones, a second.
+/// The per-second workload of a store in a steady state, with as many pins added as removed.
 ///
-/// @param made new requests
-/// @param gone removed pins
-/// @param changes of pins: conditional writes, without the claims of operations
-/// @param operations claimed operations
-/// @param servers that share the work
-/// @param all tasks by kind
+/// @param made the new requests
+/// @param gone the removed pins
+/// @param changes the conditional writes to pins, excluding operation claims
+/// @param operations the claimed operations
+/// @param servers the number of servers that share the work
+/// @param all the tasks by kind
 public record Workload(
     double made, double gone, double changes, double operations, double servers, List<Work> all) {
 
@@ -63,12 +63,12 @@ public record Workload(
             new Work("leases, horizons", servers, 2, LEASE_PLAIN, LEASE_CONDITIONAL)));
   }
 
-  /// Statements a second.
+  /// Returns the statements per second.
   public double statements() {
     return all.stream().mapToDouble(Work::statements).sum();
   }
 
-  /// Conditional writes a second.
+  /// Returns the conditional writes per second.
   public double conditional() {
     return all.stream().mapToDouble(work -> work.perSecond() * work.conditional()).sum();
   }

@@ -1,4 +1,5 @@
-/// Calculates the cluster for a given number of pins from measured sizes, without a cluster.
+/// Capacity planning: calculates the cluster size for a number of pins from measured row sizes,
+/// without connecting to a cluster.
 @NullMarked
 package dev.pinfold.cql.capacity;
 

@@ -13,7 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/// An applied change until its secondary data is durable. Used by one thread at a time.
+/// A change that is applied but whose secondary data is not yet durable. Used by one thread at a
+/// time.
 final class Applied {
 
   private final long number;
@@ -55,13 +56,16 @@ final class Applied {
   void awaitCounts(Duration longest) {
     CompletableFuture<@Nullable Void> written = counted;
     if (written == null) {
-      throw new IllegalStateException("not counted yet: " + number);
+      throw new IllegalStateException("the change is not counted yet: " + number);
     }
     try {
       written.get(longest.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException _) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.UNAVAILABLE, "store_timeout", "The counts are not written yet."));
+          Problem.of(
+              Problem.Kind.UNAVAILABLE,
+              "store_timeout",
+              "Timed out waiting for the counts to be written."));
     } catch (ExecutionException e) {
       throw e.getCause() instanceof ProblemException problem
           ? problem
@@ -70,7 +74,9 @@ final class Applied {
       Thread.currentThread().interrupt();
       throw new ProblemException(
           Problem.of(
-              Problem.Kind.CANCELLED, "interrupted", "The thread that waited was interrupted."));
+              Problem.Kind.CANCELLED,
+              "interrupted",
+              "Interrupted while waiting for the database."));
     }
   }
 }

@@ -3,8 +3,8 @@ package dev.pinfold.cql.pins;
 import dev.pinfold.base.Problem;
 import dev.pinfold.cql.pins.changes.Events;
 import dev.pinfold.cql.pins.lists.ListWrites;
+import dev.pinfold.cql.pins.rows.PrimaryRowReader;
 import dev.pinfold.cql.pins.rows.Stored;
-import dev.pinfold.cql.pins.rows.Truth;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
@@ -20,7 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A proposal while it is applied. Used by one thread.
+/// The state of a proposal while it is being applied. Used by one thread.
 final class Attempt {
 
   final Proposal proposal;
@@ -33,7 +33,7 @@ final class Attempt {
   /// Requests to read with the pin.
   private final Set<RequestId> wanted = new HashSet<>();
 
-  Truth.Seen seen = new Truth.Seen(Stored.NOTHING, Map.of(), null);
+  PrimaryRowReader.Seen seen = new PrimaryRowReader.Seen(Stored.NOTHING, Map.of(), null);
 
   /// True if `seen` is a guess from [KnownPins] and was not read.
   boolean guessed;
@@ -44,7 +44,7 @@ final class Attempt {
   /// The change to decide.
   @Nullable Planned planned;
 
-  /// The answer; null while there is none.
+  /// The outcome, or null while it is undecided.
   @Nullable Outcome outcome;
 
   /// A change with its number.
@@ -81,7 +81,7 @@ final class Attempt {
     boolean done = operation != null && (claim == null || !claim.made());
     Stored stored = reads || done ? null : known.guess(cid);
     if (stored != null) {
-      seen = new Truth.Seen(stored, Map.of(), null);
+      seen = new PrimaryRowReader.Seen(stored, Map.of(), null);
       guessed = hasAll();
       return guessed;
     }
@@ -89,7 +89,7 @@ final class Attempt {
   }
 
   /// Uses the state that was read.
-  void see(Truth.Seen read) {
+  void see(PrimaryRowReader.Seen read) {
     seen = read;
     guessed = false;
   }
@@ -119,8 +119,8 @@ final class Attempt {
   }
 
   /// The rows to read, with the requests found necessary by the last read.
-  Truth.Wanted wanted() {
-    return new Truth.Wanted(cid, Set.copyOf(wanted), operation);
+  PrimaryRowReader.Wanted wanted() {
+    return new PrimaryRowReader.Wanted(cid, Set.copyOf(wanted), operation);
   }
 
   Planned plan() {

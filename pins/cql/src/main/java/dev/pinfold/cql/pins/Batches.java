@@ -23,8 +23,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Builds the conditional batches that decide. All conditions of a batch concern one partition: the
-/// pin is unchanged, the change is not fenced off, its operation has no outcome yet.
+/// Builds the conditional batches that decide changes. All conditions of a batch are on one
+/// partition: the pin is unchanged, the change is not fenced, and its operation has no outcome yet.
 record Batches(PinRows rows) {
 
   /// Builds the batch that decides a change.

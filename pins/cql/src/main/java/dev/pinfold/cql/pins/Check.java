@@ -15,8 +15,8 @@ import dev.pinfold.cql.pins.lists.Lists;
 import dev.pinfold.cql.pins.rows.Columns;
 import dev.pinfold.cql.pins.rows.PinRows;
 import dev.pinfold.cql.pins.rows.PinRows.RowKey;
+import dev.pinfold.cql.pins.rows.PrimaryRowReader;
 import dev.pinfold.cql.pins.rows.Stored;
-import dev.pinfold.cql.pins.rows.Truth;
 import dev.pinfold.cql.pins.writers.Numbers;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.cql.session.Decision;
@@ -44,24 +44,24 @@ import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Scrubs the store: compares all pins with their checksums, the rows of their requests, their list
-/// entries, and the counts. Reports errors, and repairs them if asked to:
+/// The consistency check of the CQL store. It compares all pins with their checksums, request rows,
+/// list entries and counts. It reports errors and optionally repairs them:
 ///
-/// - a missing list entry is inserted with the number of its change as timestamp; if a later change
-///   deleted it, the deletion wins
-/// - a pin in a partition where nobody looks for it is moved ([Misplaced])
-/// - an orphaned request row is deleted, if its pin is unchanged
-/// - entries by tag and priority that a keyspace from before these lists lacks are inserted; a
-///   whole run records that they are complete. Without a repair they are no errors
-/// - wrong counts are corrected by adding the difference to the row of this writer
-/// - a feed that began after the changes of some pins, as they are from a backup, gets their age
+/// - A missing list entry is inserted with its change number as the timestamp, so a later deletion
+///   still wins.
+/// - A pin in the wrong partition is moved ([Misplaced]).
+/// - An orphaned request row is deleted if its pin is unchanged.
+/// - In a keyspace that predates the tag and priority lists, the missing entries are inserted, and
+///   a complete run marks those lists as complete. Without repair, they are not reported as errors.
+/// - Wrong counts are corrected by adding the difference to this writer's row.
+/// - If pins restored from a backup are older than the feed, the feed's start is moved back.
 ///
-/// A wrong checksum is only reported: nothing tells the right value.
+/// A wrong checksum is only reported, because the correct value is unknown.
 ///
-/// Counts are compared only if no pin changed during the run, so that all are from one moment.
-/// Otherwise the report says so; repeat the check at a quieter time.
+/// Counts are compared only if no pin changed during the run. Otherwise the report says so, and the
+/// check should be repeated at a quieter time.
 ///
-/// Stale list entries are no errors: readers detect and delete them.
+/// Stale list entries are not errors: readers detect and delete them.
 public final class Check {
 
   /// Number of parts of the whole table; a check can resume at any of them.
@@ -78,9 +78,9 @@ public final class Check {
 
   private static final long CLOCKS_DIFFER_MICROS = 10_000_000;
 
-  /// An error.
+  /// An inconsistency that the check found.
   ///
-  /// @param cid of the pin; null for counts
+  /// @param cid the pin's CID, or null for counts
   /// @param mended whether it was repaired
   public record Finding(String code, @Nullable Cid cid, String details, boolean mended) {}
 
@@ -98,7 +98,7 @@ public final class Check {
   private final FeedReader feed;
   private final Numbers numbers;
   private final PinRows pinRows;
-  private final Truth truth;
+  private final PrimaryRowReader truth;
   private final Lists lists;
   private final CountsCheck counts;
   private final Coverage coverage;
@@ -110,7 +110,7 @@ public final class Check {
       FeedReader feed,
       Numbers numbers,
       PinRows pinRows,
-      Truth truth,
+      PrimaryRowReader truth,
       Lists lists,
       Counts counts,
       Coverage coverage,
@@ -131,11 +131,11 @@ public final class Check {
                 + " FROM pins WHERE token(slot) > ? AND token(slot) <= ?");
   }
 
-  /// Checks the parts from `first` on, one after the other.
+  /// Checks the parts in order, starting at `first`.
   ///
-  /// @param first from 0; counts are compared only if it is 0
-  /// @param rate maximum number of pins a second
-  /// @param repair whether errors are repaired
+  /// @param first the zero-based first part; counts are compared only if it is 0
+  /// @param rate the maximum number of pins per second
+  /// @param repair whether to repair errors
   /// @param findings receives errors as they are found
   /// @param done receives the number of each finished part
   public Report run(
@@ -203,7 +203,11 @@ public final class Check {
         if (repair) {
           feed.born(oldest);
         }
-        tell("feed_too_young", null, "it begins at " + born + ", pins at " + oldest, repair);
+        tell(
+            "feed_too_young",
+            null,
+            "the feed starts at " + born + ", the oldest pin at " + oldest,
+            repair);
       }
     }
 
@@ -273,21 +277,21 @@ public final class Check {
     /// @param batch the rows of each pin
     private void compare(List<List<Row>> batch) {
       pace(batch.size());
-      List<List<Truth.Wanted>> wanted = new ArrayList<>();
+      List<List<PrimaryRowReader.Wanted>> wanted = new ArrayList<>();
       for (List<Row> rows : batch) {
         Cid cid = PinRows.cid(rows.getFirst());
         wanted.add(
-            Truth.parts(summed(cid, rows)).stream()
-                .map(ids -> new Truth.Wanted(cid, ids, null))
+            PrimaryRowReader.parts(summed(cid, rows)).stream()
+                .map(ids -> new PrimaryRowReader.Wanted(cid, ids, null))
                 .toList());
       }
       // The pages of a scan may mix two changes; this read does not.
-      Iterator<Truth.Seen> seen =
+      Iterator<PrimaryRowReader.Seen> seen =
           truth.read(wanted.stream().flatMap(List::stream).toList()).iterator();
       Map<Cid, Stored> there = new HashMap<>();
       Set<Entry> entries = new HashSet<>();
       for (int i = 0; i < batch.size(); i++) {
-        List<Truth.Seen> parts = wanted.get(i).stream().map(_ -> seen.next()).toList();
+        List<PrimaryRowReader.Seen> parts = wanted.get(i).stream().map(_ -> seen.next()).toList();
         Stored stored = parts.getFirst().stored();
         // A concurrent change writes its own secondary data.
         if (parts.stream().allMatch(part -> part.stored().number() == stored.number())) {
@@ -365,7 +369,7 @@ public final class Check {
     // ---- requests and lists
 
     /// The existing requests of a pin.
-    private List<PinRequest> requests(Stored stored, Pin pin, List<Truth.Seen> parts) {
+    private List<PinRequest> requests(Stored stored, Pin pin, List<PrimaryRowReader.Seen> parts) {
       List<PinRequest> all = new ArrayList<>();
       for (RequestRef ref : pin.requests()) {
         PinRequest request = null;
@@ -382,7 +386,11 @@ public final class Check {
           pin.placements().values().stream()
               .anyMatch(placement -> placement.status().intent() == PinIntent.HELD);
       if (pin.isReleased() && wanted && isStill(stored, pin.cid())) {
-        tell("pin_without_requests", pin.cid(), "its peers hold it for nobody", false);
+        tell(
+            "pin_without_requests",
+            pin.cid(),
+            "peers store the pin, but it has no requests",
+            false);
       }
       requests += all.size();
       return all;

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/// Compares the stored counts with those of a walk over all pins.
+/// Compares the stored counts with the result of a full scan of the pins.
 final class CountsCheck {
 
   private final Counts counts;
@@ -61,7 +61,7 @@ final class CountsCheck {
             .append(stored)
             .append(" counted, ")
             .append(found)
-            .append(" there");
+            .append(" found");
         between = ", ";
       }
     }

@@ -15,8 +15,8 @@ import dev.pinfold.cql.pins.lists.Coverage;
 import dev.pinfold.cql.pins.lists.Lists;
 import dev.pinfold.cql.pins.rows.History;
 import dev.pinfold.cql.pins.rows.PinRows;
+import dev.pinfold.cql.pins.rows.PrimaryRowReader;
 import dev.pinfold.cql.pins.rows.Slots;
-import dev.pinfold.cql.pins.rows.Truth;
 import dev.pinfold.cql.pins.writers.LeaseTimes;
 import dev.pinfold.cql.pins.writers.Numbers;
 import dev.pinfold.cql.pins.writers.Writers;
@@ -66,16 +66,16 @@ public final class CqlPinStore implements MovablePinStore {
   private final KnownPins known;
   private final Writers writers;
   private final Numbers numbers;
-  private final Truth truth;
+  private final PrimaryRowReader truth;
   private final Counts counts;
   private final Lists lists;
   private final Events events;
   private final FeedReader feed;
   private final Unfinished unfinished;
   private final Recovery recovery;
-  private final Writing writing;
+  private final ChangePipeline writing;
   private final PastOperations operations;
-  private final Forgetting forgetting;
+  private final RetentionCleaner forgetting;
   private final Scans scans;
   private final Check check;
 
@@ -89,7 +89,7 @@ public final class CqlPinStore implements MovablePinStore {
     Slots slots = Slots.open(cql);
     PinRows rows = new PinRows(cql, slots);
     History history = new History(cql, rows, slots);
-    this.truth = new Truth(cql, rows);
+    this.truth = new PrimaryRowReader(cql, rows);
 
     this.numbers = new Numbers(CqlPinStore::micros, writers.first() - 1);
     writers.publish(numbers::openNumbers);
@@ -113,14 +113,14 @@ public final class CqlPinStore implements MovablePinStore {
     OperationClaims claims = new OperationClaims(cql, claimed, batches, truth, lists, numbers);
     Completion completion = new Completion(cql, fence, log, events, counts, numbers, unfinished);
     this.writing =
-        new Writing(
+        new ChangePipeline(
             clock,
             slots,
             writers,
             unfinished,
             claims,
-            new Planning(truth, known, lists, log, numbers, unfinished, claims),
-            new Deciding(
+            new ChangePlanner(truth, known, lists, log, numbers, unfinished, claims),
+            new ChangeDecider(
                 cql,
                 slots,
                 writers,
@@ -132,7 +132,7 @@ public final class CqlPinStore implements MovablePinStore {
                 completion),
             completion);
     this.operations = new PastOperations(cql, claimed, claims, truth, lists, numbers);
-    this.forgetting = new Forgetting(cql, claimed, rows, truth, events, lists, numbers);
+    this.forgetting = new RetentionCleaner(cql, claimed, rows, truth, events, lists, numbers);
 
     this.scans = new Scans(cql, slots, numbers, writers, history);
     this.check =
@@ -171,7 +171,8 @@ public final class CqlPinStore implements MovablePinStore {
       cid = Slots.misplaced(cql);
     } catch (ProblemException e) {
       // As where many pins were removed: a server must start nevertheless.
-      LOG.log(Logger.Level.WARNING, "no look was had at whether pins are where they belong", e);
+      LOG.log(
+          Logger.Level.WARNING, "could not check whether pins are in the correct partitions", e);
       return null;
     }
     return cid == null
@@ -179,14 +180,13 @@ public final class CqlPinStore implements MovablePinStore {
         : Problem.of(
                 Problem.Kind.CORRUPT,
                 "store_pins_misplaced",
-                "Pins would not be found by their CIDs: a server had started on this keyspace"
-                    + " before a backup was loaded into it. End all servers, empty all tables and"
-                    + " load the backup again; or let \"pinfold cql check --repair\" move the"
-                    + " pins.")
+                "Some pins are in the wrong partitions, because a server started on this keyspace"
+                    + " before a backup was loaded into it. Stop all servers, truncate all tables and"
+                    + " load the backup again, or move the pins with \"pinfold cql check --repair\".")
             .with("cid", cid.toString());
   }
 
-  /// Likewise, also if pins are not where they belong: for a [Check] while nobody serves it.
+  /// Opens the store even if pins are misplaced, for a [Check] while no server is using it.
   public static CqlPinStore openToCheck(Cql cql, PinRules rules, Clock clock, String node) {
     Writers writers = Writers.open(cql, node, LeaseTimes.DEFAULT);
     CqlPinStore store = open(cql, rules, clock, writers, KnownPins.careful());
@@ -234,7 +234,7 @@ public final class CqlPinStore implements MovablePinStore {
     for (Submission submission : batch) {
       attempts.add(
           new Attempt(
-              new Commanded(rules, submission.command(), submission.audited()),
+              new CommandProposal(rules, submission.command(), submission.audited()),
               submission.operation()));
     }
     return apply(attempts, "commands");
@@ -292,12 +292,12 @@ public final class CqlPinStore implements MovablePinStore {
 
   @Override
   public List<PinImage> images(List<Pin> pins, int most) {
-    List<Truth.@Nullable Whole> all = truth.whole(pins);
+    List<PrimaryRowReader.@Nullable Whole> all = truth.whole(pins);
     List<List<PinEvent>> told =
         most == 0 ? null : events.of(pins.stream().map(Pin::cid).toList(), most);
     List<PinImage> images = new ArrayList<>(pins.size());
     for (int i = 0; i < pins.size(); i++) {
-      Truth.Whole whole = all.get(i);
+      PrimaryRowReader.Whole whole = all.get(i);
       if (whole != null) {
         Pin pin = whole.pin();
         images.add(
@@ -446,8 +446,8 @@ public final class CqlPinStore implements MovablePinStore {
     return figures;
   }
 
-  /// Why this store never writes again; null if it may. One that is opened anew does, unless the
-  /// problem is of kind [Problem.Kind#CORRUPT].
+  /// Returns the problem that permanently stopped this store's writes, or null. Reopening the store
+  /// clears it, unless its kind is [Problem.Kind#CORRUPT].
   public @Nullable Problem failure() {
     return writers.loss();
   }
@@ -469,7 +469,7 @@ public final class CqlPinStore implements MovablePinStore {
     } catch (ProblemException e) {
       LOG.log(
           Logger.Level.WARNING,
-          "the number of this writer was not given back; others take it when its lease has ended",
+          "could not release the writer id; another node can take it over when its lease expires",
           e);
     } finally {
       cql.close();

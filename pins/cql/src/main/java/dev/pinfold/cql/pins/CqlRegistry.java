@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Stores small records in a table; each write is conditional on the version that was read.
 ///
-/// A record carries the *marks* of its last changes, the newest first: a random one for each.
-/// Writes are conditional on them, and after a time-out they tell a writer whether its change was
-/// applied.
+/// Each record stores a random *mark* for each of its recent changes, newest first. Writes are
+/// conditional on the marks, which also let a writer determine after a timeout whether its change
+/// was applied.
 ///
 /// Lists are sorted by the code points of the ids.
 public final class CqlRegistry implements Registry {
@@ -196,7 +196,7 @@ public final class CqlRegistry implements Registry {
           Problem.of(
                   Problem.Kind.BUSY,
                   "registry_contended",
-                  "others change the same record all the time: try again later")
+                  "the record could not be updated because of concurrent changes: retry later")
               .with("kind", kind)
               .with("id", id)
               .with("tries", TRIES_MAX));

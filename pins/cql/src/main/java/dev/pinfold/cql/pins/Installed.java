@@ -19,7 +19,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Imports a pin from another store, if the existing one is older.
+/// A proposal that imports a pin from another store, unless the existing pin is at least as new.
 record Installed(PinImage image) implements Proposal {
 
   @Override

@@ -7,14 +7,14 @@ import dev.pinfold.cql.pins.rows.Stored;
 import dev.pinfold.model.Cid;
 import org.jspecify.annotations.Nullable;
 
-/// Cache of the pins last changed by this node. Saves the read before the next change.
+/// A cache of the pins that this node changed last, which saves the read before the next change.
 ///
-/// A cached pin may be outdated, and is never returned to a client. A change based on it is
-/// conditional on its version; answers without such a decision are based on a read.
+/// A cached pin may be stale, so it is never returned to a client. A change based on it is
+/// conditional on its version. Any response without such a condition is based on a read.
 ///
-/// A lost decision costs several times a read. So the cache is used only while nearly all of its
-/// recent entries proved right, as measured by reads that happen anyway. Where other nodes change
-/// the same pins, this node reads them as if there were no cache.
+/// A failed conditional write costs several times as much as a read. The cache is therefore used
+/// only while nearly all recent entries proved current, as measured by reads that happen anyway. If
+/// other nodes change the same pins, this node bypasses the cache.
 ///
 /// Safe for use by many threads.
 final class KnownPins {

@@ -25,11 +25,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Pins in partitions where nobody looks for them, as they were written with another key of the
-/// slots: see [Slots#misplaced].
+/// Moves pins that are in the wrong partition because they were written with another slot hash key.
+/// See [Slots#misplaced].
 ///
-/// Moves them to where they are looked for. If the CID has been pinned there since, the requests
-/// are added that its owners have not made again.
+/// If the CID has since been pinned in the correct partition, the requests that their owners have
+/// not recreated are merged into that pin.
 final class Misplaced {
 
   private static final String DELETE_PIN = "DELETE FROM pins WHERE slot = ? AND cid = ?";

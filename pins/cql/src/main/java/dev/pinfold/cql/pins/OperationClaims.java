@@ -5,7 +5,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.pins.lists.Forgettable;
 import dev.pinfold.cql.pins.lists.Lists;
-import dev.pinfold.cql.pins.rows.Truth;
+import dev.pinfold.cql.pins.rows.PrimaryRowReader;
 import dev.pinfold.cql.pins.writers.Numbers;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.cql.session.Decision;
@@ -18,8 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/// Idempotency of operations: claims their ids before a change, and stores outcomes that no change
-/// carries.
+/// Makes operations idempotent. It claims an operation's id before the change, and stores the
+/// outcome of an operation that changes nothing.
 ///
 /// Safe for use by many threads.
 final class OperationClaims {
@@ -27,12 +27,17 @@ final class OperationClaims {
   private final Cql cql;
   private final Operations operations;
   private final Batches batches;
-  private final Truth truth;
+  private final PrimaryRowReader truth;
   private final Lists lists;
   private final Numbers numbers;
 
   OperationClaims(
-      Cql cql, Operations operations, Batches batches, Truth truth, Lists lists, Numbers numbers) {
+      Cql cql,
+      Operations operations,
+      Batches batches,
+      PrimaryRowReader truth,
+      Lists lists,
+      Numbers numbers) {
     this.cql = cql;
     this.operations = operations;
     this.batches = batches;
@@ -125,7 +130,7 @@ final class OperationClaims {
   }
 
   /// The answer to a repeated operation: its first outcome.
-  static Outcome repeat(Operation operation, Truth.First first) {
+  static Outcome repeat(Operation operation, PrimaryRowReader.First first) {
     return first.hash().equals(ByteBuffer.wrap(operation.hash()))
         ? first.done()
         : new Outcome.Refused(Operations.reused(operation));
@@ -142,7 +147,7 @@ final class OperationClaims {
     return switch (decision) {
       case Decision.Applied _ -> done;
       case Decision.Refused _ -> {
-        Truth.First first = truth.read(List.of(attempt.wanted())).getFirst().first();
+        PrimaryRowReader.First first = truth.read(List.of(attempt.wanted())).getFirst().first();
         yield first == null ? done : repeat(Objects.requireNonNull(attempt.operation), first);
       }
       case Decision.Unknown unknown -> new Outcome.Unknown(unknown.problem());

@@ -16,10 +16,10 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Claims of operation ids: table `operations`.
+/// The claims on operation ids, in the table `operations`.
 ///
-/// An id is claimed before its command is decided, on whichever CID; the outcome is a row beside
-/// the pin. The claim of a refused command is released by its maker.
+/// An id is claimed before its command is decided, independently of the CID. The outcome is stored
+/// in the pin's partition. The node that claimed an id releases it if the command is rejected.
 final class Operations {
 
   private final Cql cql;
@@ -98,7 +98,7 @@ final class Operations {
     return Problem.of(
             Problem.Kind.BUSY,
             "operation_busy",
-            "Others claimed the operation and gave it back each time; give it again.")
+            "The operation id could not be claimed because of concurrent requests; retry the operation.")
         .with("operation", operation.id());
   }
 
@@ -111,7 +111,7 @@ final class Operations {
     return Problem.of(
             Problem.Kind.CONFLICT,
             "operation_reused",
-            "the operation id was used for another request before")
+            "the operation id was already used for a different request")
         .with("operation", operation.id());
   }
 }

@@ -3,12 +3,12 @@ package dev.pinfold.cql.pins;
 import com.datastax.oss.driver.api.core.cql.Statement;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.cql.pins.lists.Ends;
 import dev.pinfold.cql.pins.lists.Entries;
+import dev.pinfold.cql.pins.lists.ExpiryQueues;
 import dev.pinfold.cql.pins.lists.Forgettable;
 import dev.pinfold.cql.pins.lists.Lists;
 import dev.pinfold.cql.pins.lists.Place;
-import dev.pinfold.cql.pins.rows.Truth;
+import dev.pinfold.cql.pins.rows.PrimaryRowReader;
 import dev.pinfold.cql.pins.writers.Numbers;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.model.Cid;
@@ -25,8 +25,8 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Recorded operations, ordered by time. The retention queue lists them; their outcomes are beside
-/// the pins.
+/// Lists recorded operations in time order. Their ids come from the retention queue, and their
+/// outcomes from the pins' partitions.
 final class PastOperations {
 
   private static final int LOOK_MAX = 256;
@@ -34,7 +34,7 @@ final class PastOperations {
   private final Cql cql;
   private final Operations operations;
   private final OperationClaims claims;
-  private final Truth truth;
+  private final PrimaryRowReader truth;
   private final Lists lists;
   private final Numbers numbers;
 
@@ -42,7 +42,7 @@ final class PastOperations {
       Cql cql,
       Operations operations,
       OperationClaims claims,
-      Truth truth,
+      PrimaryRowReader truth,
       Lists lists,
       Numbers numbers) {
     this.cql = cql;
@@ -74,16 +74,16 @@ final class PastOperations {
     Place from = token == null ? Place.before(Entries.position(since)) : place(token);
     List<PastOperation> found = new ArrayList<>();
     while (from != null) {
-      Ends.Noted noted = lists.noted(from, Math.min(LOOK_MAX, max + 1));
-      List<Truth.Wanted> wanted = new ArrayList<>();
+      ExpiryQueues.Noted noted = lists.noted(from, Math.min(LOOK_MAX, max + 1));
+      List<PrimaryRowReader.Wanted> wanted = new ArrayList<>();
       for (Forgettable.Done each : noted.done()) {
         Operation operation = new Operation(each.owner(), each.operation(), new byte[0]);
-        wanted.add(new Truth.Wanted(each.cid(), Set.of(), operation));
+        wanted.add(new PrimaryRowReader.Wanted(each.cid(), Set.of(), operation));
       }
-      List<Truth.Seen> seen = truth.read(wanted);
+      List<PrimaryRowReader.Seen> seen = truth.read(wanted);
       for (int i = 0; i < seen.size(); i++) {
         Forgettable.Done each = noted.done().get(i);
-        Truth.First first = seen.get(i).first();
+        PrimaryRowReader.First first = seen.get(i).first();
         if (first != null && first.at().equals(each.at())) {
           if (found.size() == max) {
             return new OperationPage(found, token(Entries.forget(each).place()));
@@ -102,23 +102,23 @@ final class PastOperations {
   /// outcome belongs to a command in progress, or to a failed one.
   List<@Nullable Outcome> outcomesOf(List<Operation> past) {
     List<@Nullable Cid> cids = operations.cids(past);
-    List<Truth.Wanted> wanted = new ArrayList<>();
+    List<PrimaryRowReader.Wanted> wanted = new ArrayList<>();
     for (int i = 0; i < past.size(); i++) {
       Cid cid = cids.get(i);
       if (cid != null) {
-        wanted.add(new Truth.Wanted(cid, Set.of(), past.get(i)));
+        wanted.add(new PrimaryRowReader.Wanted(cid, Set.of(), past.get(i)));
       }
     }
-    Iterator<Truth.Seen> seen = truth.read(wanted).iterator();
+    Iterator<PrimaryRowReader.Seen> seen = truth.read(wanted).iterator();
     List<@Nullable Outcome> outcomes = new ArrayList<>(past.size());
     for (int i = 0; i < past.size(); i++) {
-      Truth.First first = cids.get(i) == null ? null : seen.next().first();
+      PrimaryRowReader.First first = cids.get(i) == null ? null : seen.next().first();
       outcomes.add(first == null ? null : OperationClaims.repeat(past.get(i), first));
     }
     return outcomes;
   }
 
-  private static PastOperation past(Forgettable.Done done, Truth.First first) {
+  private static PastOperation past(Forgettable.Done done, PrimaryRowReader.First first) {
     byte[] hash = new byte[first.hash().remaining()];
     first.hash().duplicate().get(hash);
     return new PastOperation(
@@ -149,7 +149,7 @@ final class PastOperations {
         Problem.of(
                 Problem.Kind.INVALID,
                 "invalid_page_token",
-                "the page token is none that was given out for this list")
+                "invalid page token: it was not issued for this list")
             .with("token", token));
   }
 }

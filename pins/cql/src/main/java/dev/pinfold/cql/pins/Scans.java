@@ -112,8 +112,8 @@ final class Scans {
             Problem.of(
                     Problem.Kind.UNAVAILABLE,
                     "store_moment_unclear",
-                    "Changes of before are still under way, or it is not known what became"
-                        + " of them; try again.")
+                    "Cannot get a consistent snapshot: earlier changes are still in flight or their outcome"
+                        + " is unknown. Retry later.")
                 .with("waited", LONGEST_WAIT));
       }
       try {
@@ -122,7 +122,9 @@ final class Scans {
         Thread.currentThread().interrupt();
         throw new ProblemException(
             Problem.of(
-                Problem.Kind.CANCELLED, "interrupted", "The thread that waited was interrupted."));
+                Problem.Kind.CANCELLED,
+                "interrupted",
+                "Interrupted while waiting for the database."));
       }
     }
   }
@@ -158,7 +160,7 @@ final class Scans {
             Problem.of(
                     Problem.Kind.UNAVAILABLE,
                     "scan_too_old",
-                    "The scan took longer than it is kept what pins were before; begin anew.")
+                    "The scan took longer than earlier pin versions are retained; restart it.")
                 .with("cid", cid));
       }
       return before.pin();

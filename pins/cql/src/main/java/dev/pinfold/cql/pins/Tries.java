@@ -4,7 +4,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.util.concurrent.ThreadLocalRandom;
 
-/// Retries of conditional writes that compete with others.
+/// The retry policy for conditional writes under contention.
 final class Tries {
 
   /// Maximum number of attempts.
@@ -24,8 +24,7 @@ final class Tries {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ProblemException(
-          Problem.of(
-              Problem.Kind.CANCELLED, "interrupted", "The thread that waited was interrupted."));
+          Problem.of(Problem.Kind.CANCELLED, "interrupted", "Interrupted while waiting to retry."));
     }
   }
 }

@@ -1,5 +1,5 @@
 /// The pin store on CQL. `pins/cql/DESIGN.md` describes its parts, docs/adr/0004-pins-on-cql.md the
-/// decision behind it.
+/// design decision.
 @NullMarked
 package dev.pinfold.cql.pins;
 

@@ -14,10 +14,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/// Schema agreement between all nodes.
+/// Checks that all nodes agree on the schema version.
 ///
-/// Each reachable node is asked itself. The driver asks one node for its knowledge of the others:
-/// shortly after a change through another node, that knowledge is outdated.
+/// It queries each reachable node directly. The driver's own check asks one node about the others,
+/// and that view is stale shortly after a change made through another node.
 public final class Agreement {
 
   private static final Duration LONGEST = Duration.ofMinutes(1);
@@ -37,7 +37,7 @@ public final class Agreement {
             Problem.of(
                     Kind.UNAVAILABLE,
                     "schema_disagreement",
-                    "The nodes of the database do not agree on the schema: see \"nodetool"
+                    "The database nodes disagree on the schema: run \"nodetool"
                         + " describecluster\", restart those that differ, and run the command"
                         + " again.")
                 .with("differing", others));

@@ -1,10 +1,10 @@
 package dev.pinfold.cql.schema;
 
-/// The result of a check.
+/// The result of one cluster check.
 ///
 /// @param subject the checked property
-/// @param found the result, in words
-/// @param advice for the operator; empty if nothing is to be done
+/// @param found a description of the result
+/// @param advice the recommended action; empty if none is needed
 public record Checked(String subject, Verdict verdict, String found, String advice) {
 
   /// The consequence for a store.

@@ -11,8 +11,8 @@ import java.util.Objects;
 
 /// Clock skew between a database node and this node.
 ///
-/// @param ahead lead of the database node; negative if it is behind
-/// @param uncertainty maximum error: half of the round trip
+/// @param ahead how far the database node's clock is ahead; negative if it is behind
+/// @param uncertainty the maximum error, which is half the round-trip time
 record ClockSkew(Duration ahead, Duration uncertainty) {
 
   /// Maximum skew. Versions of pins are times of nodes.
@@ -52,6 +52,6 @@ record ClockSkew(Duration ahead, Duration uncertainty) {
 
   @Override
   public String toString() {
-    return ahead.toMillis() + " ms, give or take " + uncertainty.toMillis();
+    return ahead.toMillis() + " ms (+/- " + uncertainty.toMillis() + " ms)";
   }
 }

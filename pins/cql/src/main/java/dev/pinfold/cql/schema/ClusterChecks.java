@@ -25,7 +25,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Checks whether a cluster and a keyspace can keep the promises of the store.
+/// Checks whether a cluster and keyspace can provide the store's guarantees.
 public final class ClusterChecks {
 
   private static final String APPLY = "run \"pinfold cql apply\"";
@@ -55,7 +55,8 @@ public final class ClusterChecks {
         Situation.local(session).stream().filter(node -> node.getOpenConnections() > 0).toList();
     if (nodes.isEmpty()) {
       return List.of(
-          Checked.fault("nodes", "no node of the local data centre answers", "start the database"));
+          Checked.fault(
+              "nodes", "no node in the local data centre responds", "start the database"));
     }
     List<Checked> found = new ArrayList<>();
     Checked allowed = rights.ofTables();
@@ -117,7 +118,9 @@ public final class ClusterChecks {
     }
     Problem problem =
         Problem.of(
-            Kind.INVALID, "store_unsuitable", "The database is not fit for the store as it is.");
+            Kind.INVALID,
+            "store_unsuitable",
+            "The database does not meet the store's requirements.");
     for (Checked fault : faults) {
       problem = problem.with(fault.subject(), fault.found() + "; " + fault.advice());
     }
@@ -132,14 +135,14 @@ public final class ClusterChecks {
     if (!keyspace.strategy().equals(KeyspaceState.TOPOLOGY_STRATEGY)) {
       return Checked.fault(
           subject,
-          "they are placed by " + keyspace.strategy(),
+          "the replication strategy is " + keyspace.strategy(),
           "alter the keyspace to NetworkTopologyStrategy and repair it");
     }
     if (!replicas.containsKey(local)) {
       return Checked.fault(
           subject,
-          "the local data centre " + local + " has none, these have: " + replicas,
-          "set local-dc to one of them");
+          "the local data centre " + local + " has no replicas; the replication is " + replicas,
+          "set local-dc to a data centre with replicas");
     }
     for (Map.Entry<String, Integer> one : replicas.entrySet()) {
       int there = nodes.getOrDefault(one.getKey(), 0);
@@ -147,13 +150,13 @@ public final class ClusterChecks {
         return Checked.fault(
             subject,
             one.getKey() + " has " + one.getValue() + " replicas and " + there + " nodes",
-            "add nodes, or lower it with \"pinfold cql apply --replication\"");
+            "add nodes, or lower the replication factor with \"pinfold cql apply --replication\"");
       }
     }
     if (replicas.get(local) < SchemaPlan.REPLICAS_SAFE) {
       String found = local + " has " + replicas.get(local);
       String advice =
-          "raise them one by one to "
+          "raise the replication factor one step at a time to "
               + SchemaPlan.REPLICAS_SAFE
               + " with \"pinfold cql apply --replication\"";
       return development
@@ -169,16 +172,23 @@ public final class ClusterChecks {
     if (version > SchemaVersion.CURRENT) {
       return Checked.fault(
           subject,
-          "it is of version " + version + ", this program knows " + SchemaVersion.CURRENT,
-          "update Pinfold");
+          "the schema has version "
+              + version
+              + ", but this Pinfold supports "
+              + SchemaVersion.CURRENT,
+          "upgrade Pinfold");
     }
     return keyspace.versions().contains(SchemaVersion.CURRENT)
         ? Checked.fine(subject, "version " + version)
         : Checked.fault(
             subject,
             version == 0
-                ? "the tables are not there, or not all of them"
-                : "it is of version " + version + ", " + SchemaVersion.CURRENT + " is needed",
+                ? "some or all tables are missing"
+                : "the schema has version "
+                    + version
+                    + ", but "
+                    + SchemaVersion.CURRENT
+                    + " is required",
             APPLY);
   }
 
@@ -190,11 +200,12 @@ public final class ClusterChecks {
       return Checked.fine(subject, configured.text());
     }
     return noted == null
-        ? Checked.fault(subject, "it is not noted among whom they agree", APPLY)
+        ? Checked.fault(
+            subject, "the serial consistency scope is not recorded in the keyspace", APPLY)
         : Checked.fault(
             subject,
-            "the other nodes agree by " + noted + ", this one is set to " + configured,
-            "set local-dc and serial-consistency as it is noted; or stop all nodes and say"
+            "the keyspace records " + noted + ", but this node is configured for " + configured,
+            "set local-dc and serial-consistency to the recorded values, or stop all nodes and run"
                 + " \"pinfold cql apply --all-nodes-stopped\"");
   }
 
@@ -202,7 +213,7 @@ public final class ClusterChecks {
     String subject = "durable writes";
     return keyspace.isDurable()
         ? Checked.fine(subject, "on")
-        : Checked.warning(subject, "off: what was acknowledged is lost if nodes are killed", APPLY);
+        : Checked.warning(subject, "off: acknowledged writes are lost if nodes are killed", APPLY);
   }
 
   private Checked consistency(KeyspaceState keyspace) {
@@ -212,7 +223,7 @@ public final class ClusterChecks {
         && keyspace.replicas().size() > 1) {
       return Checked.fault(
           subject,
-          "LOCAL_QUORUM, while nodes of several data centres may decide",
+          "LOCAL_QUORUM, but conditional writes span several data centres",
           "set consistency to EACH_QUORUM or QUORUM, or serial-consistency to LOCAL_SERIAL");
     }
     return Checked.fine(subject, config.consistency().name());
@@ -223,11 +234,11 @@ public final class ClusterChecks {
   private Checked agreement() {
     String subject = "schema agreement";
     return Agreement.holds(session)
-        ? Checked.fine(subject, "all nodes have the same")
+        ? Checked.fine(subject, "all nodes have the same schema")
         : Checked.fault(
             subject,
             "the nodes have different schemas",
-            "see \"nodetool describecluster\" and restart those that differ");
+            "run \"nodetool describecluster\" and restart the nodes that differ");
   }
 
   private Checked partitioner() {
@@ -236,18 +247,18 @@ public final class ClusterChecks {
         session.getMetadata().getTokenMap().map(TokenMap::getPartitionerName).orElse("unknown");
     return name.endsWith(PARTITIONER)
         ? Checked.fine(subject, PARTITIONER)
-        : Checked.fault(subject, name, "take a cluster with the " + PARTITIONER);
+        : Checked.fault(subject, name, "use a cluster with the " + PARTITIONER);
   }
 
   private static Checked engines(Set<Engine> engines) {
     String subject = "versions";
     String all = String.join(", ", engines.stream().map(Engine::toString).toList());
     if (!engines.stream().allMatch(Engine::isSupported)) {
-      return Checked.fault(subject, all, "update to Cassandra 4.1 or ScyllaDB 5.4, or newer");
+      return Checked.fault(subject, all, "upgrade to Cassandra 4.1 or ScyllaDB 5.4, or newer");
     }
     return engines.size() == 1
         ? Checked.fine(subject, all)
-        : Checked.warning(subject, all, "finish the update: mixed versions are for a short time");
+        : Checked.warning(subject, all, "finish the upgrade: mixed versions should be temporary");
   }
 
   private Checked tablets(Engine engine) {
@@ -270,8 +281,8 @@ public final class ClusterChecks {
     return has
         ? Checked.fault(
             subject,
-            engine + " has no conditional writes on them",
-            "make the keyspace anew with \"pinfold cql apply\", which leaves them out, or update"
+            engine + " does not support conditional writes on tablets",
+            "recreate the keyspace with \"pinfold cql apply\", which disables tablets, or upgrade"
                 + " to 2025.4")
         : Checked.fine(subject, "none");
   }
@@ -295,14 +306,14 @@ public final class ClusterChecks {
 
   // ---- its nodes
 
-  /// Tells which nodes of the local data centre do not answer.
+  /// Reports the unresponsive nodes of the local data centre.
   private void absent(List<Checked> found) {
     for (Node node : session.getMetadata().getNodes().values()) {
       if (Situation.isLocal(node) && node.getOpenConnections() == 0) {
         found.add(
             Checked.warning(
                 "node " + DriverCql.address(node),
-                "it does not answer",
+                "the node does not respond",
                 "start it, or replace it if it is lost"));
       }
     }
@@ -314,8 +325,10 @@ public final class ClusterChecks {
     return skew.isTooLarge()
         ? Checked.fault(
             subject,
-            "it is ahead of this one by " + skew,
-            "set both by NTP: they may differ by " + ClockSkew.ALLOWED.toMillis() + " ms")
+            "ahead of this node's clock by " + skew,
+            "synchronize both with NTP: they may differ by at most "
+                + ClockSkew.ALLOWED.toMillis()
+                + " ms")
         : Checked.fine(subject, "ahead by " + skew);
   }
 
@@ -336,16 +349,16 @@ public final class ClusterChecks {
           Checked.warning(
               "paxos of " + name,
               "paxos_variant is " + paxos,
-              "set it to v2, which needs fewer round trips and knows of moving ranges"));
+              "set it to v2, which needs fewer round trips and is safe during range movements"));
     }
     String sync = setting(node, "commitlog_sync");
     if ("periodic".equals(sync)) {
       found.add(
           Checked.warning(
               "commit log of " + name,
-              "commitlog_sync is periodic: what was acknowledged is lost if most replicas lose"
+              "commitlog_sync is periodic: acknowledged writes are lost if most replicas lose"
                   + " power at the same time",
-              "set it to group or batch, unless the replicas have power of their own"));
+              "set it to group or batch, unless the replicas have independent power supplies"));
     }
     return true;
   }

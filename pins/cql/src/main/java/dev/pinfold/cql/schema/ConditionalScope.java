@@ -5,10 +5,10 @@ import dev.pinfold.cql.session.SerialConsistency;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
-/// The replicas that agree on the conditional writes of a keyspace. A constant of the database:
-/// nodes with different scopes would not see each other's decisions.
+/// The serial consistency scope: the set of replicas that agree on a keyspace's conditional writes.
+/// It is fixed per database, because nodes with different scopes would miss each other's decisions.
 ///
-/// @param text as stored: `SERIAL`, or `LOCAL_SERIAL` and the data centre
+/// @param text the stored form: `SERIAL`, or `LOCAL_SERIAL` with the data centre
 record ConditionalScope(String text) {
 
   /// The name of the constant.

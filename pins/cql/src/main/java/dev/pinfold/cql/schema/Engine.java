@@ -50,8 +50,8 @@ record Engine(Product product, int major, int minor, String version) {
         : new Engine(product, 0, 0, version);
   }
 
-  /// Asks a node. ScyllaDB reports its own version in a table unknown to Cassandra, and a
-  /// compatible version of Cassandra in the place of Cassandra's own.
+  /// Queries a node's product and version. ScyllaDB reports its own version in a table that
+  /// Cassandra lacks, and a compatible Cassandra version in the standard table.
   static Engine of(CqlSession session, Node node) {
     try {
       Row row = ask(session, node, "SELECT version FROM system.versions WHERE key = 'local'");
@@ -110,7 +110,7 @@ record Engine(Product product, int major, int minor, String version) {
   ///
   /// @param source a data centre that has the data
   String rebuilding(String keyspace, String dataCentre, String source) {
-    String before = "before anything asks " + dataCentre + ", ";
+    String before = "before sending queries to " + dataCentre + ", ";
     String everyNode = "on each of its nodes: nodetool rebuild ";
     return before
         + switch (product) {
@@ -126,7 +126,7 @@ record Engine(Product product, int major, int minor, String version) {
         };
   }
 
-  /// Returns whether a new keyspace has tablets, unless it is told otherwise.
+  /// Returns whether new keyspaces use tablets by default.
   boolean prefersTablets() {
     return product == Product.SCYLLA && isAtLeast(2025, 4);
   }

@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
 
 /// The state of a keyspace.
 ///
-/// @param strategy last part of the class name of its replication strategy
-/// @param replicas by data centre; with other strategies, their options
-/// @param versions completed versions of the schema
-/// @param hasVersionTable whether the table of versions exists
-/// @param scope null if none is stored yet
+/// @param strategy the simple class name of the replication strategy
+/// @param replicas the replicas by data centre, or the options of another strategy
+/// @param versions the completed schema versions
+/// @param hasVersionTable whether the schema version table exists
+/// @param scope the serial consistency scope, or null if none is stored yet
 /// @param isDurable whether writes go to the commit log
-/// @param graces for how many seconds each table keeps deleted rows
+/// @param graces the `gc_grace_seconds` of each table
 record KeyspaceState(
     String strategy,
     Map<String, Integer> replicas,
@@ -117,8 +117,8 @@ record KeyspaceState(
             StandardCharsets.UTF_8.decode(Objects.requireNonNull(row.getByteBuffer(0))).toString());
   }
 
-  /// Tables of secondary data that keep deleted rows for less time than a node that is down is
-  /// written hints for: it would miss rows for good.
+  /// Returns the secondary-data tables whose `gc_grace_seconds` is shorter than the hint window. A
+  /// node that was down could permanently miss their rows.
   List<String> hasty() {
     return SchemaVersion.early().stream()
         .filter(
@@ -128,7 +128,7 @@ record KeyspaceState(
         .toList();
   }
 
-  /// The greatest completed version; 0 if there is none.
+  /// Returns the highest completed schema version, or 0.
   int version() {
     return versions.stream().mapToInt(version -> version).max().orElse(0);
   }

@@ -5,7 +5,7 @@ import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
 import java.time.Duration;
 
-/// A pause between two looks at the cluster.
+/// An interruptible delay between two polls of the cluster.
 final class Pause {
 
   private Pause() {}
@@ -17,7 +17,8 @@ final class Pause {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ProblemException(
-          Problem.of(Kind.CANCELLED, "interrupted", "The wait for the schema was ended."), e);
+          Problem.of(Kind.CANCELLED, "interrupted", "Interrupted while waiting for the schema."),
+          e);
     }
   }
 }

@@ -50,14 +50,14 @@ public record Replication(Map<String, Integer> byDataCentre) {
 
   private static ProblemException unsuitable(String value) {
     return new ProblemException(
-        Problem.of(Kind.INVALID, "unsuitable_setting", "A setting cannot be what it is.")
+        Problem.of(Kind.INVALID, "unsuitable_setting", "Invalid setting.")
             .with("field", "replication")
             .with("value", value)
             .with(
                 "allowed",
-                "each data centre once with its replicas, 1 to "
+                "each data centre once, with a replication factor from 1 to "
                     + REPLICAS_MAX
-                    + ", as dc1=3,dc2=3"));
+                    + ", such as dc1=3,dc2=3"));
   }
 
   /// The map as CQL.

@@ -7,8 +7,8 @@ import dev.pinfold.cql.session.CqlSessions;
 import dev.pinfold.cql.session.Credentials;
 import org.jspecify.annotations.Nullable;
 
-/// Checks whether the user may do what a server does, by doing it where it changes nothing.
-/// `docs/operations/cql.md` lists all rights.
+/// Checks that the database user has the permissions a server needs, by running statements that
+/// change nothing. `docs/operations/cql.md` lists the permissions.
 final class Rights {
 
   static final String DENIED = "store_denied";
@@ -33,7 +33,7 @@ final class Rights {
       missing = "write";
     }
     return missing.isEmpty()
-        ? Checked.fine(subject, "the tables may be read and written")
+        ? Checked.fine(subject, "the user can read and write the tables")
         : Checked.fault(
             subject,
             user() + " may not " + missing + " the tables",
@@ -56,7 +56,7 @@ final class Rights {
         return true;
       }
       if (e.problem().code().equals(Engine.UNKNOWN_TABLE)) {
-        // Other checks tell what is missing.
+        // Other checks report what is missing.
         return false;
       }
       throw e;
@@ -73,7 +73,7 @@ final class Rights {
     }
     return Checked.warning(
         subject,
-        "not looked at: " + user() + " may not read " + resource,
+        "not checked: " + user() + " may not read " + resource,
         "GRANT SELECT ON " + resource + " TO " + user());
   }
 

@@ -97,7 +97,7 @@ public final class Schema {
   private void version(Cql cql, SchemaPlan.Step step) {
     SchemaClaims claims = new SchemaClaims(cql, UUID.randomUUID(), clock, lease, progress);
     if (!claims.claim(step.version())) {
-      progress.accept(step.what() + " is there by now");
+      progress.accept(step.what() + " was already applied by another process");
       return;
     }
     progress.accept(step.what());
@@ -115,8 +115,8 @@ public final class Schema {
       Decision decision = cql.decide(SimpleStatement.newInstance(statement));
       progress.accept(
           switch (decision) {
-            case Decision.Applied _ -> "it is noted";
-            case Decision.Refused _ -> "another one noted it first";
+            case Decision.Applied _ -> "recorded";
+            case Decision.Refused _ -> "another process recorded it first";
             case Decision.Unknown(Problem problem) -> throw new ProblemException(problem);
           });
     }

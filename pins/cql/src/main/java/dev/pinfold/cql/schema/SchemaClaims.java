@@ -92,11 +92,11 @@ final class SchemaClaims {
       if (until.isAfter(now)) {
         if (!told) {
           progress.accept(
-              "another one works at version "
+              "another process is applying schema version "
                   + version
-                  + ", or was ended at it: waiting until "
+                  + ", or was interrupted while doing so: waiting until "
                   + until
-                  + " at most");
+                  + " at the latest");
           told = true;
         }
         Pause.of(PAUSE);
@@ -143,7 +143,7 @@ final class SchemaClaims {
                 Problem.of(
                         Kind.CONFLICT,
                         "schema_claim_lost",
-                        "Another one works at the schema by now: run the command again.")
+                        "Another process has taken over the schema change: run the command again.")
                     .with("version", version));
         // Idempotent.
         case Decision.Unknown(Problem problem) -> last = problem;

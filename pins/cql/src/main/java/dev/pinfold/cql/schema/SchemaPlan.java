@@ -11,9 +11,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Steps from the current to the wanted state of a keyspace. Planning changes nothing.
+/// The steps that take a keyspace from its current state to the desired one. Planning changes
+/// nothing.
 ///
-/// @param steps in their order; empty if nothing is to be done
+/// @param steps the steps in order; empty if the keyspace is up to date
 public record SchemaPlan(String keyspace, List<Step> steps) {
 
   /// The least number of replicas that keeps a quorum after the loss of one.
@@ -93,8 +94,8 @@ public record SchemaPlan(String keyspace, List<Step> steps) {
           Problem.of(
                   Problem.Kind.CONFLICT,
                   "schema_strategy_unsuitable",
-                  "The keyspace does not place its replicas by data centre: alter it to"
-                      + " NetworkTopologyStrategy and repair it, or take another keyspace.")
+                  "The keyspace's replication strategy ignores data centres: alter it to"
+                      + " NetworkTopologyStrategy and repair it, or use another keyspace.")
               .with("strategy", there.strategy()));
     }
     if (wanted.replication() != null) {
@@ -110,7 +111,7 @@ public record SchemaPlan(String keyspace, List<Step> steps) {
         Problem.of(
                 Problem.Kind.INVALID,
                 "schema_replication_missing",
-                "Say how many replicas each data centre is to have: three or more.")
+                "Specify the replication factor of each data centre: three or more.")
             .with("as", "--replication " + situation.localDataCentre() + "=" + REPLICAS_SAFE)
             .with("data-centres", situation.nodes()));
   }
@@ -123,7 +124,7 @@ public record SchemaPlan(String keyspace, List<Step> steps) {
       throw new ProblemException(
           unsuitable(
               "schema_local_data_centre_empty",
-              "The data centre whose nodes are asked would have no replica.",
+              "The local data centre would have no replicas.",
               situation.localDataCentre(),
               0));
     }
@@ -136,7 +137,7 @@ public record SchemaPlan(String keyspace, List<Step> steps) {
       throw new ProblemException(
           unsuitable(
                   "schema_data_centre_unknown",
-                  "The cluster has no data centre of this name.",
+                  "The cluster has no data centre with this name.",
                   name,
                   replicas)
               .with("data-centres", nodesByDataCentre));
@@ -145,7 +146,7 @@ public record SchemaPlan(String keyspace, List<Step> steps) {
       throw new ProblemException(
           unsuitable(
                   "schema_replicas_too_many",
-                  "There are more replicas than nodes, so some would never be written.",
+                  "The replication factor exceeds the number of nodes, so some replicas would never be written.",
                   name,
                   replicas)
               .with("nodes", nodes));
@@ -154,7 +155,7 @@ public record SchemaPlan(String keyspace, List<Step> steps) {
       throw new ProblemException(
           unsuitable(
               "schema_replicas_too_few",
-              "Fewer than three replicas cannot agree once one is lost. To try things out, say"
+              "With fewer than three replicas, losing one loses the quorum. For testing, pass"
                   + " --development.",
               name,
               replicas));
@@ -203,7 +204,7 @@ public record SchemaPlan(String keyspace, List<Step> steps) {
     return new Step(
         Kind.KEYSPACE,
         0,
-        "the replicas, " + new Replication(before) + " until now",
+        "the replication, currently " + new Replication(before),
         List.of("ALTER KEYSPACE " + config.keyspace() + " WITH replication = " + wanted.cql()),
         String.join("; ", advice));
   }
@@ -213,8 +214,8 @@ public record SchemaPlan(String keyspace, List<Step> steps) {
         Problem.of(
                 Problem.Kind.INVALID,
                 "schema_replication_jump",
-                "The replicas of a data centre that is asked change by one at a time, with a repair"
-                    + " after each change: otherwise what was acknowledged may not be found.")
+                "Change the replication factor of an active data centre by one at a time, and repair"
+                    + " after each change; otherwise reads may miss acknowledged writes.")
             .with("before", before)
             .with("after", after));
   }
@@ -230,7 +231,7 @@ public record SchemaPlan(String keyspace, List<Step> steps) {
           new Step(
               Kind.VERSION_TABLE,
               0,
-              "where versions of the schema are noted",
+              "the schema version table",
               List.of(SchemaClaims.CREATE_TABLE),
               ""));
     }
@@ -291,7 +292,7 @@ public record SchemaPlan(String keyspace, List<Step> steps) {
         Problem.of(
                 Problem.Kind.CONFLICT,
                 "schema_newer",
-                "The tables are of a newer version of Pinfold: update this one.")
+                "The schema was created by a newer version of Pinfold: upgrade this installation.")
             .with("found", there.version())
             .with("known", SchemaVersion.CURRENT));
   }
@@ -310,8 +311,7 @@ public record SchemaPlan(String keyspace, List<Step> steps) {
         new Step(
             Kind.SCOPE,
             0,
-            "among whom conditional writes agree"
-                + (noted == null ? "" : ", " + noted + " until now"),
+            "the serial consistency scope" + (noted == null ? "" : ", currently " + noted),
             List.of(noted == null ? scope.insertion() : scope.change(noted)),
             ""));
   }
@@ -321,8 +321,8 @@ public record SchemaPlan(String keyspace, List<Step> steps) {
         Problem.of(
                 Problem.Kind.CONFLICT,
                 "store_scope_differs",
-                "Nodes on one keyspace must agree among the same replicas: set local-dc and"
-                    + " serial-consistency as they are noted; or stop all nodes and say"
+                "All nodes on a keyspace must use the same serial consistency scope: set local-dc and"
+                    + " serial-consistency to the recorded values, or stop all nodes and run"
                     + " \"pinfold cql apply --all-nodes-stopped\".")
             .with("noted", Objects.requireNonNull(noted).text())
             .with("configured", configured.text()));

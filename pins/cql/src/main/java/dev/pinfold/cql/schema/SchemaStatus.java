@@ -15,15 +15,15 @@ import org.jspecify.annotations.Nullable;
 
 /// The status of a keyspace.
 ///
-/// @param version of the schema; 0 if it is missing or incomplete
-/// @param known the version of this program
-/// @param replicas by data centre; empty without a keyspace
-/// @param nodes by data centre
-/// @param scope replicas that agree on conditional writes; null if none is stored
+/// @param version the schema version; 0 if the schema is missing or incomplete
+/// @param known the schema version that this program uses
+/// @param replicas the replication factor by data centre; empty without a keyspace
+/// @param nodes the number of nodes by data centre
+/// @param scope the serial consistency scope; null if none is stored
 /// @param agreed whether all nodes have the same schema
-/// @param engine of the database
-/// @param tables what they take in the local data centre; empty if that may not be read
-/// @param findings of [ClusterChecks] and [Upkeep], if they were run
+/// @param engine the database product and version
+/// @param tables the table sizes in the local data centre; empty without permission to read them
+/// @param findings the results of [ClusterChecks] and [Upkeep], if they were run
 public record SchemaStatus(
     String keyspace,
     boolean exists,
@@ -94,7 +94,7 @@ public record SchemaStatus(
       if (!e.problem().code().equals(Rights.DENIED)) {
         throw e;
       }
-      // The checks tell which right is missing.
+      // The checks report the missing permission.
       return List.of();
     }
     return new ArrayList<>(sizes.values());

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 
 /// A version of the schema: the idempotent statements that lead to it from the previous one.
 ///
-/// @param statements in the CQL that both engines have
+/// @param statements CQL statements that both Cassandra and ScyllaDB support
 record SchemaVersion(int number, List<String> statements) {
 
   /// A table whose deleted rows go early, and need no repair for that.
@@ -38,8 +38,8 @@ record SchemaVersion(int number, List<String> statements) {
     return all;
   }
 
-  /// The statements for an engine. ScyllaDB keeps deleted rows of tables with tablets until a
-  /// repair unless it is told otherwise; queues would fill with them.
+  /// Returns the statements for an engine. By default, ScyllaDB keeps tombstones in tablet tables
+  /// until a repair, which would fill the queues with them.
   List<String> statements(Engine engine) {
     return engine.product() == Engine.Product.CASSANDRA
         ? statements
@@ -78,7 +78,7 @@ record SchemaVersion(int number, List<String> statements) {
       }
     }
     if (!statement.isEmpty()) {
-      throw new IllegalStateException("A statement has no end: " + statement);
+      throw new IllegalStateException("Unterminated CQL statement: " + statement);
     }
     return statements;
   }

@@ -15,12 +15,12 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The state of the cluster, as the input of a plan.
+/// The state of the cluster, which is the input of a schema plan.
 ///
-/// @param nodes number of nodes by data centre
-/// @param localDataCentre the one in use
-/// @param engine of the leader, the node for schema changes
-/// @param keyspace null if it does not exist
+/// @param nodes the number of nodes by data centre
+/// @param localDataCentre the data centre in use
+/// @param engine the engine of the node that coordinates schema changes
+/// @param keyspace the keyspace's state, or null if it does not exist
 record Situation(
     Map<String, Integer> nodes,
     String localDataCentre,
@@ -64,7 +64,7 @@ record Situation(
           Problem.of(
               Kind.UNAVAILABLE,
               "store_unavailable",
-              "No node of the local data centre answers: try again later."));
+              "No node in the local data centre responds: retry later."));
     }
     return local.getFirst();
   }

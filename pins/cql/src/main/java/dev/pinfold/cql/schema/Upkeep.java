@@ -18,9 +18,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Checks what operators do for the replicas of a keyspace, so that a node that was away gets what
-/// it missed, and nothing comes back that was deleted. A server does not depend on it when it
-/// starts.
+/// Checks a keyspace's maintenance: tombstone retention, hinted handoff and repairs. These ensure
+/// that a node catches up after an outage and that deleted data does not reappear. Server startup
+/// does not depend on these checks.
 public final class Upkeep {
 
   /// Deleted rows of `pins` are kept for ten days: by then each replica must know of them.
@@ -68,12 +68,12 @@ public final class Upkeep {
     String subject = "deleted rows";
     List<String> hasty = keyspace.hasty();
     return hasty.isEmpty()
-        ? Checked.fine(subject, "all tables keep them for as long as hints")
+        ? Checked.fine(subject, "all tables keep tombstones for at least the hint window")
         : Checked.warning(
             subject,
             "a node that is down for longer than gc_grace_seconds misses rows of "
                 + String.join(", ", hasty),
-            "run \"pinfold cql apply\", which makes that three hours");
+            "run \"pinfold cql apply\", which sets it to three hours");
   }
 
   /// Checks for how long a node that is down is kept what it misses.
@@ -97,13 +97,13 @@ public final class Upkeep {
     if ("false".equals(settings.get("hinted_handoff_enabled"))) {
       return Checked.warning(
           subject,
-          "they are off: a node that was down misses all that was written",
+          "hinted handoff is off: a node misses all writes made while it is down",
           "set hinted_handoff_enabled to true, or repair after each outage");
     }
     return seconds(window) < SchemaVersion.GRACE_SECONDS
         ? Checked.warning(
             subject,
-            "they are written for " + window + " only",
+            "the hint window is only " + window,
             "set max_hint_window to 3h, or repair each node that was down for longer")
         : Checked.fine(subject, "for " + window);
   }
@@ -138,7 +138,7 @@ public final class Upkeep {
     }
     return Checked.warning(
         subject,
-        last == null ? "none is known" : last.toString(),
+        last == null ? "none recorded" : last.toString(),
         "once a week, "
             + situation.engine().repairing(config.keyspace(), situation.localDataCentre())
             + " pins");

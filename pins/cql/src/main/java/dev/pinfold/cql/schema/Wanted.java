@@ -5,12 +5,12 @@ import dev.pinfold.cql.session.CqlConfig;
 import dev.pinfold.cql.session.SerialConsistency;
 import org.jspecify.annotations.Nullable;
 
-/// The wanted state of a keyspace.
+/// The desired state of a keyspace.
 ///
-/// @param replication null to leave it unchanged
-/// @param development whether fewer than three replicas suffice
-/// @param changeScope whether the scope of conditional writes may change: no node may be running
-///     then
+/// @param replication the replication factors, or null to leave them unchanged
+/// @param development whether fewer than three replicas are allowed
+/// @param changeScope whether the serial consistency scope may change, which requires all nodes to
+///     be stopped
 public record Wanted(@Nullable Replication replication, boolean development, boolean changeScope) {
 
   /// Keeps the existing replication; a new keyspace for development gets one replica.

@@ -4,7 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
-/// Circuit breaker: stops sending to an unresponsive cluster, and probes it now and then.
+/// A circuit breaker that stops sending to an unresponsive cluster and probes it periodically.
 ///
 /// ```
 /// CLOSED --failures in a row, none answered for a while--> OPEN --pause is over--> one attempt

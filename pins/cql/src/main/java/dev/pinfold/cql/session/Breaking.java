@@ -2,12 +2,12 @@ package dev.pinfold.cql.session;
 
 import java.time.Duration;
 
-/// Settings of the circuit breaker. While it is open, callers fail at once instead of waiting.
+/// The circuit breaker's settings. While it is open, calls fail immediately.
 ///
-/// @param failures number of failed attempts in a row that opens it
-/// @param silence minimum time without an answer before it opens
-/// @param pause first time without attempts; doubles with each failed probe
-/// @param pauseLongest maximum pause
+/// @param failures the number of consecutive failed attempts that opens it
+/// @param silence the minimum time without a response before it opens
+/// @param pause the initial backoff, which doubles after each failed probe
+/// @param pauseLongest the maximum backoff
 public record Breaking(int failures, Duration silence, Duration pause, Duration pauseLongest) {
 
   public static final Breaking DEFAULT =

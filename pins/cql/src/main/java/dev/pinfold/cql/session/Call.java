@@ -15,12 +15,12 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// One statement in flight: waits for a place, is sent, and is retried while that may help and time
-/// remains.
+/// One statement in flight. It waits for admission, is sent, and is retried while a retry may help
+/// and the deadline allows.
 ///
-/// Its steps follow one another, on any thread; no two run at once.
+/// Its steps run sequentially, on any thread.
 ///
-/// @param <T> the answer
+/// @param <T> the response type
 final class Call<T> {
 
   /// State shared by all calls.
@@ -53,7 +53,7 @@ final class Call<T> {
     this.deadline = System.nanoTime() + ground.patience().request().toNanos();
   }
 
-  /// Starts a call. Its future fails only by a defect of this program.
+  /// Starts a call. The future completes exceptionally only on an internal error.
   ///
   /// @param repeatable whether a failed attempt may be repeated
   /// @param send receives the time limit of the attempt
@@ -94,7 +94,7 @@ final class Call<T> {
     if (!entered) {
       fail(
           Outcome.OVERLOADED,
-          Failure.overloaded("too many statements wait, or one waited too long"));
+          Failure.overloaded("too many statements are queued, or one waited too long"));
       return;
     }
     if (!ground.breaker().admits()) {
@@ -162,7 +162,8 @@ final class Call<T> {
     Duration pause = ground.breaker().remaining();
     fail(
         Outcome.UNAVAILABLE,
-        Failure.unavailable("the database has not answered for a while")
+        Failure.unavailable(
+                "the circuit breaker is open because the database has stopped responding")
             .with("tried-again-in-ms", Math.max(1, pause.toMillis())));
   }
 

@@ -2,7 +2,7 @@ package dev.pinfold.cql.session;
 
 import java.net.InetSocketAddress;
 
-/// A node that is asked for the other nodes of the cluster.
+/// A contact point, from which the driver discovers the cluster's other nodes.
 ///
 /// @param host a name or an address; an IPv6 address without brackets
 public record Contact(String host, int port) {

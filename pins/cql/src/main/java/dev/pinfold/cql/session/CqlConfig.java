@@ -4,13 +4,13 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Configuration of connections and statements. Complete: files on the class path and system
-/// properties have no effect.
+/// The configuration of connections and statements. Class path files and system properties are
+/// ignored.
 ///
-/// @param hosts contact points; all of them belong to the same cluster
-/// @param localDc data centre of the nodes to use; null if the cluster has only one
-/// @param credentials null to connect without
-/// @param tls null for plain connections
+/// @param hosts the contact points, all in the same cluster
+/// @param localDc the data centre to use; null if the cluster has only one
+/// @param credentials the credentials, or null to connect without authentication
+/// @param tls the TLS settings, or null for unencrypted connections
 public record CqlConfig(
     List<Contact> hosts,
     String keyspace,

@@ -70,7 +70,7 @@ public final class CqlSessions {
     }
   }
 
-  /// Likewise, without values.
+  /// Executes a statement that has no bound values.
   public static ResultSet execute(CqlSession session, String statement) {
     return execute(session, SimpleStatement.newInstance(statement));
   }
@@ -99,7 +99,7 @@ public final class CqlSessions {
           Problem.of(
                   Kind.NOT_FOUND,
                   "store_keyspace_missing",
-                  "The keyspace does not exist: make it with \"pinfold cql apply\".")
+                  "The keyspace does not exist: create it with \"pinfold cql apply\".")
               .with("keyspace", config.keyspace()),
           e);
     } catch (RuntimeException e) {
@@ -126,8 +126,8 @@ public final class CqlSessions {
             ? Problem.of(
                 Kind.UNAVAILABLE,
                 "store_unreachable",
-                "Nobody listens where the configuration has the database: set cql.hosts, or start"
-                    + " it.")
+                "Cannot connect to the database at the configured address: check cql.hosts, or start"
+                    + " the database.")
             : failure.problem();
     return new ProblemException(
         problem.with(
@@ -159,7 +159,7 @@ public final class CqlSessions {
           Problem.of(
                   Kind.INVALID,
                   "store_local_dc_unclear",
-                  "The cluster has several data centres: say with local-dc whose nodes to ask.")
+                  "The cluster has several data centres: select one with local-dc.")
               .with("data-centres", List.copyOf(known)));
     }
     if (local != null && !known.contains(local)) {
@@ -167,7 +167,7 @@ public final class CqlSessions {
           Problem.of(
                   Kind.INVALID,
                   "store_local_dc_unknown",
-                  "The cluster has no data centre of this name.")
+                  "The cluster has no data centre with this name.")
               .with("local-dc", local)
               .with("data-centres", List.copyOf(known)));
     }

@@ -1,14 +1,14 @@
 package dev.pinfold.cql.session;
 
-/// User and password of the cluster.
+/// The user name and password for the cluster.
 public record Credentials(String user, String password) {
 
   public Credentials {
     if (user.isEmpty()) {
-      throw Unsuitable.setting("user", user, "a name that is not empty");
+      throw Unsuitable.setting("user", user, "a non-empty name");
     }
     if (password.isEmpty()) {
-      throw Unsuitable.setting("password-file", "(nothing)", "a password that is not empty");
+      throw Unsuitable.setting("password-file", "(nothing)", "a non-empty password");
     }
   }
 

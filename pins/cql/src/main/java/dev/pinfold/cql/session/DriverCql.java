@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Implements [Cql] with the driver.
 ///
-/// [Call] has the order of attempts, [Breaker] and [InFlight] their admission, [Failure] the
-/// meaning of errors.
+/// [Call] sequences the attempts, [Breaker] and [InFlight] admit them, and [Failure] classifies
+/// their errors.
 public final class DriverCql implements Cql {
 
   private static final String APPLIED = "[applied]";

@@ -24,14 +24,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 
-/// Interprets an error of the driver.
+/// Classifies a driver error.
 ///
-/// @param outcome for metrics
-/// @param problem for the caller
+/// @param outcome the outcome for metrics
+/// @param problem the problem for the caller
 /// @param repeatable whether another attempt may succeed
 /// @param answered whether the cluster was reachable
-/// @param unsent whether a conditional statement was certainly not applied and never will be. False
-///     if in doubt, which costs a serial read
+/// @param unsent whether a conditional statement was definitely not applied and never will be. It
+///     is false when in doubt, which costs a serial read.
 record Failure(
     Observer.Outcome outcome,
     Problem problem,
@@ -44,19 +44,18 @@ record Failure(
     return Problem.of(
             Kind.UNAVAILABLE,
             "store_unavailable",
-            "Too few nodes of the database answer: try again later.")
+            "Too few database nodes are available: retry later.")
         .with("reason", reason);
   }
 
   static Problem overloaded(String reason) {
-    return Problem.of(
-            Kind.BUSY, "store_overloaded", "The database has too much to do: try again later.")
+    return Problem.of(Kind.BUSY, "store_overloaded", "The database is overloaded: retry later.")
         .with("reason", reason);
   }
 
   static Problem timeout(String reason) {
     return Problem.of(
-            Kind.UNAVAILABLE, "store_timeout", "The database did not answer in time: try again.")
+            Kind.UNAVAILABLE, "store_timeout", "The database request timed out: retry it.")
         .with("reason", reason);
   }
 
@@ -79,8 +78,8 @@ record Failure(
               un.getConsistencyLevel().isSerial());
       case NodeUnavailableException _ -> unavailable("the node is not connected", true);
       case BootstrappingException _ -> unavailable("the node is still joining", true);
-      case BusyConnectionException _ -> overloaded("all connections are full", true);
-      case RequestThrottlingException _ -> overloaded("the driver is full", true);
+      case BusyConnectionException _ -> overloaded("all connections are saturated", true);
+      case RequestThrottlingException _ -> overloaded("the driver's request queue is full", true);
       // A node may report this in the middle of a conditional statement, after the agreement.
       case OverloadedException o -> overloaded(text(o), false);
       case WriteTimeoutException w ->
@@ -102,22 +101,21 @@ record Failure(
       case DriverTimeoutException t ->
           new Failure(Observer.Outcome.TIMEOUT, timeout(text(t)), true, false, false);
       case UnauthorizedException u ->
-          refused(
-              "store_denied", "The database does not allow it: check the rights of the user.", u);
+          refused("store_denied", "The database denied access: check the user's permissions.", u);
       case AuthenticationException a ->
           refused(
               "store_denied",
-              "The database wants a user that it knows: set cql.user and cql.password-file.",
+              "Database authentication failed: check cql.user and cql.password-file.",
               a);
       case QueryValidationException q ->
           refused(
               "store_statement_refused",
-              "The database does not accept a statement: is its schema that of this version?",
+              "The database rejected a statement: check that its schema matches this version of Pinfold.",
               q);
       case FunctionFailureException f ->
           refused(
               "store_statement_refused",
-              "The database does not accept a statement: is its schema that of this version?",
+              "The database rejected a statement: check that its schema matches this version of Pinfold.",
               f);
       case FrameTooLongException f ->
           refused("store_statement_refused", "A statement is too long for the database.", f);
@@ -154,7 +152,7 @@ record Failure(
     }
     return !failures.isEmpty()
             && failures.stream().allMatch(one -> one.outcome() == Observer.Outcome.OVERLOADED)
-        ? overloaded("all connections are full", unsent)
+        ? overloaded("all connections are saturated", unsent)
         : unavailable(nodes(all.getAllErrors()), unsent);
   }
 

@@ -6,7 +6,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// Starts many statements with a bounded concurrency, and waits for the end of all started ones.
+/// Runs many statements with limited concurrency, and waits for all started ones to finish.
 final class FanOut {
 
   private FanOut() {}
@@ -17,9 +17,9 @@ final class FanOut {
     CompletableFuture<?> start(int index, S statement);
   }
 
-  /// Starts all statements; none after a failure.
+  /// Starts the statements in turn, stopping at the first failure.
   ///
-  /// @param leavable whether those under way may be left alone when the caller is interrupted
+  /// @param leavable whether in-flight statements may be abandoned if the caller is interrupted
   /// @throws dev.pinfold.base.ProblemException the first failure
   static <S> void run(int width, boolean leavable, List<? extends S> statements, Start<S> start) {
     if (statements.size() == 1) {

@@ -4,11 +4,11 @@ import java.util.List;
 
 /// The current state of a session.
 ///
-/// @param inFlight statements in flight
-/// @param waiting statements waiting for a place among them
-/// @param prepared cached prepared statements
+/// @param inFlight the statements in flight
+/// @param waiting the statements queued for admission
+/// @param prepared the cached prepared statements
 /// @param breakerOpen whether the circuit breaker is open
-/// @param breakerOpenings number of times it opened
+/// @param breakerOpenings the number of times it has opened
 public record Health(
     List<NodeHealth> nodes,
     int inFlight,

@@ -1,15 +1,15 @@
 package dev.pinfold.cql.session;
 
-/// Limits for the load on the cluster.
+/// Limits on the load sent to the cluster.
 ///
-/// @param connections to each node; with ScyllaDB better to each of its shards
-/// @param inFlight maximum number of statements in flight
-/// @param waiting maximum number of statements waiting for that; further ones are refused
-/// @param fanOut maximum number of statements in flight for one call
-/// @param pageSize rows of one answer
+/// @param connections the connections per node; with ScyllaDB, ideally one per shard
+/// @param inFlight the maximum number of statements in flight
+/// @param waiting the maximum number of queued statements; further ones are rejected
+/// @param fanOut the maximum number of statements in flight for one call
+/// @param pageSize the rows per result page
 public record Load(int connections, int inFlight, int waiting, int fanOut, int pageSize) {
 
-  /// For a few nodes with a few thousand statements a second each.
+  /// Suitable for a few nodes that each handle a few thousand statements per second.
   public static final Load DEFAULT = new Load(2, 1_024, 8_192, 128, 5_000);
 
   public static final int CONNECTIONS_MAX = 128;

@@ -7,7 +7,7 @@ import java.lang.System.Logger.Level;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Logs which nodes of the database stop to answer, and when they are back.
+/// Logs when database nodes go down and come back up.
 final class NodeLog extends NodeStateListenerBase {
 
   private static final Logger LOG = System.getLogger(NodeLog.class.getName());
@@ -17,15 +17,14 @@ final class NodeLog extends NodeStateListenerBase {
   @Override
   public void onDown(Node node) {
     if (down.add(node)) {
-      LOG.log(
-          Level.WARNING, "a node of the database does not answer: {0}", DriverCql.address(node));
+      LOG.log(Level.WARNING, "database node is down: {0}", DriverCql.address(node));
     }
   }
 
   @Override
   public void onUp(Node node) {
     if (down.remove(node)) {
-      LOG.log(Level.INFO, "a node of the database answers again: {0}", DriverCql.address(node));
+      LOG.log(Level.INFO, "database node is up again: {0}", DriverCql.address(node));
     }
   }
 

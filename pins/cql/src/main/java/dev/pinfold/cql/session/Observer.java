@@ -1,6 +1,6 @@
 package dev.pinfold.cql.session;
 
-/// Receives the end of each statement. Must be quick, and safe for use by many threads.
+/// Is notified when each statement completes. Implementations must be fast and thread-safe.
 @FunctionalInterface
 public interface Observer {
 

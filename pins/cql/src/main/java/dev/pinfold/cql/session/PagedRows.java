@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Iterates over all pages of an answer. Prefetches the next page, with its own deadline and
+/// Iterates over all pages of a result. It prefetches the next page, which has its own deadline and
 /// retries.
 final class PagedRows implements Iterator<Row> {
 

@@ -2,16 +2,15 @@ package dev.pinfold.cql.session;
 
 import java.time.Duration;
 
-/// Time limits and retries.
+/// The timeouts and retry settings for statements.
 ///
-/// @param connect limit for a connection to a node and its first requests
-/// @param request limit for an answer, with all attempts and waits between them
-/// @param attempt limit for one attempt
-/// @param retries maximum number of retries of an idempotent statement
-/// @param retryFirst wait before the first retry; doubles with each
-/// @param retryLongest maximum wait before a retry. Each wait is shortened at random, by up to a
-///     half
-/// @param speculate time after which a read also asks another node; zero: never
+/// @param connect the timeout for connecting to a node, including its first requests
+/// @param request the timeout for a response, including all attempts and backoffs
+/// @param attempt the timeout for one attempt
+/// @param retries the maximum number of retries of an idempotent statement
+/// @param retryFirst the backoff before the first retry, which doubles each time
+/// @param retryLongest the maximum backoff. Jitter shortens each backoff by up to half.
+/// @param speculate the delay before a read is also sent to another node; zero disables this
 public record Patience(
     Duration connect,
     Duration request,

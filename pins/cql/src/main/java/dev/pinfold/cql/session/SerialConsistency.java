@@ -2,8 +2,8 @@ package dev.pinfold.cql.session;
 
 import com.datastax.oss.driver.api.core.DefaultConsistencyLevel;
 
-/// The replicas that agree on conditional writes. The same for all nodes of Pinfold on one
-/// keyspace.
+/// The serial consistency level, which selects the replicas that agree on conditional writes. It
+/// must be the same for all Pinfold nodes on a keyspace.
 public enum SerialConsistency {
   /// The replicas of the local data centre: fast, but requires all nodes of Pinfold to be in that
   /// one.

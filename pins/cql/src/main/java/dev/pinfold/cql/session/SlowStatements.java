@@ -13,8 +13,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Logs slow statements, and those that the database warns of: their text without values, the
-/// answering node, and the trace of the cluster if there is one. Of each text one in a minute.
+/// Logs slow statements and those with database warnings, at most once a minute per statement text.
+/// An entry has the text without values, the coordinator, and the trace if available.
 final class SlowStatements {
 
   private static final Logger LOG = System.getLogger(SlowStatements.class.getName());
@@ -54,7 +54,7 @@ final class SlowStatements {
                         operation,
                         failure == null ? "done" : failure.problem().code(),
                         retries,
-                        answer == null ? "no answer" : coordinator(answer.getExecutionInfo()),
+                        answer == null ? "no response" : coordinator(answer.getExecutionInfo()),
                         text,
                         more),
                 answer));

@@ -9,8 +9,8 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 
-/// TLS to nodes. Verifies the name or address used to find the node; no name server is asked for
-/// another one.
+/// Creates TLS engines for node connections. They verify the name or address used to reach the
+/// node, without a reverse DNS lookup.
 final class TlsEngines implements SslEngineFactory {
 
   private final SSLContext context;

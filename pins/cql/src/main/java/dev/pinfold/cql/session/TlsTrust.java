@@ -3,11 +3,11 @@ package dev.pinfold.cql.session;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// Certificates for TLS connections, all of them PEM files.
+/// The PEM files for TLS connections.
 ///
-/// @param authorities trusted certificates of authorities; null for those of Java
-/// @param certificate the client's certificate, followed by its chain; null for none
-/// @param key private key of the client's certificate, not encrypted
+/// @param authorities the trusted CA certificates, or null for Java's default trust store
+/// @param certificate the client certificate followed by its chain, or null
+/// @param key the unencrypted private key of the client certificate
 /// @param verifyHostnames whether a node's certificate must contain its address
 public record TlsTrust(
     @Nullable Path authorities,
@@ -20,7 +20,7 @@ public record TlsTrust(
       throw Unsuitable.setting(
           certificate == null ? "tls.certificate-file" : "tls.key-file",
           "(nothing)",
-          "both of certificate and key, or none of them");
+          "both a certificate and a key, or neither");
     }
   }
 }

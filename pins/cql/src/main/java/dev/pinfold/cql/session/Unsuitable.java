@@ -11,7 +11,7 @@ final class Unsuitable {
 
   static ProblemException setting(String field, Object value, String allowed) {
     return new ProblemException(
-        Problem.of(Kind.INVALID, "unsuitable_setting", "A setting cannot be what it is.")
+        Problem.of(Kind.INVALID, "unsuitable_setting", "Invalid setting.")
             .with("field", field)
             .with("value", value)
             .with("allowed", allowed));

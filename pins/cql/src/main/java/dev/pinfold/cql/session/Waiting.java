@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 
-/// Waits for answers.
+/// Blocks on asynchronous responses.
 final class Waiting {
 
   private Waiting() {}
@@ -26,8 +26,7 @@ final class Waiting {
 
   static ProblemException interrupted(InterruptedException e) {
     return new ProblemException(
-        Problem.of(
-            Kind.CANCELLED, "interrupted", "The wait for the database was ended by the caller."),
+        Problem.of(Kind.CANCELLED, "interrupted", "Interrupted while waiting for the database."),
         e);
   }
 
@@ -35,7 +34,7 @@ final class Waiting {
   static RuntimeException thrown(Throwable cause) {
     return cause instanceof ProblemException problem
         ? new ProblemException(problem.problem(), problem)
-        : new IllegalStateException("A defect behind a statement", cause);
+        : new IllegalStateException("Internal error while executing a statement", cause);
   }
 
   static Throwable cause(Throwable e) {

@@ -1,7 +1,7 @@
 -- Version 1. Statements end with a semicolon at the end of a line. Purposes of the tables: docs/adr/0004-pins-on-cql.md.
--- Rows expire only where it is said; the writing statement gives their time to live.
--- Compression is left out: both engines have LZ4 by default, and name the option differently. Deleted rows of secondary data are
--- kept for three hours: as long as a node that is down is written hints for. ScyllaDB is told more there: see SchemaVersion.
+-- Rows expire only where noted; the writing statement sets their TTL.
+-- Compression is left out: both engines have LZ4 by default, and name the option differently. Tombstones of secondary data are
+-- kept for three hours: the length of the hint window. ScyllaDB needs an additional option: see SchemaVersion.
 
 CREATE TYPE IF NOT EXISTS placement (
   status tinyint, epoch bigint, attempts int, error text, assigned bigint, observed bigint, due bigint
@@ -131,13 +131,13 @@ CREATE TABLE IF NOT EXISTS registry (
   PRIMARY KEY ((kind, bucket), id)
 );
 
--- Results of the last walk over all pins: by slot range and kind of figure.
+-- Results of the last full scan of the pins, by slot range and kind of value.
 CREATE TABLE IF NOT EXISTS partition_stats (
   prefix int, stat text, value bigint, updated timestamp,
   PRIMARY KEY ((prefix), stat)
 );
 
--- Constants of the database: the key of the slots, drawn once. Written by conditional inserts only.
+-- Constants of the database: the slot hash key, generated once. Written by conditional inserts only.
 CREATE TABLE IF NOT EXISTS facts (
   name text, value blob,
   PRIMARY KEY ((name))

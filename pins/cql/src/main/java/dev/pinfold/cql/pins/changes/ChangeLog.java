@@ -17,11 +17,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Writes the feed of this node: table `feed`, in segments named by the lower bound of their
-/// numbers. A segment is entered into the directory `feed_segments` before its first change.
+/// Writes this node's change feed to the table `feed`, in segments named by their lowest change
+/// number. A segment is registered in `feed_segments` before its first change.
 ///
-/// A change is written as an intent before the decision. It stays if it was applied; otherwise it
-/// is marked as aborted.
+/// A change is written as an intent before it is decided. If it is applied, the intent becomes the
+/// feed entry; otherwise it is marked as aborted.
 public final class ChangeLog {
 
   /// Maximum number of changes in a segment.

@@ -21,9 +21,9 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Events of CIDs: table `pin_events`.
+/// The events of each CID, in the table `pin_events`.
 ///
-/// Rows have the number of their change as timestamp, so they can be written again.
+/// A row's timestamp is its change number, so writes are idempotent.
 public final class Events {
 
   /// Maximum number of events returned for a CID, and kept of one change: the values of a byte.

@@ -67,9 +67,9 @@ public final class FeedReader {
     return ByteBuffer.allocate(Long.BYTES).putLong(number).flip();
   }
 
-  /// The number since which there have been changes: who asks for those since an earlier one gets
-  /// all. Changes that are older than it were loaded from a backup; then some may be missing, and
-  /// nobody would be told.
+  /// Returns the change number at which the feed starts. Asking for changes after a lower number
+  /// returns the whole feed. Older changes can only have come from a backup, in which case some may
+  /// be missing without notice.
   public long born() {
     return born;
   }
@@ -90,7 +90,7 @@ public final class FeedReader {
           Problem.of(
                   Problem.Kind.NOT_FOUND,
                   "changes_gone",
-                  "The changes behind this number are not kept any more; begin with all pins.")
+                  "The changes after this number are no longer retained; start again with a full scan of the pins.")
               .with("after", after)
               .with("kept", kept));
     }

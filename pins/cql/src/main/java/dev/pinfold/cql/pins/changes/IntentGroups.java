@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// Group commit for intents. All intents of a node go into one partition, where a mutation of many
 /// rows costs little more than one of a single row.
 ///
-/// No intent waits for company: those that arrive while groups are in flight form the next group.
+/// Intents are never delayed to fill a group. Those that arrive during a write form the next one.
 ///
 /// Safe for use by many threads.
 public final class IntentGroups {

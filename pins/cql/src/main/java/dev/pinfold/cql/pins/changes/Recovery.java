@@ -24,11 +24,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Completes the open changes of dead writers: resolves each outcome for good, and writes its
-/// secondary data.
+/// Completes the open changes of dead writers: it makes each outcome final and writes the secondary
+/// data.
 ///
-/// List entries need no recovery: new ones were inserted before the decision, and readers detect
-/// stale ones. One thread.
+/// List entries need no recovery, because new ones were inserted before the decision and readers
+/// detect stale ones. Recovery runs on one thread.
 public final class Recovery implements AutoCloseable {
 
   private static final Logger LOG = System.getLogger(Recovery.class.getName());
@@ -93,7 +93,9 @@ public final class Recovery implements AutoCloseable {
               e.problem().code(),
               more ->
                   LOG.log(
-                      Logger.Level.WARNING, "a writer that died is not recovered yet" + more, e));
+                      Logger.Level.WARNING,
+                      "recovery of a dead writer failed and will be retried" + more,
+                      e));
         }
       }
     } catch (InterruptedException _) {
@@ -115,7 +117,7 @@ public final class Recovery implements AutoCloseable {
           above = Math.max(above, recover(dead, segment, from) + 1);
         }
         writers.recovered(dead, above);
-        LOG.log(Logger.Level.INFO, "a writer that died was recovered: {0}", dead);
+        LOG.log(Logger.Level.INFO, "recovered dead writer {0}", dead);
       }
     }
   }

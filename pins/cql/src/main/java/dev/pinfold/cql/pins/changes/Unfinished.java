@@ -44,8 +44,8 @@ public final class Unfinished implements AutoCloseable {
           Problem.of(
                   Problem.Kind.UNAVAILABLE,
                   "store_unsettled",
-                  "Too many changes wait for the cluster to say what became of them; try again"
-                      + " when it is well.")
+                  "Too many changes have an unknown outcome; retry when the database cluster"
+                      + " is healthy.")
               .with("waiting", size.get())
               .with("allowed", MOST));
     }
@@ -73,9 +73,9 @@ public final class Unfinished implements AutoCloseable {
       size.decrementAndGet();
       return;
     } catch (ProblemException e) {
-      LOG.log(Logger.Level.DEBUG, "a change is not finished yet", e);
+      LOG.log(Logger.Level.DEBUG, "could not complete a change; retrying", e);
     } catch (RuntimeException e) {
-      LOG.log(Logger.Level.WARNING, "a change is not finished yet", e);
+      LOG.log(Logger.Level.WARNING, "could not complete a change; retrying", e);
     }
     plan(task);
   }

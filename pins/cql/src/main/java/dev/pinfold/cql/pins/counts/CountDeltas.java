@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Differences that one change of a pin makes to the counts.
+/// The increments and decrements that one pin change makes to the counts.
 public final class CountDeltas {
 
   private final Map<CountSubject, long[]> deltas;

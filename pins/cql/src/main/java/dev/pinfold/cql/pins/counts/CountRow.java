@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The counts of a subject by one writer. They include exactly its changes up to `upto` without
-/// those in `missing`, and those in `beyond`.
+/// One writer's counts for a subject. They include exactly its changes up to `upto`, except those
+/// in `missing`, plus those in `beyond`.
 ///
-/// @param beyond greater than `upto`
-/// @param missing at most `upto`
+/// @param beyond included change numbers greater than `upto`
+/// @param missing excluded change numbers up to `upto`
 record CountRow(List<Long> counts, long upto, Set<Long> beyond, Set<Long> missing) {
 
   CountRow {
@@ -21,7 +21,7 @@ record CountRow(List<Long> counts, long upto, Set<Long> beyond, Set<Long> missin
     missing = Set.copyOf(missing);
   }
 
-  /// @param row with the columns of the same names; null if there is none
+  /// @param row a row with columns of the same names, or null for empty counts
   static CountRow of(@Nullable Row row, CountSubject subject) {
     if (row == null) {
       return new CountRow(

@@ -5,10 +5,10 @@ import dev.pinfold.model.PlacementStatus;
 import java.util.Arrays;
 import java.util.Locale;
 
-/// A subject with counts.
+/// Something that is counted, such as an owner's requests.
 ///
-/// @param name as stored
-/// @param size number of its counts: one, or one for each status by its number
+/// @param name the stored name
+/// @param size the number of counts: one, or one per status, indexed by status number
 public record CountSubject(String name, int size) implements Comparable<CountSubject> {
 
   private static final String PEER = "peer/";
@@ -37,7 +37,7 @@ public record CountSubject(String name, int size) implements Comparable<CountSub
     return new CountSubject("owner/" + owner, STATUSES);
   }
 
-  /// The status that a count is of, for people, with a space behind it; empty for the only one.
+  /// Returns a count's status name followed by a space, or an empty string if it is the only count.
   public String nameOf(int status) {
     if (size == 1) {
       return "";

@@ -297,8 +297,8 @@ public final class Counts implements AutoCloseable {
     }
   }
 
-  /// Retries a round until it is written or has failed for good. No failure may end the writing
-  /// thread.
+  /// Retries a round until it is written or fails permanently. It must not throw, because that
+  /// would stop the writer thread.
   private @Nullable ProblemException flush(Round round) {
     if (broken != null) {
       return broken;

@@ -1,8 +1,8 @@
 package dev.pinfold.cql.pins.lists;
 
 import com.datastax.oss.driver.api.core.cql.Statement;
+import dev.pinfold.cql.pins.rows.EntryValidator;
 import dev.pinfold.cql.pins.rows.Found;
-import dev.pinfold.cql.pins.rows.Witness;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.RequestId;
@@ -28,11 +28,16 @@ final class CheckedLists {
 
   private final Cql cql;
   private final SlicedList lists;
-  private final Witness witness;
+  private final EntryValidator witness;
   private final LongSupplier settled;
-  private final Chores chores;
+  private final BackgroundTasks chores;
 
-  CheckedLists(Cql cql, SlicedList lists, Witness witness, LongSupplier settled, Chores chores) {
+  CheckedLists(
+      Cql cql,
+      SlicedList lists,
+      EntryValidator witness,
+      LongSupplier settled,
+      BackgroundTasks chores) {
     this.cql = cql;
     this.lists = lists;
     this.witness = witness;

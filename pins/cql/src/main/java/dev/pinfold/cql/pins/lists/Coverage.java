@@ -5,9 +5,8 @@ import dev.pinfold.cql.session.Cql;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 
-/// Whether the lists by tag and priority have all requests. In a keyspace that is older than these
-/// lists, requests have entries in them only from their next change on, until a check with repair
-/// has gone through all pins.
+/// Tracks whether the tag and priority lists are complete. In a keyspace that predates them, a
+/// request is added only when it next changes, or by a full check with repair.
 ///
 /// Safe for use by many threads.
 public final class Coverage {

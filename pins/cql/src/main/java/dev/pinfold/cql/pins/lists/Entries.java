@@ -88,7 +88,7 @@ public final class Entries {
       byte[] digest = MessageDigest.getInstance("SHA-256").digest(bytes);
       return ByteBuffer.wrap(Arrays.copyOf(digest, HASH_BYTES));
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
+      throw new IllegalStateException("this Java runtime does not provide SHA-256", e);
     }
   }
 

@@ -51,7 +51,8 @@ public sealed interface Forgettable {
     return switch (kind) {
       case Done.KIND -> new Done(id.getInt(), UTF_8.decode(id).toString(), cid, at);
       case Gone.KIND -> new Gone(cid, at);
-      default -> throw new IllegalStateException("nothing of kind " + kind + " is forgotten");
+      default ->
+          throw new IllegalStateException("unknown record kind in the retention queue: " + kind);
     };
   }
 }

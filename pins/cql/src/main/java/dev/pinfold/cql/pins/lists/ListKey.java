@@ -7,7 +7,7 @@ import java.util.List;
 
 /// Identifies a list.
 ///
-/// @param parts of the partition key, without the slice
+/// @param parts the components of the partition key, without the slice
 public record ListKey(ListTable table, List<Object> parts) {
 
   public ListKey {
@@ -40,7 +40,9 @@ public record ListKey(ListTable table, List<Object> parts) {
           bytes.putInt(utf8.length).put(utf8);
         }
         case ByteBuffer blob -> bytes.putInt(blob.remaining()).put(blob.duplicate());
-        default -> throw new IllegalArgumentException("no part of a key: " + part.getClass());
+        default ->
+            throw new IllegalArgumentException(
+                "unsupported key component type: " + part.getClass());
       }
     }
     return bytes.flip();

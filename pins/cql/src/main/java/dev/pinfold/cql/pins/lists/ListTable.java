@@ -114,9 +114,8 @@ public enum ListTable {
     return this == REQUESTS || this == PEERS;
   }
 
-  /// Returns whether the directory of a list is partitioned by eras. Queues of peers are read most
-  /// often and are seldom long: their few slices stand in one partition, and go when the work is
-  /// done.
+  /// Returns whether a list's slice directory is partitioned by era. Peer queues are not: they are
+  /// read most often and are rarely long, so their few slices share one partition.
   boolean hasEras() {
     return this != PEERS;
   }

@@ -1,7 +1,7 @@
 package dev.pinfold.cql.pins.lists;
 
 import com.datastax.oss.driver.api.core.cql.Statement;
-import dev.pinfold.cql.pins.rows.Witness;
+import dev.pinfold.cql.pins.rows.EntryValidator;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
@@ -39,15 +39,15 @@ public final class Lists implements AutoCloseable {
   private final SlicedList sliced;
   private final RequestLists requests;
   private final PeerQueues peers;
-  private final Ends ends;
-  private final Chores chores = new Chores();
+  private final ExpiryQueues ends;
+  private final BackgroundTasks chores = new BackgroundTasks();
 
   /// @param clock of rules and due times
   /// @param settled low watermark of all writers: every change below it is decided, and its entries
   ///     are durable
   /// @param isWhole whether the lists by tag and priority have all requests
   public Lists(
-      Cql cql, Witness witness, Clock clock, LongSupplier settled, BooleanSupplier isWhole) {
+      Cql cql, EntryValidator witness, Clock clock, LongSupplier settled, BooleanSupplier isWhole) {
     LongSupplier surely = () -> settled.getAsLong() - SKEW_MICROS;
     Widths widths = new Widths(cql, clock, Widths.Limits.DEFAULT);
     SliceDirectory directory = new SliceDirectory(cql, Widths.Limits.DEFAULT.cached());
@@ -55,7 +55,7 @@ public final class Lists implements AutoCloseable {
     CheckedLists checked = new CheckedLists(cql, sliced, witness, surely, chores);
     this.requests = new RequestLists(sliced, checked, witness, isWhole);
     this.peers = new PeerQueues(sliced, checked);
-    this.ends = new Ends(cql, sliced, checked);
+    this.ends = new ExpiryQueues(cql, sliced, checked);
   }
 
   // ---- changes
@@ -205,7 +205,7 @@ public final class Lists implements AutoCloseable {
   }
 
   /// Reads recorded operations from a place of the queue on.
-  public Ends.Noted noted(Place from, int wanted) {
+  public ExpiryQueues.Noted noted(Place from, int wanted) {
     return ends.noted(from, wanted);
   }
 
@@ -216,7 +216,7 @@ public final class Lists implements AutoCloseable {
     ends.forgotten(old, number);
   }
 
-  /// Figures for metrics.
+  /// Returns values for metrics.
   public Map<String, Long> figures() {
     return Map.of("chores_dropped", chores.dropped(), "chores_failed", chores.failed());
   }
@@ -227,7 +227,7 @@ public final class Lists implements AutoCloseable {
     chores.close();
   }
 
-  /// The id that a token goes on behind.
+  /// Returns the request id that a page token resumes after.
   public static RequestId idIn(String token) {
     return RequestLists.parse(token);
   }

@@ -37,7 +37,7 @@ final class PeerQueues {
   /// How often a lane is read from its first place.
   private static final Duration WHOLE_EVERY = Duration.ofMinutes(1);
 
-  /// Changes of this time may still be under way, so their entries may yet become work.
+  /// Changes this recent may still be in flight, so their entries may yet become valid.
   private static final long UNDER_WAY_MILLIS = 60_000;
 
   private static final int BEGINNINGS_MAX = 10_000;
@@ -189,11 +189,7 @@ final class PeerQueues {
             new Lane(new String(peer, UTF_8), lane), new Place(position, ByteBuffer.wrap(id)));
       } catch (IllegalArgumentException | BufferUnderflowException e) {
         throw new ProblemException(
-            Problem.of(
-                Problem.Kind.INVALID,
-                "invalid_page_token",
-                "the page token is not one that was given out"),
-            e);
+            Problem.of(Problem.Kind.INVALID, "invalid_page_token", "invalid page token"), e);
       }
     }
   }

@@ -2,8 +2,8 @@ package dev.pinfold.cql.pins.lists;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.cql.pins.rows.EntryValidator;
 import dev.pinfold.cql.pins.rows.Found;
-import dev.pinfold.cql.pins.rows.Witness;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinStatus;
@@ -53,11 +53,12 @@ final class RequestLists {
 
   private final SlicedList lists;
   private final CheckedLists checked;
-  private final Witness witness;
+  private final EntryValidator witness;
   private final BooleanSupplier isWhole;
 
   /// @param isWhole whether the lists by tag and priority have all requests
-  RequestLists(SlicedList lists, CheckedLists checked, Witness witness, BooleanSupplier isWhole) {
+  RequestLists(
+      SlicedList lists, CheckedLists checked, EntryValidator witness, BooleanSupplier isWhole) {
     this.lists = lists;
     this.checked = checked;
     this.witness = witness;
@@ -86,7 +87,7 @@ final class RequestLists {
   RequestPage requests(RequestQuery asked, int max, @Nullable String token) {
     if (max < 1 || max > LIMIT_MAX) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.INVALID, "invalid_limit", "a page has 1 to 1000 requests")
+          Problem.of(Problem.Kind.INVALID, "invalid_limit", "the page size must be from 1 to 1000")
               .with("found", max)
               .with("allowed", LIMIT_MAX));
     }
@@ -158,11 +159,7 @@ final class RequestLists {
   }
 
   static RequestId parse(String token) {
-    Problem invalid =
-        Problem.of(
-            Problem.Kind.INVALID,
-            "invalid_page_token",
-            "the page token is not one that was given out");
+    Problem invalid = Problem.of(Problem.Kind.INVALID, "invalid_page_token", "invalid page token");
     byte[] bytes;
     try {
       bytes = Base64.getUrlDecoder().decode(token);

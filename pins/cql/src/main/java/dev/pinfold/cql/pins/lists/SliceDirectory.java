@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 /// Directory of the slices of each list: table `list_slices`, a row per slice, written with its
 /// entries. `pins/cql/DESIGN.md` has a drawing.
 ///
-/// The slice of all positions has no row: lists that can have it are always searched there. Narrow
-/// slices stand in the partition of their era, wide slices and a row per era in the root partition.
-/// So no partition exceeds 70,000 rows, however long the list.
+/// The slice of all positions has no row, because readers always search it. Narrow slices are
+/// listed in their era's partition. Wide slices and one row per era are in the root partition. No
+/// partition therefore exceeds 70,000 rows, however long the list is.
 ///
 /// Reading takes up to three steps: the root partition, the narrow slices of the first era, and the
 /// slices that overlap the end of the page from outside. The last two are prefetched with the
@@ -217,9 +217,9 @@ final class SliceDirectory {
       }
     }
 
-    /// Adds the slices prefetched for the guessed end of the page. They are valid if the real end
-    /// lies in the same slices. The narrowest width may differ if its slice at the real end was
-    /// read already.
+    /// Adds the slices prefetched for the predicted end of the page. They are valid if the actual
+    /// end is in the same slices. The narrowest slice may differ if the one at the actual end was
+    /// already read.
     void addGuessedCovering(long position, List<Row> rows) {
       int shift = hasNarrowest ? Slice.SHIFTS[1] : Slice.SHIFTS[0];
       if (!lacksEra() && Slice.of(position, shift).equals(Slice.of(low.position(), shift))) {

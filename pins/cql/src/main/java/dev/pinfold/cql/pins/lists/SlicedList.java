@@ -93,14 +93,18 @@ final class SlicedList {
   private final Widths widths;
   private final SliceDirectory directory;
   private final LongSupplier settled;
-  private final Chores chores;
+  private final BackgroundTasks chores;
   private final Map<ListTable, PreparedStatement> puts = new EnumMap<>(ListTable.class);
   private final Map<ListTable, PreparedStatement> deletions = new EnumMap<>(ListTable.class);
   private final Map<ListTable, PreparedStatement> reads = new EnumMap<>(ListTable.class);
 
   /// @param settled low watermark: every change below it is decided, and its entries are durable
   SlicedList(
-      Cql cql, Widths widths, SliceDirectory directory, LongSupplier settled, Chores chores) {
+      Cql cql,
+      Widths widths,
+      SliceDirectory directory,
+      LongSupplier settled,
+      BackgroundTasks chores) {
     this.cql = cql;
     this.at = cql.prepare(AT);
     this.widths = widths;
@@ -332,10 +336,10 @@ final class SlicedList {
         both, newestFirst ? Place.max(one, other) : Place.min(one, other), end, newestFirst);
   }
 
-  /// Likewise, of a list that is read from its first place, without what stands before a place.
+  /// Reads a block in ascending order, skipping the entries before `begin`.
   ///
-  /// @param begin where the entries begin that are wanted. The directory is read from `from` all
-  ///     the same: that is faster for the beginning of a list
+  /// @param begin the first wanted place. The directory is still read from `from`, which is faster
+  ///     near the start of a list.
   Block read(ListKey list, Place from, Place to, Place begin, int limit, int ahead) {
     return once(List.of(list), from, to, begin, limit, ahead);
   }
@@ -507,7 +511,7 @@ final class SlicedList {
   private static ByteBuffer bytes(Row row, String column) {
     ByteBuffer bytes = row.getByteBuffer(column);
     if (bytes == null) {
-      throw new IllegalStateException("a list has a row without " + column);
+      throw new IllegalStateException("a list row is missing the column " + column);
     }
     return bytes;
   }

@@ -28,8 +28,8 @@ import java.util.concurrent.ThreadLocalRandom;
 /// nodes. So a slice exceeds `full` by a small multiple of [Limits#looked] at most, whoever fills
 /// it.
 ///
-/// After a rush, slices widen again step by step, when a node's insertions into one slice would not
-/// have filled a much wider one.
+/// After a burst, slices widen again step by step whenever a node's insertions into one slice would
+/// not have filled a much wider one.
 ///
 /// Safe for use by many threads.
 public final class Widths {

@@ -347,7 +347,8 @@ public final class Columns {
           out.writeLong(due.toEpochMilli());
         }
       }
-      default -> throw new IllegalArgumentException("no value of a column: " + value.getClass());
+      default ->
+          throw new IllegalArgumentException("unsupported column value type: " + value.getClass());
     }
   }
 }

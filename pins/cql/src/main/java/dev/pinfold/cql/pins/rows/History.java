@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Former states of pins, before recent changes, up to the present one.
+/// Reads the earlier states of recently changed pins.
 public final class History {
 
   private final Cql cql;

@@ -388,14 +388,14 @@ public final class PinRows {
         return type;
       }
     }
-    throw new IllegalArgumentException("no type of pins " + number);
+    throw new IllegalArgumentException("unknown pin type " + number);
   }
 
   private static PinMode mode(byte number) {
     return switch (number) {
       case 0 -> PinMode.RECURSIVE;
       case 1 -> PinMode.DIRECT;
-      default -> throw new IllegalArgumentException("no mode of pins " + number);
+      default -> throw new IllegalArgumentException("unknown pin mode " + number);
     };
   }
 
@@ -405,6 +405,6 @@ public final class PinRows {
         return priority;
       }
     }
-    throw new IllegalArgumentException("no priority " + number);
+    throw new IllegalArgumentException("unknown priority " + number);
   }
 }

@@ -14,8 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Maps CIDs to partitions: the first 24 bits of a hash with a key. The key is drawn once for the
-/// database; without it nobody can aim CIDs at one partition.
+/// Maps CIDs to partitions by the first 24 bits of a keyed hash. The key is generated once per
+/// database, so clients cannot craft CIDs that all fall into one partition.
 public final class Slots {
 
   /// Number of bits of a slot.
@@ -101,7 +101,7 @@ public final class Slots {
           Problem.of(
                   Problem.Kind.UNAVAILABLE,
                   "store_fact_unclear",
-                  "It is not known what a fact of the database is; try again.")
+                  "Could not read or initialize a value in the facts table; retry.")
               .with("fact", name));
     }
     return found;

@@ -9,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 /// The decoded row of a pin.
 ///
-/// @param pin null if there is none, or if it was removed
-/// @param version of the row, also of a removed pin; 0 if there is no row
-/// @param number of the last change: its place in the feed. Less than the version of a pin imported
-///     from another store
-/// @param leadVersion version of the leading request; 0 without one
+/// @param pin the pin, or null if it never existed or was removed
+/// @param version the row's version, even for a removed pin; 0 if there is no row
+/// @param number the last change number, which is its position in the feed. For a pin imported from
+///     another store it is less than the version.
+/// @param leadVersion the version of the leading request, or 0 without one
 public record Stored(@Nullable Pin pin, long version, long number, long leadVersion) {
 
   /// A missing row.

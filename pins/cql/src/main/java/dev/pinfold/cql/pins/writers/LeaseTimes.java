@@ -2,15 +2,13 @@ package dev.pinfold.cql.pins.writers;
 
 import java.time.Duration;
 
-/// Durations of leases. The same on all nodes of a store.
+/// The timing of writer leases, which must be the same on all nodes of a store.
 ///
-/// @param lease length, from the sending of the last successful renewal
-/// @param renewal interval of renewals
-/// @param reserve time without writes at the end of a lease
-/// @param margin additional time, beyond the length of a lease, for which others must see the row
-///     unchanged before they take the id
-/// @param joining wait of a new writer until all readers have seen it: longer than the maximum
-///     clock skew
+/// @param lease the lease duration, from when the last successful renewal was sent
+/// @param renewal the renewal interval
+/// @param reserve the period at the end of a lease in which the holder does not write
+/// @param margin the additional time for which others must see the row unchanged before a takeover
+/// @param joining how long a new writer waits for all readers to see it; must exceed the clock skew
 public record LeaseTimes(
     Duration lease, Duration renewal, Duration reserve, Duration margin, Duration joining) {
 

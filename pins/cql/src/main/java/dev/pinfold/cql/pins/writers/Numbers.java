@@ -4,10 +4,11 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
-/// Generates change numbers: microseconds of the clock, unique and increasing. A number is open
-/// until it is settled: its change is durable with all secondary data, or aborted for good.
+/// Generates unique, increasing change numbers from the clock's microseconds. A number is open
+/// until it is settled: its change is either durable with all secondary data, or permanently
+/// aborted.
 ///
-/// One lock guards everything, so that no number is given out below a published horizon.
+/// One lock guards all state, so no number is issued below a published horizon.
 public final class Numbers {
 
   private final LongSupplier micros;
@@ -41,7 +42,7 @@ public final class Numbers {
   /// Settles a number.
   public synchronized void settle(long number) {
     if (!open.remove(number)) {
-      throw new IllegalStateException("not open: " + number);
+      throw new IllegalStateException("the change number is not open: " + number);
     }
   }
 

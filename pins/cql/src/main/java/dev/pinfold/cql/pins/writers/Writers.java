@@ -66,9 +66,9 @@ public final class Writers implements AutoCloseable {
   private final LeaseTimes times;
   private final Clock clock;
   private final LongSupplier nanos;
-  private final Hold own;
+  private final WriterLease own;
   private final boolean alone;
-  private final Map<Integer, Hold> taken = new ConcurrentHashMap<>();
+  private final Map<Integer, WriterLease> taken = new ConcurrentHashMap<>();
   private final List<Thread> threads = new ArrayList<>();
 
   private final ReentrantLock lock = new ReentrantLock();
@@ -122,8 +122,8 @@ public final class Writers implements AutoCloseable {
           Problem.of(
                   Kind.UNAVAILABLE,
                   "store_clock_differs",
-                  "The clock of this node and that of the cluster differ by more than a second:"
-                      + " let both be kept by NTP, then start again.")
+                  "The clocks of this node and the database cluster differ by more than a second:"
+                      + " synchronize both with NTP, then restart.")
               .with("here", after.toString())
               .with("there", there.toString()));
     }
@@ -131,7 +131,7 @@ public final class Writers implements AutoCloseable {
 
   /// Takes an id. All attempts share one incarnation: an attempt that arrives late, after its
   /// answer timed out, is recognised as this writer's, and no id stays blocked until a lease ends.
-  private Hold claim() {
+  private WriterLease claim() {
     UUID incarnation = UUID.randomUUID();
     for (int i = 0; i < TRIES; i++) {
       List<WriterRow> rows = table.rows();
@@ -142,12 +142,13 @@ public final class Writers implements AutoCloseable {
             Problem.of(
                     Kind.LIMIT,
                     "store_writers_exhausted",
-                    "All numbers of writers are taken: stop nodes that are not needed, or wait"
-                        + " until those that died are recovered.")
+                    "All writer ids are in use: stop nodes that are not needed, or wait"
+                        + " until the dead ones have been recovered.")
                 .with("max", WriterTable.WRITERS_MAX));
       }
-      long horizon = Math.max(from == null ? 0 : from.horizon(), Hold.micros(clock.instant()));
-      Hold hold = take(from, writer, incarnation, horizon);
+      long horizon =
+          Math.max(from == null ? 0 : from.horizon(), WriterLease.micros(clock.instant()));
+      WriterLease hold = take(from, writer, incarnation, horizon);
       if (hold != null) {
         return hold;
       }
@@ -156,7 +157,7 @@ public final class Writers implements AutoCloseable {
         Problem.of(
                 Kind.BUSY,
                 "store_writers_busy",
-                "Others were faster at every try to take a writer's number: start again.")
+                "Could not acquire a writer id because of concurrent starts: restart this node.")
             .with("tries", TRIES));
   }
 
@@ -173,10 +174,10 @@ public final class Writers implements AutoCloseable {
     return free;
   }
 
-  private @Nullable Hold take(
+  private @Nullable WriterLease take(
       @Nullable WriterRow from, int writer, UUID incarnation, long horizon) {
     WriterRow to = new WriterRow(writer, incarnation, null, horizon, 0, node);
-    return Hold.take(table, times, clock, nanos, from, to);
+    return WriterLease.take(table, times, clock, nanos, from, to);
   }
 
   private boolean isOwn(WriterRow row) {
@@ -237,8 +238,8 @@ public final class Writers implements AutoCloseable {
     own.check();
   }
 
-  /// Likewise, before a change: waits a while if the cluster is only slow. A rush of changes, such
-  /// as an import, may delay the renewal of the lease, and would be refused for that.
+  /// Checks the lease before a change, waiting briefly if the cluster is only slow. A burst of
+  /// changes, such as an import, can delay the renewal and would otherwise be rejected.
   ///
   /// @throws ProblemException `store_lease_lost`
   public void awaitLease() {
@@ -265,16 +266,16 @@ public final class Writers implements AutoCloseable {
             ? Problem.of(
                 Kind.CORRUPT,
                 "store_emptied",
-                "The database has lost the number of this node, as when its tables are emptied: end"
+                "This node's writer id is missing from the database, as after truncating its tables: stop"
                     + " all nodes, load the backup, then start them.")
             : Problem.of(
                 Kind.UNAVAILABLE,
                 "store_writer_lost",
-                "This node stood still for so long that another has taken over its number.");
+                "This node stalled past its lease, and another node took over its writer id.");
     return loss.with("writer", number());
   }
 
-  /// A timestamp for a row with this writer only; see [Hold#stamp()].
+  /// A timestamp for a row with this writer only; see [WriterLease#stamp()].
   public long stamp() {
     return own.stamp();
   }
@@ -292,8 +293,8 @@ public final class Writers implements AutoCloseable {
     if (loss != null) {
       LOG.log(Level.WARNING, "{0} {1}", loss.message(), loss.details());
     }
-    taken.values().forEach(Hold::renew);
-    taken.values().removeIf(Hold::isLost);
+    taken.values().forEach(WriterLease::renew);
+    taken.values().removeIf(WriterLease::isLost);
     observe();
   }
 
@@ -412,7 +413,7 @@ public final class Writers implements AutoCloseable {
             .mapToLong(WriterRow::horizon)
             .findFirst()
             .orElse(dead.row.horizon());
-    Hold hold = take(dead.row, writer, UUID.randomUUID(), horizon);
+    WriterLease hold = take(dead.row, writer, UUID.randomUUID(), horizon);
     if (hold == null) {
       return false;
     }
@@ -425,21 +426,21 @@ public final class Writers implements AutoCloseable {
     return hold(writer).row().horizon();
   }
 
-  /// A timestamp for a row of a writer taken over; see [Hold#stamp()].
+  /// A timestamp for a row of a writer taken over; see [WriterLease#stamp()].
   ///
   /// @throws ProblemException `store_lease_lost`, also if another node has taken the id since
   public long stamp(int writer) {
     return hold(writer).stamp();
   }
 
-  private Hold hold(int writer) {
-    Hold hold = taken.get(writer);
+  private WriterLease hold(int writer) {
+    WriterLease hold = taken.get(writer);
     if (hold == null) {
       throw new ProblemException(
           Problem.of(
                   Kind.UNAVAILABLE,
                   "store_lease_lost",
-                  "This node does not recover that writer, or no longer: another does.")
+                  "This node does not hold the lease to recover that writer; another node is recovering it.")
               .with("writer", writer));
     }
     return hold;
@@ -449,9 +450,9 @@ public final class Writers implements AutoCloseable {
   ///
   /// @param above greater than all change numbers found of it
   public void recovered(int writer, long above) {
-    Hold hold = hold(writer);
+    WriterLease hold = hold(writer);
     try {
-      hold.free(Math.max(above, Hold.micros(clock.instant())));
+      hold.free(Math.max(above, WriterLease.micros(clock.instant())));
     } finally {
       taken.remove(writer, hold);
     }

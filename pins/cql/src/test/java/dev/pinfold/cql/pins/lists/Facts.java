@@ -1,7 +1,7 @@
 package dev.pinfold.cql.pins.lists;
 
+import dev.pinfold.cql.pins.rows.EntryValidator;
 import dev.pinfold.cql.pins.rows.Found;
-import dev.pinfold.cql.pins.rows.Witness;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// A truth in memory, to compare lists with.
-final class Facts implements Witness {
+final class Facts implements EntryValidator {
 
   /// What is true of a CID.
   ///

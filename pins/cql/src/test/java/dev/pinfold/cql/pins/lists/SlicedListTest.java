@@ -64,7 +64,7 @@ class SlicedListTest {
   private static final Cql cql = SharedKeyspace.cql();
 
   private final AtomicLong settled = new AtomicLong(Long.MAX_VALUE);
-  private final Chores chores = new Chores();
+  private final BackgroundTasks chores = new BackgroundTasks();
   private SlicedList lists;
   private long number = 1_000_000_000_000L;
 

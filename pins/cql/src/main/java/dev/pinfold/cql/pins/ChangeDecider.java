@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// Decides planned changes: writes intents and new list entries, then the conditional batches.
 ///
 /// Safe for use by many threads.
-final class Deciding {
+final class ChangeDecider {
 
   private final Cql cql;
   private final Slots slots;
@@ -38,7 +38,7 @@ final class Deciding {
   private final Fence fence;
   private final Completion completion;
 
-  Deciding(
+  ChangeDecider(
       Cql cql,
       Slots slots,
       Writers writers,

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// One statement reads all rows of a CID, so they are from the same change.
 ///
 /// Safe for use by many threads.
-public final class Truth implements Witness {
+public final class PrimaryRowReader implements EntryValidator {
 
   /// Maximum number of requests in one statement: engines limit the rows it may name.
   private static final int REQUESTS_MAX = 64;
@@ -37,7 +37,7 @@ public final class Truth implements Witness {
   private final Cql cql;
   private final PinRows rows;
 
-  public Truth(Cql cql, PinRows rows) {
+  public PrimaryRowReader(Cql cql, PinRows rows) {
     this.cql = cql;
     this.rows = rows;
   }
@@ -183,7 +183,7 @@ public final class Truth implements Witness {
         case PinRows.REQUEST -> requestRows.add(row);
         case PinRows.DONE_PIN -> donePin = row;
         case PinRows.DONE_REQUEST -> doneRequest = row;
-        default -> throw new IllegalStateException("not asked for: " + row.getByte("part"));
+        default -> throw new IllegalStateException("unexpected row of part " + row.getByte("part"));
       }
     }
     Map<RequestId, PinRequest> requests = new HashMap<>();

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Queues ordered by time: expiring requests, and records with a limited retention.
-public final class Ends {
+public final class ExpiryQueues {
 
   private static final int LOOK_MIN = 8;
   private static final int LOOK_MAX = 64;
@@ -26,7 +26,7 @@ public final class Ends {
   private final SlicedList lists;
   private final CheckedLists checked;
 
-  Ends(Cql cql, SlicedList lists, CheckedLists checked) {
+  ExpiryQueues(Cql cql, SlicedList lists, CheckedLists checked) {
     this.cql = cql;
     this.lists = lists;
     this.checked = checked;
@@ -79,7 +79,7 @@ public final class Ends {
         break;
       }
     }
-    due.sort(Comparator.comparing(Ends::end).thenComparing(PinRequest::id));
+    due.sort(Comparator.comparing(ExpiryQueues::end).thenComparing(PinRequest::id));
     return due;
   }
 

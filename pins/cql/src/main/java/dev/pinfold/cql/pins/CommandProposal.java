@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// A command, applied by the rules.
-record Commanded(PinRules rules, Command command, boolean isAudited) implements Proposal {
+/// A proposal that applies a command through the pin rules.
+record CommandProposal(PinRules rules, Command command, boolean isAudited) implements Proposal {
 
   @Override
   public Cid cid() {

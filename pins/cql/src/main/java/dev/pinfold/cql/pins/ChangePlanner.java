@@ -8,8 +8,8 @@ import dev.pinfold.cql.pins.lists.Forgettable;
 import dev.pinfold.cql.pins.lists.ListDelta;
 import dev.pinfold.cql.pins.lists.Lists;
 import dev.pinfold.cql.pins.rows.Columns;
+import dev.pinfold.cql.pins.rows.PrimaryRowReader;
 import dev.pinfold.cql.pins.rows.Stored;
-import dev.pinfold.cql.pins.rows.Truth;
 import dev.pinfold.cql.pins.writers.Numbers;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
@@ -27,12 +27,12 @@ import org.jspecify.annotations.Nullable;
 /// Turns proposals into changes: reads pins, or takes them from the cache, and applies the rules.
 ///
 /// Safe for use by many threads.
-final class Planning {
+final class ChangePlanner {
 
   /// Maximum size of a pin, or of a request on it.
   private static final int BYTES_MAX = 1 << 20;
 
-  private final Truth truth;
+  private final PrimaryRowReader truth;
   private final KnownPins known;
   private final Lists lists;
   private final ChangeLog log;
@@ -40,8 +40,8 @@ final class Planning {
   private final Unfinished unfinished;
   private final OperationClaims claims;
 
-  Planning(
-      Truth truth,
+  ChangePlanner(
+      PrimaryRowReader truth,
       KnownPins known,
       Lists lists,
       ChangeLog log,
@@ -64,7 +64,7 @@ final class Planning {
     look(attempts);
     List<Attempt> open = new ArrayList<>();
     for (Attempt attempt : attempts) {
-      Truth.First first = attempt.seen.first();
+      PrimaryRowReader.First first = attempt.seen.first();
       if (first == null) {
         open.add(attempt);
       } else {
@@ -93,7 +93,7 @@ final class Planning {
   private void read(List<Attempt> attempts) {
     List<Attempt> unread = attempts;
     while (!unread.isEmpty()) {
-      List<Truth.Seen> seen = truth.read(unread.stream().map(Attempt::wanted).toList());
+      List<PrimaryRowReader.Seen> seen = truth.read(unread.stream().map(Attempt::wanted).toList());
       List<Attempt> again = new ArrayList<>();
       for (int i = 0; i < unread.size(); i++) {
         Attempt attempt = unread.get(i);
@@ -128,7 +128,7 @@ final class Planning {
                     Problem.of(
                             Problem.Kind.CONFLICT,
                             "request_exists",
-                            "there is a request of that id on another CID")
+                            "a request with this id exists for another CID")
                         .with("request", other.id())));
       }
     }
@@ -242,10 +242,7 @@ final class Planning {
 
   private static Outcome tooLarge(long bytes) {
     return new Outcome.Refused(
-        Problem.of(
-                Problem.Kind.LIMIT,
-                "pin_too_large",
-                "the pin would have more bytes than are allowed")
+        Problem.of(Problem.Kind.LIMIT, "pin_too_large", "the pin would exceed the size limit")
             .with("found", bytes)
             .with("allowed", BYTES_MAX));
   }

@@ -6,11 +6,11 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Runs optional background tasks, one at a time, from a bounded queue. The next reader finds again
-/// what was dropped or failed.
+/// Runs optional background tasks one at a time, from a bounded queue. A dropped or failed task is
+/// rediscovered by the next reader.
 ///
 /// Safe for use by many threads.
-final class Chores implements AutoCloseable {
+final class BackgroundTasks implements AutoCloseable {
 
   private static final int WAITING_MAX = 256;
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// while a machine is suspended, the second may be set back.
 ///
 /// Safe for use by many threads.
-final class Hold {
+final class WriterLease {
 
   /// Number of stamps reserved by a renewal.
   private static final long STAMPS = 1_000_000;
@@ -45,7 +45,7 @@ final class Hold {
 
   private volatile @Nullable ProblemException failure;
 
-  private Hold(
+  private WriterLease(
       WriterTable table,
       LeaseTimes times,
       Clock clock,
@@ -66,7 +66,7 @@ final class Hold {
   ///
   /// @param from the last row read; null for an unused id
   /// @param to the new row, without lease and stamps
-  static @Nullable Hold take(
+  static @Nullable WriterLease take(
       WriterTable table,
       LeaseTimes times,
       Clock clock,
@@ -78,7 +78,7 @@ final class Hold {
     Instant lease = clock.instant().truncatedTo(ChronoUnit.MILLIS).plus(times.lease());
     WriterRow taken = with(to, lease, to.horizon(), first + STAMPS);
     return table.replace(from, taken)
-        ? new Hold(table, times, clock, nanos, taken, sent, first)
+        ? new WriterLease(table, times, clock, nanos, taken, sent, first)
         : null;
   }
 
@@ -221,10 +221,10 @@ final class Hold {
                 Kind.UNAVAILABLE,
                 "store_lease_lost",
                 lost
-                    ? "Another node has taken over the number of this one, which writes again when"
-                        + " it has a new one."
-                    : "The lease of this node was not renewed in time: it writes again when the"
-                        + " cluster answers.")
+                    ? "Another node has taken over this node's writer id. Writes resume when"
+                        + " it has acquired a new one."
+                    : "This node's writer lease was not renewed in time. Writes resume when the"
+                        + " cluster responds.")
             .with("writer", row.writer())
             .with("renewed-before", Duration.ofMillis(elapsed).toString());
     return new ProblemException(problem, failure);

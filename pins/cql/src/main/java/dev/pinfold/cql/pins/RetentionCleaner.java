@@ -8,29 +8,29 @@ import dev.pinfold.cql.pins.lists.Forgettable;
 import dev.pinfold.cql.pins.lists.Lists;
 import dev.pinfold.cql.pins.rows.PinRows;
 import dev.pinfold.cql.pins.rows.PinRows.RowKey;
-import dev.pinfold.cql.pins.rows.Truth;
+import dev.pinfold.cql.pins.rows.PrimaryRowReader;
 import dev.pinfold.cql.pins.writers.Numbers;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.pins.PinEvent;
 import java.time.Instant;
 import java.util.List;
 
-/// Deletes records past their retention: outcomes of operations, and events of removed pins.
-final class Forgetting {
+/// Deletes records past their retention period: operation outcomes and the events of removed pins.
+final class RetentionCleaner {
 
   private final Cql cql;
   private final Operations operations;
   private final PinRows rows;
-  private final Truth truth;
+  private final PrimaryRowReader truth;
   private final Events events;
   private final Lists lists;
   private final Numbers numbers;
 
-  Forgetting(
+  RetentionCleaner(
       Cql cql,
       Operations operations,
       PinRows rows,
-      Truth truth,
+      PrimaryRowReader truth,
       Events events,
       Lists lists,
       Numbers numbers) {

@@ -11,12 +11,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 
-/// Applies commands.
+/// The write path, which applies commands in these stages:
 ///
 /// ```
 /// OperationClaims   claim the id of the operation
-/// Planning          read the pin or take it from the cache; apply the rules; reserve a number
-/// Deciding          write the intent and the new list entries      nothing is decided yet
+/// ChangePlanner     read the pin or take it from the cache; apply the rules; reserve a number
+/// ChangeDecider     write the intent and the new list entries      nothing is decided yet
 ///                   execute the conditional batch                  this decides
 /// Completion        delete old entries, write events and counts    secondary data, retried
 /// ```
@@ -25,26 +25,26 @@ import java.util.Objects;
 /// answer without a decision if the pin came from the cache ([KnownPins]).
 ///
 /// Safe for use by many threads.
-final class Writing {
+final class ChangePipeline {
 
   private final Clock clock;
   private final Slots slots;
   private final Writers writers;
   private final Unfinished unfinished;
   private final OperationClaims claims;
-  private final Planning planning;
-  private final Deciding deciding;
+  private final ChangePlanner planning;
+  private final ChangeDecider deciding;
   private final Completion completion;
   private final SlotLocks locks = new SlotLocks();
 
-  Writing(
+  ChangePipeline(
       Clock clock,
       Slots slots,
       Writers writers,
       Unfinished unfinished,
       OperationClaims claims,
-      Planning planning,
-      Deciding deciding,
+      ChangePlanner planning,
+      ChangeDecider deciding,
       Completion completion) {
     this.clock = clock;
     this.slots = slots;
@@ -98,7 +98,7 @@ final class Writing {
     return Problem.of(
             Problem.Kind.BUSY,
             "pin_busy",
-            "Others changed the pin each time that it was tried; try again.")
+            "The pin could not be updated because of concurrent changes; retry the request.")
         .with("tries", Tries.MAX);
   }
 
@@ -108,7 +108,7 @@ final class Writing {
     if (planned.isEmpty() || !deciding.prepare(planned, now)) {
       return false;
     }
-    Deciding.Results results = deciding.decide(planned);
+    ChangeDecider.Results results = deciding.decide(planned);
     completion.abort(results.aborted());
     completion.finish(results.applied());
     return results.aborted().stream().anyMatch(attempt -> !attempt.guessed);

@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Validates list entries against the primary data.
-public interface Witness {
+public interface EntryValidator {
 
   /// The current state of each pin, and of one request on it.
   ///
