@@ -1,7 +1,6 @@
 package dev.pinfold.feeds;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import dev.pinfold.feeds.Column.Type;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.Placement;
@@ -32,38 +31,38 @@ public record PinRow(
   /// Metadata is a list of pairs so that owners cannot add fields to a search index.
   private static final List<Column<Map.Entry<String, String>>> METADATA =
       List.of(
-          Column.of("key", Type.TEXT, Map.Entry::getKey),
-          Column.of("value", Type.TEXT, Map.Entry::getValue));
+          Column.of("key", Column.Type.TEXT, Map.Entry::getKey),
+          Column.of("value", Column.Type.TEXT, Map.Entry::getValue));
 
   public static final List<Column<Owned>> REQUEST_COLUMNS =
       List.of(
-          Column.of("id", Type.UUID, r -> r.request().id()),
-          Column.of("owner", Type.TEXT, Owned::owner),
-          Column.of("owner_id", Type.INT, r -> r.request().owner()),
-          Column.of("name", Type.TEXT, r -> r.request().spec().name()),
-          Column.of("priority", Type.TEXT, r -> r.request().spec().priority().word()),
-          Column.of("created", Type.TIME, r -> r.request().created()),
-          Column.of("expires", Type.NULLABLE_TIME, r -> r.request().spec().expireAt()),
-          Column.of("tags", Type.TEXT_ARRAY, r -> r.request().spec().tags()),
+          Column.of("id", Column.Type.UUID, r -> r.request().id()),
+          Column.of("owner", Column.Type.TEXT, Owned::owner),
+          Column.of("owner_id", Column.Type.INT, r -> r.request().owner()),
+          Column.of("name", Column.Type.TEXT, r -> r.request().spec().name()),
+          Column.of("priority", Column.Type.TEXT, r -> r.request().spec().priority().word()),
+          Column.of("created", Column.Type.TIME, r -> r.request().created()),
+          Column.of("expires", Column.Type.NULLABLE_TIME, r -> r.request().spec().expireAt()),
+          Column.of("tags", Column.Type.TEXT_ARRAY, r -> r.request().spec().tags()),
           Column.rows("metadata", METADATA, r -> r.request().spec().metadata().entrySet()));
 
   public static final List<Column<Map.Entry<String, Placement>>> PLACEMENT_COLUMNS =
       List.of(
-          Column.of("peer", Type.TEXT, Map.Entry::getKey),
-          Column.of("status", Type.TEXT, p -> p.getValue().status().word()),
-          Column.of("attempts", Type.INT, p -> p.getValue().attempts()),
-          Column.of("error", Type.TEXT, p -> p.getValue().error()),
-          Column.of("since", Type.TIME, p -> p.getValue().observed()));
+          Column.of("peer", Column.Type.TEXT, Map.Entry::getKey),
+          Column.of("status", Column.Type.TEXT, p -> p.getValue().status().word()),
+          Column.of("attempts", Column.Type.INT, p -> p.getValue().attempts()),
+          Column.of("error", Column.Type.TEXT, p -> p.getValue().error()),
+          Column.of("since", Column.Type.TIME, p -> p.getValue().observed()));
 
   /// The columns of a pin. Every sink derives its schema from this list.
   public static final List<Column<PinRow>> COLUMNS =
       List.of(
-          Column.of("cid", Type.TEXT, PinRow::key),
-          Column.of("status", Type.ENUM, row -> row.pin().status().word()),
-          Column.of("size", Type.LONG, row -> row.pin().size()),
-          Column.of("replication_min", Type.INT, row -> row.pin().replicationMin()),
-          Column.of("replication_max", Type.INT, row -> row.pin().replicationMax()),
-          Column.of("updated", Type.TIME, row -> row.pin().updated()),
+          Column.of("cid", Column.Type.TEXT, PinRow::key),
+          Column.of("status", Column.Type.ENUM, row -> row.pin().status().word()),
+          Column.of("size", Column.Type.LONG, row -> row.pin().size()),
+          Column.of("replication_min", Column.Type.INT, row -> row.pin().replicationMin()),
+          Column.of("replication_max", Column.Type.INT, row -> row.pin().replicationMax()),
+          Column.of("updated", Column.Type.TIME, row -> row.pin().updated()),
           Column.rows("requests", REQUEST_COLUMNS, PinRow::ownedRequests),
           Column.rows("placements", PLACEMENT_COLUMNS, row -> row.pin().placements().entrySet()));
 
@@ -71,11 +70,12 @@ public record PinRow(
       Column.rows(
           "events",
           List.<Column<PinEvent>>of(
-              Column.of("at", Type.TIME, PinEvent::at),
-              Column.of("kind", Type.TEXT, event -> event.kind().name().toLowerCase(Locale.ROOT)),
-              Column.of("owner_id", Type.INT, PinEvent::owner),
-              Column.of("peer", Type.TEXT, PinEvent::peer),
-              Column.of("details", Type.TEXT, PinEvent::details)),
+              Column.of("at", Column.Type.TIME, PinEvent::at),
+              Column.of(
+                  "kind", Column.Type.TEXT, event -> event.kind().name().toLowerCase(Locale.ROOT)),
+              Column.of("owner_id", Column.Type.INT, PinEvent::owner),
+              Column.of("peer", Column.Type.TEXT, PinEvent::peer),
+              Column.of("details", Column.Type.TEXT, PinEvent::details)),
           PinRow::events);
 
   private static final int PART_BYTES = 200;
