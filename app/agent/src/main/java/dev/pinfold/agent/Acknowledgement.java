@@ -5,10 +5,14 @@ import org.jspecify.annotations.Nullable;
 /// What became of a work item.
 ///
 /// @param epoch the epoch of the work item
-/// @param error why it failed; null unless the state is [State#FAILED]
+/// @param error the reason for [State#FAILED], or the progress for [State#PINNING]; else null
 /// @param sizeBytes bytes of what is pinned, links included; null if it is not known
 public record Acknowledgement(
     String cid, long epoch, State state, @Nullable String error, @Nullable Long sizeBytes) {
+
+  static Acknowledgement of(WorkItem item, State state, @Nullable String error) {
+    return new Acknowledgement(item.cid(), item.epoch(), state, error, null);
+  }
 
   /// Where the work stands.
   public enum State {

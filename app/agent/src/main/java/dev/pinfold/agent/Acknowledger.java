@@ -3,7 +3,6 @@ package dev.pinfold.agent;
 import dev.pinfold.base.ProblemException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.time.Duration;
 import java.util.List;
 
 /// Sends acknowledgements in batches, again and again while the server is away, and does what the
@@ -14,6 +13,7 @@ final class Acknowledger {
 
   private final AgentOptions options;
   private final Coordinator coordinator;
+  private final WorkTable table;
   private final Outbox outbox;
   private final Intake intake;
   private final Backoff backoff;
@@ -24,6 +24,7 @@ final class Acknowledger {
   Acknowledger(
       AgentOptions options,
       Coordinator coordinator,
+      WorkTable table,
       Outbox outbox,
       Intake intake,
       Backoff backoff,
@@ -31,6 +32,7 @@ final class Acknowledger {
       Counter.Board counters) {
     this.options = options;
     this.coordinator = coordinator;
+    this.table = table;
     this.outbox = outbox;
     this.intake = intake;
     this.backoff = backoff;
@@ -42,8 +44,12 @@ final class Acknowledger {
   void run() throws InterruptedException {
     int alone = 0;
     while (true) {
-      List<Acknowledgement> taken =
-          outbox.take(alone > 0 ? 1 : batch, alone > 0 ? Duration.ZERO : options.times().gather());
+      outbox.awaitAny();
+      // Waits for more results only if they are about to come.
+      if (alone == 0 && outbox.size() < batch && table.hasQuickWork()) {
+        Thread.sleep(options.times().gather());
+      }
+      List<Acknowledgement> taken = outbox.take(alone > 0 ? 1 : batch);
       try {
         List<Acknowledgement.Answer> answers = coordinator.acknowledge(options.peer(), taken);
         server.answered(ServerLine.Call.ACKS);
@@ -82,6 +88,13 @@ final class Acknowledger {
     };
   }
 
+  /// The table's own item has the origins, owner and priority, which a stale response lacks.
+  private void offerUnlessKnown(WorkItem item) {
+    if (!table.has(item.cid(), item.epoch())) {
+      intake.offer(item);
+    }
+  }
+
   private void obey(Acknowledgement.Answer answer) {
     switch (answer) {
       case Acknowledgement.Answer.Accepted _ -> {}
@@ -91,7 +104,7 @@ final class Acknowledger {
           case NOTHING -> {}
           case UNPIN -> intake.offer(WorkItem.unpin(stale.cid(), stale.epoch()));
           case PIN ->
-              intake.offer(
+              offerUnlessKnown(
                   new WorkItem(
                       stale.cid(),
                       WorkItem.Action.PIN,

@@ -1,7 +1,5 @@
 package dev.pinfold.agent;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.pinfold.base.ProblemException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Clock;
@@ -11,42 +9,33 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps an IPFS daemon at what the server wants of it, until it is closed.
+/// Runs next to an IPFS daemon, and pins and unpins there what the server assigns to its peer.
 ///
-/// It keeps nothing on disk. A restart of the agent, the daemon or the server loses nothing, as the
-/// server's queue is the truth: work is leased, and comes again unless its end is acknowledged.
+/// The agent stores nothing on disk. A restart of the agent, the daemon or the server loses no
+/// work, because the server hands an item out again until its result is acknowledged.
+///
+/// ```text
+/// server → Intake → WorkTable → Worker → Outbox → Acknowledger → server
+///                       ↑          ↓        ↑
+///                  Supervisor   SizeMeter ──┘
+/// ```
 public final class Agent implements AutoCloseable {
-
-  /*
-   * Threads, all virtual, and what they share (each has its own lock, none is held during a call):
-   *
-   *   heartbeats ── server        tell that the peer lives; the first one makes the session known
-   *   watch ─────── daemon        opens the table while the daemon is up
-   *   sizes ─────── daemon        measures the repository for the heartbeats
-   *   collector ─── daemon        collects garbage when the server asks; the table is closed then
-   *   intake ────── server        → WorkTable, once the first verification has ended
-   *   pins, unpins  daemon          WorkTable → Outbox
-   *   acknowledger  server                      Outbox → server; stale answers → WorkTable
-   *   repeats                       WorkTable → Outbox, that what runs still runs
-   *   verifier ──── both          compares, reports
-   */
 
   private static final Logger LOG = System.getLogger(Agent.class.getName());
 
   private static final Duration FLUSH_MIN = Duration.ofSeconds(1);
 
-  /// How long no work is taken while the first verification runs: with very many pins it takes
-  /// longer, and what is new should not wait for all of them.
-  private static final Duration COMPARE_FIRST = Duration.ofMinutes(1);
+  /// How long new work waits for the first verification, which takes longer with very many pins.
+  private static final Duration VERIFY_FIRST = Duration.ofMinutes(1);
 
-  /// What a thread does until it is interrupted.
+  /// The swarm connections are checked at every fifth probe of the daemon.
+  private static final int PROBES_PER_SWARM_CHECK = 5;
+
+  /// A background task that runs until its thread is interrupted.
   private interface Loop {
     void run() throws InterruptedException;
   }
@@ -57,10 +46,8 @@ public final class Agent implements AutoCloseable {
   private final Clock clock;
   private final RandomGenerator random;
   private final AtomicLong session;
-  private final Signal verifyNow = new Signal();
 
   private final Counter.Board counters = new Counter.Board();
-  private final ServerLine server = new ServerLine(counters);
   private final WorkTable table;
   private final Outbox outbox;
   private final DaemonWatch watch;
@@ -69,32 +56,30 @@ public final class Agent implements AutoCloseable {
   private final Intake intake;
   private final Acknowledger acknowledger;
   private final Worker worker;
-  private final Backoff verifierBackoff;
+  private final Supervisor supervisor;
+  private final SizeMeter sizes;
+  private final Canaries canaries;
+  private final SwarmConnector swarm;
+  private final Verifier verifier;
 
-  /// So that the table is left as the last change wants it.
-  private final ReentrantLock gate = new ReentrantLock();
+  /// Orders the updates of the table's open state.
+  private final Object gate = new Object();
 
-  private final ReentrantLock verifying = new ReentrantLock();
-  private final CountDownLatch compared = new CountDownLatch(1);
+  private final Object verifying = new Object();
   private volatile @Nullable Instant lastVerification;
 
-  private final ReentrantLock life = new ReentrantLock();
+  /// Threads that stop as soon as the agent closes.
+  private final List<Thread> producers = new ArrayList<>();
 
-  @GuardedBy("life")
-  private final List<Thread> takers = new ArrayList<>();
+  /// Threads that continue until the last results have been reported.
+  private final List<Thread> reporters = new ArrayList<>();
 
-  @GuardedBy("life")
-  private final List<Thread> tellers = new ArrayList<>();
-
-  @GuardedBy("life")
   private boolean started;
-
-  @GuardedBy("life")
   private boolean closed;
 
-  /// @param daemon stays the caller's to close
-  /// @param clock tells the times in the figures; no behaviour depends on it
-  /// @param random for the session's id, pauses, and the salt of hashes
+  /// @param daemon the caller remains responsible for closing it
+  /// @param clock used only for the times in [#figures()]
+  /// @param random used for the session id, jitter and hash salts
   public Agent(
       AgentOptions options,
       KuboClient daemon,
@@ -107,64 +92,67 @@ public final class Agent implements AutoCloseable {
     this.clock = clock;
     this.random = new SplittableRandom(random.nextLong());
     this.session = new AtomicLong(random.nextLong());
-    AgentOptions.Limits limits = options.limits();
-    this.table = new WorkTable(limits.queuedItems());
-    this.outbox = new Outbox(limits.acknowledgements());
+    AgentOptions.Times times = options.times();
+    ServerLine server = new ServerLine(counters);
+    OriginDialer dialer = new OriginDialer(daemon, options.limits().origins());
+    this.table = new WorkTable(options.limits(), this::execute);
+    this.outbox = new Outbox(options.limits().acknowledgements());
+    this.canaries = new Canaries(daemon);
     this.collector = new Collector(daemon, this::daemonChanged);
     this.heartbeats =
         new Heartbeats(
             coordinator,
             this::heartbeat,
-            collector::ask,
+            this::instructed,
             this::serverRestored,
             backoff(random),
             server,
             clock);
     this.watch =
-        new DaemonWatch(daemon, options.times(), backoff(random), counters, this::daemonChanged);
+        new DaemonWatch(
+            daemon, times, backoff(random), counters, this::daemonChanged, this::daemonRestarted);
     this.intake =
-        new Intake(options, coordinator, table, outbox, backoff(random), server, counters);
+        new Intake(
+            options, coordinator, table, outbox, heartbeats, backoff(random), server, counters);
     this.acknowledger =
-        new Acknowledger(options, coordinator, outbox, intake, backoff(random), server, counters);
-    ItemRunner runner = new ItemRunner(daemon, limits.origins());
-    this.worker = new Worker(runner, table, outbox, watch, counters);
-    this.verifierBackoff = backoff(random);
+        new Acknowledger(
+            options, coordinator, table, outbox, intake, backoff(random), server, counters);
+    this.sizes = new SizeMeter(options, daemon, coordinator, outbox, watch);
+    this.worker = new Worker(daemon, dialer, table, outbox, watch, sizes, canaries, counters);
+    this.supervisor = new Supervisor(times, daemon, table, outbox, dialer);
+    this.swarm =
+        new SwarmConnector(
+            daemon, watch, times.probe().multipliedBy(PROBES_PER_SWARM_CHECK), heartbeats::hurry);
+    this.verifier =
+        new Verifier(options, daemon, coordinator, watch, canaries, server, backoff(random));
   }
 
   private Backoff backoff(RandomGenerator source) {
     return new Backoff(options.times(), new SplittableRandom(source.nextLong()));
   }
 
-  /// Begins to work.
+  /// Starts the agent's threads.
   ///
-  /// @throws IllegalStateException if it has begun before
-  public void start() {
-    life.lock();
-    try {
-      if (started) {
-        throw new IllegalStateException("An agent starts once");
-      }
-      started = true;
-      tellers.add(thread("heartbeats", heartbeats::run));
-      tellers.add(thread("acknowledger", acknowledger::run));
-      tellers.add(thread("repeats", this::repeat));
-      takers.add(thread("watch", watch::run));
-      takers.add(thread("sizes", watch::measure));
-      takers.add(thread("collector", collector::run));
-      takers.add(thread("intake", this::takeIn));
-      takers.add(thread("verifier", this::verifyRepeatedly));
-      for (int i = 0; i < options.limits().pins(); i++) {
-        thread("pins-" + i, () -> worker.run(WorkItem.Action.PIN));
-      }
-      for (int i = 0; i < options.limits().unpins(); i++) {
-        thread("unpins-" + i, () -> worker.run(WorkItem.Action.UNPIN));
-      }
-    } finally {
-      life.unlock();
+  /// @throws IllegalStateException if the agent was started before
+  public synchronized void start() {
+    if (started) {
+      throw new IllegalStateException("The agent is already started");
     }
+    started = true;
+    reporters.add(thread("heartbeats", heartbeats::run));
+    reporters.add(thread("acknowledger", acknowledger::run));
+    reporters.add(thread("supervisor", supervisor::run));
+    producers.add(thread("watch", watch::run));
+    producers.add(thread("repository-size", watch::measure));
+    producers.add(thread("collector", collector::run));
+    producers.add(thread("swarm", swarm::run));
+    producers.add(thread("verifier", this::verifyRepeatedly));
+    producers.add(thread("canaries", verifier::watchCanaries));
+    producers.add(thread("intake", this::takeWork));
+    producers.add(thread("pin-sizes", sizes::run));
   }
 
-  /// What it has done and what it is at.
+  /// Returns the agent's current state and counters.
   public AgentFigures figures() {
     return new AgentFigures(
         watch.state().up(),
@@ -174,17 +162,18 @@ public final class Agent implements AutoCloseable {
         lastVerification);
   }
 
-  /// Compares the daemon with the placements now and reports the differences; the same happens by
-  /// itself at the start and at intervals. Waits for one that runs.
+  /// Compares the daemon's pins with the placements now, and reports the differences. If a
+  /// verification is running, waits for it first.
   ///
-  /// @throws dev.pinfold.base.ProblemException if the daemon or the server fails
+  /// @throws dev.pinfold.base.ProblemException if a call to the daemon or the server fails
   public void verify() {
-    verifying.lock();
-    try {
+    synchronized (verifying) {
       Verification.Result result =
-          new Verification(
-                  options, daemon, coordinator, cid -> table.has(cid) || outbox.has(cid), random)
+          new Verification(options, daemon, coordinator, this::isBusy, this::confirmed, random)
               .run();
+      if (result.adopted() > 0) {
+        sizes.requestScan();
+      }
       lastVerification = clock.instant();
       counters.count(Counter.VERIFICATIONS);
       counters.add(Counter.MISSING, result.missing());
@@ -192,71 +181,78 @@ public final class Agent implements AutoCloseable {
       LOG.log(
           result.missing() + result.extra() > 0 ? Level.WARNING : Level.DEBUG,
           () -> "verified: " + result);
-    } finally {
-      verifying.unlock();
     }
   }
 
-  /// Takes no more work, lets what runs end within [AgentOptions.Times#close()], and tells the
-  /// server what became of it. What has not ended by then is given up, and handed out again by the
-  /// server.
+  private boolean isBusy(String cid) {
+    return table.has(cid) || outbox.has(cid);
+  }
+
+  private void confirmed(Placement placement) {
+    canaries.add(placement.cid(), placement.recursive());
+    if (placement.measureEpoch() instanceof Long epoch) {
+      sizes.add(placement.cid(), epoch, placement.recursive());
+    }
+  }
+
+  /// Stops taking work, gives running items [AgentOptions.Times#close()] to finish, and reports
+  /// their results. The server hands out unfinished items again.
   @Override
-  public void close() {
-    life.lock();
-    try {
-      if (closed) {
-        return;
-      }
-      closed = true;
-      table.close();
-      takers.forEach(Thread::interrupt);
-      if (started) {
-        settle();
-      }
-      tellers.forEach(Thread::interrupt);
-    } finally {
-      life.unlock();
+  public synchronized void close() {
+    if (closed) {
+      return;
     }
+    closed = true;
+    table.close();
+    producers.forEach(Thread::interrupt);
+    if (started) {
+      drain();
+    }
+    reporters.forEach(Thread::interrupt);
   }
 
-  /// Waits until nothing runs and the server has heard of it, or the time is over.
-  private void settle() {
+  private void drain() {
     try {
       Deadline deadline = Deadline.in(options.times().close());
-      if (!table.awaitIdle(Duration.ofNanos(deadline.remainingNanos()))) {
-        table.interruptRunners();
+      if (!table.awaitIdle(options.times().close())) {
+        table.cancelAll();
       }
-      // Even if the time is over: what ended in it should be heard of if the server answers.
       Duration rest = Duration.ofNanos(deadline.remainingNanos());
-      Duration flush = rest.compareTo(FLUSH_MIN) < 0 ? FLUSH_MIN : rest;
-      if (!outbox.awaitEmpty(flush)) {
+      if (!outbox.awaitEmpty(rest.compareTo(FLUSH_MIN) < 0 ? FLUSH_MIN : rest)) {
         LOG.log(Level.WARNING, "closed with unacknowledged work: count=" + outbox.size());
       }
     } catch (InterruptedException e) {
-      table.interruptRunners();
+      table.cancelAll();
       Thread.currentThread().interrupt();
     }
   }
 
-  /// Work is taken while the daemon is up and does not collect garbage.
+  private void execute(Run run) {
+    worker.execute(run);
+  }
+
+  /// Work starts only while the daemon is up and is not collecting garbage.
   private void daemonChanged() {
-    gate.lock();
-    try {
+    synchronized (gate) {
       table.open(watch.state().up() && !collector.running());
-    } finally {
-      gate.unlock();
     }
     heartbeats.hurry();
   }
 
-  /// Begins a new session: work that waits is of a history that was left, and the server knows the
-  /// daemon as it was at an earlier moment.
+  /// A restarted daemon has lost its connections, and may have another repository.
+  private void daemonRestarted() {
+    swarm.checkNow();
+    verifier.request();
+  }
+
+  /// After a restore, waiting items belong to an abandoned timeline, and the server's record of the
+  /// daemon is out of date.
   private void serverRestored() {
-    LOG.log(Level.WARNING, "the server was restored from a backup: comparing all pins anew");
+    LOG.log(Level.WARNING, "the server was restored from a backup; verifying all pins");
     table.dropWaiting();
     session.incrementAndGet();
     heartbeats.hurry();
-    verifyNow.raise();
+    verifier.request();
   }
 
   private Heartbeat heartbeat() {
@@ -268,60 +264,37 @@ public final class Agent implements AutoCloseable {
         options.tags(),
         watch.state(),
         table.inFlight(outbox.size()),
-        collector.last());
+        collector.last(),
+        swarm.state());
   }
 
-  /// After an import the daemon holds most of what is queued: verifying finds that out faster than
-  /// pinning one by one.
-  private void takeIn() throws InterruptedException {
+  private void instructed(Heartbeat.Answer answer) {
+    collector.ask(answer.collection());
+    if (answer.neighbors() instanceof Heartbeat.Neighbors neighbors) {
+      swarm.setNeighbors(neighbors);
+    }
+    if (answer.verify()) {
+      verifier.request();
+    }
+    if (!answer.checks().isEmpty()) {
+      thread("check", () -> verifier.check(answer.checks(), table::has));
+    }
+  }
+
+  /// After an import the daemon already has most of the queued pins. One verification settles them
+  /// faster than handling them one by one.
+  private void takeWork() throws InterruptedException {
     heartbeats.awaitKnown();
     watch.awaitUp();
-    if (!compared.await(COMPARE_FIRST.toNanos(), TimeUnit.NANOSECONDS)) {
-      LOG.log(Level.INFO, "takes work while the first verification goes on");
+    if (!verifier.awaitFirst(VERIFY_FIRST)) {
+      LOG.log(Level.INFO, "taking work while the first verification is still running");
     }
     intake.run();
   }
 
-  private void repeat() throws InterruptedException {
-    while (true) {
-      Thread.sleep(options.times().repeat());
-      for (WorkItem item : table.running()) {
-        outbox.add(ItemRunner.begun(item));
-      }
-    }
-  }
-
   private void verifyRepeatedly() throws InterruptedException {
     heartbeats.awaitKnown();
-    while (true) {
-      try {
-        watch.awaitUp();
-        verify();
-        server.answered(ServerLine.Call.VERIFICATION);
-        verifierBackoff.succeeded();
-        compared.countDown();
-        verifyNow.await(verifierBackoff.around(options.times().verify()));
-      } catch (RuntimeException e) {
-        if (!Thread.currentThread().isInterrupted()) {
-          verificationFailed(e);
-        }
-        compared.countDown();
-        Thread.sleep(verifierBackoff.failed());
-      }
-    }
-  }
-
-  /// What is away is told by whom it is away for, and once.
-  private void verificationFailed(RuntimeException failure) {
-    if (!(failure instanceof ProblemException problem)) {
-      LOG.log(Level.ERROR, "verification failed by a defect", failure);
-    } else if (problem.problem().code().startsWith("server_")) {
-      server.failed(ServerLine.Call.VERIFICATION, problem);
-    } else if (DaemonProblem.is(problem, DaemonProblem.UNREACHABLE)) {
-      watch.lost(problem);
-    } else {
-      LOG.log(Level.WARNING, "verification failed, is tried again: " + LogText.line(problem));
-    }
+    verifier.run(this::verify);
   }
 
   private Thread thread(String name, Loop loop) {
@@ -332,7 +305,7 @@ public final class Agent implements AutoCloseable {
               try {
                 loop.run();
               } catch (InterruptedException e) {
-                // The agent closes: the thread ends.
+                // The agent is closing.
                 Thread.currentThread().interrupt();
               }
             });

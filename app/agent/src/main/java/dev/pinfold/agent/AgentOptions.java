@@ -57,8 +57,9 @@ public record AgentOptions(
       int comparedPins,
       int origins) {
 
-    /// The numbers of pins and unpins are IPFS Cluster's, but for a second unpin.
-    public static final Limits DEFAULT = new Limits(10, 2, 64, 10_000, 500, 1_000, 10_000_000, 20);
+    /// The number of concurrent transfers is the same as in IPFS Cluster.
+    public static final Limits DEFAULT =
+        new Limits(10, 4, 4_096, 10_000, 500, 1_000, 10_000_000, 50);
 
     public Limits {
       if (pins < 1 || unpins < 1 || queuedItems < 1 || acknowledgements < 2) {
@@ -96,9 +97,9 @@ public record AgentOptions(
     public static final Times DEFAULT =
         new Times(
             Duration.ofSeconds(30),
-            Duration.ofMillis(100),
+            Duration.ofMillis(20),
             Duration.ofMinutes(1),
-            Duration.ofSeconds(10),
+            Duration.ofSeconds(2),
             Duration.ofHours(1),
             Duration.ofSeconds(30),
             Duration.ofMillis(200),

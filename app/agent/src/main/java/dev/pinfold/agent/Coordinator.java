@@ -18,6 +18,13 @@ public interface Coordinator {
   /// none. What is handed out is leased, not removed: it comes again unless it is acknowledged.
   List<WorkItem> work(String peer, int max, Duration wait);
 
+  /// Like [#work(String, int, Duration)], but shares the work fairly if the server supports that.
+  ///
+  /// @param perGroup the maximum number of unfinished items per owner and priority
+  default List<WorkItem> work(String peer, int max, int perGroup, Duration wait) {
+    return work(peer, max, wait);
+  }
+
   /// Tells what became of work. There is one answer for each acknowledgement, in their order.
   List<Acknowledgement.Answer> acknowledge(String peer, List<Acknowledgement> acknowledgements);
 

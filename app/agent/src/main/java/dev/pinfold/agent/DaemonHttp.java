@@ -40,6 +40,9 @@ final class DaemonHttp implements AutoCloseable {
   /// Each pin that runs takes a connection, and none may have to wait for another.
   private static final int CONNECTIONS_MAX = 10_000;
 
+  /// A batch of CIDs is sent in the request line.
+  private static final int REQUEST_HEAD_BYTES_MAX = 256 << 10;
+
   private static final int THREADS_MAX = 8;
 
   /// What is read of an upload at once.
@@ -97,6 +100,7 @@ final class DaemonHttp implements AutoCloseable {
     client.setIdleTimeout(IDLE.toMillis());
     client.setMaxConnectionsPerDestination(CONNECTIONS_MAX);
     client.setMaxRequestsQueuedPerDestination(CONNECTIONS_MAX);
+    client.setMaxRequestHeadersSize(REQUEST_HEAD_BYTES_MAX);
     client.setFollowRedirects(false);
     client.setHttpCookieStore(new HttpCookieStore.Empty());
     client.setUserAgentField(new HttpField(HttpHeader.USER_AGENT, "pinfold"));

@@ -32,6 +32,12 @@ public final class DaemonProblem {
 
   private DaemonProblem() {}
 
+  /// Returns whether an offline call failed because a block is not in the daemon's repository.
+  static boolean lacksBlock(ProblemException failure) {
+    String said = String.valueOf(failure.problem().details().get("said"));
+    return said.contains("not found") || said.contains("could not find");
+  }
+
   /// Whether a failure has this code.
   static boolean is(ProblemException failure, String code) {
     return failure.problem().code().equals(code);

@@ -4,6 +4,7 @@ import dev.pinfold.base.ProblemException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.locks.Condition;
@@ -22,6 +23,8 @@ final class DaemonWatch {
   /// A measurement rests this many times as long as it took, so that it stays a small load.
   private static final int REST = 10;
 
+  private static final int PROBES_PER_MEASUREMENT = 5;
+
   private static final Heartbeat.Daemon UNKNOWN =
       new Heartbeat.Daemon(false, "not asked yet", "", List.of(), "", -1, -1);
 
@@ -30,6 +33,7 @@ final class DaemonWatch {
   private final Backoff backoff;
   private final Counter.Board counters;
   private final Runnable onChange;
+  private final Runnable onRestart;
   private final Signal look = new Signal();
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changes = lock.newCondition();
@@ -37,20 +41,22 @@ final class DaemonWatch {
   /// Written under the lock.
   private volatile Heartbeat.Daemon state = UNKNOWN;
 
-  /// @param onChange runs when the daemon goes or comes, goes on to fail in another way, or when
-  /// its
+  /// @param onChange runs when the daemon's state, error or peer id changes, and when its
   ///     sizes become known
+  /// @param onRestart runs when the daemon returns from an outage or has a new peer id
   DaemonWatch(
       KuboClient daemon,
       AgentOptions.Times times,
       Backoff backoff,
       Counter.Board counters,
-      Runnable onChange) {
+      Runnable onChange,
+      Runnable onRestart) {
     this.daemon = daemon;
     this.times = times;
     this.backoff = backoff;
     this.counters = counters;
     this.onChange = onChange;
+    this.onRestart = onRestart;
   }
 
   Heartbeat.Daemon state() {
@@ -79,7 +85,7 @@ final class DaemonWatch {
           throw (InterruptedException) new InterruptedException().initCause(e);
         }
         lost(e);
-        look.await(backoff.failed());
+        look.await(Collections.min(List.of(backoff.failed(), times.probe())));
       }
     }
   }
@@ -112,7 +118,8 @@ final class DaemonWatch {
         failing = true;
       }
       Duration rest = Duration.ofNanos(REST * (System.nanoTime() - begun));
-      Thread.sleep(rest.compareTo(times.probe()) < 0 ? times.probe() : rest);
+      Thread.sleep(
+          Collections.max(List.of(rest, times.probe().multipliedBy(PROBES_PER_MEASUREMENT))));
     }
   }
 
@@ -151,7 +158,10 @@ final class DaemonWatch {
       now = change.apply(last);
       state = now;
       boolean measured = last.repoBytes() < 0 && now.repoBytes() >= 0;
-      if (last.up() != now.up() || measured || !Objects.equals(last.error(), now.error())) {
+      if (last.up() != now.up()
+          || measured
+          || !Objects.equals(last.error(), now.error())
+          || !last.ipfsPeerId().equals(now.ipfsPeerId())) {
         onChange.run();
         changes.signalAll();
       }
@@ -164,6 +174,14 @@ final class DaemonWatch {
       LOG.log(Level.INFO, "daemon is up: version=" + now.version());
     } else if (!now.up() && (last.up() || begins)) {
       LOG.log(Level.WARNING, "daemon is down, no work is taken: " + now.error());
+    }
+    boolean replaced = !last.ipfsPeerId().equals(now.ipfsPeerId());
+    if (now.up() && !last.ipfsPeerId().isEmpty() && (!last.up() || replaced)) {
+      if (replaced) {
+        LOG.log(
+            Level.WARNING, "daemon has a new peer id; verifying all pins: id=" + now.ipfsPeerId());
+      }
+      onRestart.run();
     }
     if (!now.up() && last.up()) {
       counters.count(Counter.DAEMON_OUTAGES);

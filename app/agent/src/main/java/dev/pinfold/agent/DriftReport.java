@@ -12,6 +12,7 @@ final class DriftReport {
   private final List<Drift> gathered = new ArrayList<>();
   private long missing;
   private long extra;
+  private long adopted;
 
   DriftReport(String peer, Coordinator coordinator, int batch) {
     this.peer = peer;
@@ -41,11 +42,17 @@ final class DriftReport {
             missing++;
           }
         }
-        // The server knew already, or the pin is none of its own.
-        case SETTLED, IGNORED -> {}
+        case SETTLED -> adopted += gathered.get(i).held() ? 1 : 0;
+        // The pin was not made by Pinfold.
+        case IGNORED -> {}
       }
     }
     gathered.clear();
+  }
+
+  /// Returns the number of assigned pins that the daemon turned out to have already.
+  long adopted() {
+    return adopted;
   }
 
   /// Pins that the daemon lacked, and that are now queued.

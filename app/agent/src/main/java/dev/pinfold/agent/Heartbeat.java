@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param tags for allocation, for example `region` → `eu`
 /// @param collection the garbage collection that runs or was the last to run since the agent's
 ///     start; null if there was none
+/// @param swarm null for a peer that uses protocol version 1
 public record Heartbeat(
     String peer,
     String name,
@@ -21,7 +22,8 @@ public record Heartbeat(
     Map<String, String> tags,
     Daemon daemon,
     InFlight inFlight,
-    @Nullable GarbageCollection collection) {
+    @Nullable GarbageCollection collection,
+    @Nullable Swarm swarm) {
 
   public Heartbeat {
     tags = Map.copyOf(tags);
@@ -57,5 +59,31 @@ public record Heartbeat(
   /// @param interval until the next heartbeat
   /// @param collection id of a garbage collection that the daemon shall do; null if there is none
   /// @param restore id of the last restore of the server's store; null if there was none
-  public record Answer(Duration interval, @Nullable String collection, @Nullable String restore) {}
+  /// @param neighbors the daemons to connect to; null if the list has not changed
+  /// @param verify whether to verify all pins now
+  /// @param checks pins to check at the daemon now, and whether each must be recursive
+  public record Answer(
+      Duration interval,
+      @Nullable String collection,
+      @Nullable String restore,
+      @Nullable Neighbors neighbors,
+      boolean verify,
+      Map<String, Boolean> checks) {
+
+    public Answer(Duration interval, @Nullable String collection, @Nullable String restore) {
+      this(interval, collection, restore, null, false, Map.of());
+    }
+  }
+
+  /// The daemon's connections to the daemons of other peers.
+  ///
+  /// @param version the version of the last [Neighbors] received; empty before the first
+  /// @param connected the IPFS peer ids of the neighbors that are connected
+  public record Swarm(String version, List<String> connected) {}
+
+  /// The daemons that this peer's daemon should be connected to.
+  public record Neighbors(String version, List<Neighbor> peers) {}
+
+  /// @param id the daemon's IPFS peer id
+  public record Neighbor(String id, List<String> addresses) {}
 }

@@ -23,7 +23,7 @@ final class Heartbeats {
 
   private final Coordinator coordinator;
   private final Supplier<Heartbeat> current;
-  private final Consumer<@Nullable String> onCollection;
+  private final Consumer<Heartbeat.Answer> onAnswer;
   private final Runnable onRestore;
   private final Backoff backoff;
   private final ServerLine server;
@@ -33,20 +33,19 @@ final class Heartbeats {
   private volatile @Nullable Instant last;
   private @Nullable String restore;
 
-  /// @param onCollection gets the id of the garbage collection that the server asks for with each
-  ///     answer, or null
+  /// @param onAnswer receives each response
   /// @param onRestore runs when the store of the server was restored since its last answer
   Heartbeats(
       Coordinator coordinator,
       Supplier<Heartbeat> current,
-      Consumer<@Nullable String> onCollection,
+      Consumer<Heartbeat.Answer> onAnswer,
       Runnable onRestore,
       Backoff backoff,
       ServerLine server,
       Clock clock) {
     this.coordinator = coordinator;
     this.current = current;
-    this.onCollection = onCollection;
+    this.onAnswer = onAnswer;
     this.onRestore = onRestore;
     this.backoff = backoff;
     this.server = server;
@@ -66,7 +65,7 @@ final class Heartbeats {
         known.countDown();
         server.answered(ServerLine.Call.HEARTBEAT);
         backoff.succeeded();
-        onCollection.accept(answer.collection());
+        onAnswer.accept(answer);
         interval = clamp(answer.interval());
         now.await(backoff.around(interval));
       } catch (RuntimeException e) {

@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 public final class HttpCoordinator implements Coordinator, AutoCloseable {
 
   private static final int LINE_BYTES_MAX = 1 << 16;
+  private static final int HEARTBEAT_BYTES_MAX = 8 << 20;
   private static final int ERROR_BYTES_MAX = 4096;
 
   private interface Reader<T> {
@@ -48,6 +49,9 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
   private final Servers servers;
   private final @Nullable String token;
   private final Duration timeout;
+
+  /// Older servers reject the `per_group` parameter.
+  private volatile boolean fairQueues;
 
   /// @param base of the admin API, for example `https://pins.example.org/admin`
   /// @param token for `Authorization: Bearer`, if the server asks for one
@@ -78,12 +82,27 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
         request(heartbeat.peer(), "", "application/json")
             .PUT(BodyPublishers.ofString(Wire.encode(heartbeat).toString()));
     return send(
-        request, timeout, body -> Wire.heartbeatAnswer(JsonLines.object(body, LINE_BYTES_MAX)));
+        request,
+        timeout,
+        body -> {
+          JsonNode answer = JsonLines.object(body, HEARTBEAT_BYTES_MAX);
+          fairQueues = answer.path("protocol").asInt(1) >= 2;
+          return Wire.heartbeatAnswer(answer);
+        });
   }
 
   @Override
   public List<WorkItem> work(String peer, int max, Duration wait) {
-    String query = "/work?max=" + max + "&wait_ms=" + wait.toMillis();
+    return work(peer, max, "", wait);
+  }
+
+  @Override
+  public List<WorkItem> work(String peer, int max, int perGroup, Duration wait) {
+    return work(peer, max, fairQueues ? "&per_group=" + perGroup : "", wait);
+  }
+
+  private List<WorkItem> work(String peer, int max, String options, Duration wait) {
+    String query = "/work?max=" + max + "&wait_ms=" + wait.toMillis() + options;
     return send(
         request(peer, query, null).GET(),
         timeout.plus(wait),

@@ -146,7 +146,8 @@ public final class InstantPeer implements AutoCloseable {
         Map.of(),
         new Heartbeat.Daemon(true, null, peer, List.of(), "instant", FREE_BYTES, 0),
         new Heartbeat.InFlight(0, 0, 0, 0),
-        collection);
+        collection,
+        null);
   }
 
   private void work() {
@@ -155,7 +156,7 @@ public final class InstantPeer implements AutoCloseable {
         List<WorkItem> items = take();
         if (!items.isEmpty()) {
           if (!behaviour.delay().isZero()) {
-            acknowledge(items.stream().map(ItemRunner::begun).toList());
+            acknowledge(items.stream().map(InstantPeer::started).toList());
             Thread.sleep(behaviour.delay());
           }
           finish(items);
@@ -164,6 +165,11 @@ public final class InstantPeer implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  private static Acknowledgement started(WorkItem item) {
+    boolean pin = item.action() == WorkItem.Action.PIN;
+    return Acknowledgement.of(item, pin ? State.PINNING : State.UNPINNING, null);
   }
 
   private List<WorkItem> take() throws InterruptedException {
@@ -212,7 +218,7 @@ public final class InstantPeer implements AutoCloseable {
       case PIN -> {
         if (random.nextDouble() < behaviour.failureRate()) {
           failed.increment();
-          yield ItemRunner.failed(item, "this peer was told to fail");
+          yield Acknowledgement.of(item, State.FAILED, "simulated failure");
         }
         pinned.increment();
         yield new Acknowledgement(item.cid(), item.epoch(), State.PINNED, null, null);

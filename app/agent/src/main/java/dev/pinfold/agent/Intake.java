@@ -8,10 +8,14 @@ final class Intake {
   /// What the protocol allows in one answer.
   private static final int ITEMS_MAX = 1_000;
 
+  private static final int PER_GROUP = 256;
+  private static final int PER_GROUP_MAX = 5_000;
+
   private final AgentOptions options;
   private final Coordinator coordinator;
   private final WorkTable table;
   private final Outbox outbox;
+  private final Heartbeats heartbeats;
   private final Backoff backoff;
   private final ServerLine server;
   private final Counter.Board counters;
@@ -21,6 +25,7 @@ final class Intake {
       Coordinator coordinator,
       WorkTable table,
       Outbox outbox,
+      Heartbeats heartbeats,
       Backoff backoff,
       ServerLine server,
       Counter.Board counters) {
@@ -28,6 +33,7 @@ final class Intake {
     this.coordinator = coordinator;
     this.table = table;
     this.outbox = outbox;
+    this.heartbeats = heartbeats;
     this.backoff = backoff;
     this.server = server;
     this.counters = counters;
@@ -38,13 +44,19 @@ final class Intake {
     while (room > 0) {
       try {
         List<WorkItem> items =
-            coordinator.work(options.peer(), Math.min(room, ITEMS_MAX), options.times().workWait());
+            coordinator.work(
+                options.peer(),
+                Math.min(room, ITEMS_MAX),
+                perGroup(room),
+                options.times().workWait());
         server.answered(ServerLine.Call.WORK);
-        if (take(items) > 0 || items.isEmpty()) {
-          backoff.succeeded();
-        } else {
-          // All known: the server repeats itself, so asking at once again would be a busy loop.
-          Thread.sleep(backoff.failed());
+        backoff.succeeded();
+        if (items.isEmpty()) {
+          // The server ends the request early when it has instructions for this peer.
+          heartbeats.hurry();
+        } else if (take(items) == 0) {
+          // Avoids a busy loop with a server that repeats known items.
+          Thread.sleep(options.times().pauseMin());
         }
       } catch (RuntimeException e) {
         server.failed(ServerLine.Call.WORK, e);
@@ -52,6 +64,12 @@ final class Intake {
       }
       room = table.awaitRoom();
     }
+  }
+
+  /// The limit shrinks as the queue fills, so that there is always room for one more owner.
+  private int perGroup(int room) {
+    int usual = Math.clamp(2L * options.limits().pins(), PER_GROUP, PER_GROUP_MAX);
+    return Math.clamp(room / 4, 1, usual);
   }
 
   /// Returns how many items were new.
@@ -71,6 +89,6 @@ final class Intake {
   /// Queues an item; returns false if it is known, or if there is no room, in which case the server
   /// hands it out again.
   boolean offer(WorkItem item) {
-    return !outbox.tellsEndOf(item) && table.offer(item) == WorkTable.Offered.TAKEN;
+    return !outbox.tellsEndOf(item) && table.offer(item);
   }
 }

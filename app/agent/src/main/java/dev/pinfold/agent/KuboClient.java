@@ -4,15 +4,18 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
+import java.io.ByteArrayInputStream;
 import java.math.BigInteger;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Drives an IPFS daemon over the Kubo RPC API: Kubo, and what speaks like it. Safe for use by
@@ -23,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 public final class KuboClient implements AutoCloseable {
 
   private static final BigInteger LONG_MAX = BigInteger.valueOf(Long.MAX_VALUE);
+  private static final Duration LOCAL_TIMEOUT = Duration.ofSeconds(1);
+  private static final Duration LOCAL_TIMEOUT_PER_CID = Duration.ofMillis(30);
+  private static final int SWARM_BYTES_MAX = 16 << 20;
 
   /// Who the daemon is.
   ///
@@ -112,13 +118,8 @@ public final class KuboClient implements AutoCloseable {
           }
         });
     if (!pinned[0]) {
-      throw new ProblemException(
-          Problem.of(
-                  Kind.UNAVAILABLE,
-                  DaemonProblem.FAILED,
-                  "The IPFS daemon did not say that it pinned.")
-              .with("command", call.command())
-              .with("said", "the answer ended without a pin"));
+      throw failure(
+          call, "The IPFS daemon did not confirm the pin.", "the response ended without a pin");
     }
   }
 
@@ -215,10 +216,10 @@ public final class KuboClient implements AutoCloseable {
 
   /// Tries to connect to an IPFS peer; returns false if that failed.
   ///
-  /// @param multiaddr with the peer's id, for example `/ip4/192.0.2.7/tcp/4001/p2p/12D3KooW…`
-  public boolean swarmConnect(String multiaddr) {
+  /// @param multiaddrs addresses of one peer, such as `/ip4/192.0.2.7/tcp/4001/p2p/12D3KooW…`
+  public boolean swarmConnect(List<String> multiaddrs) {
     RpcCall call =
-        RpcCall.of("swarm/connect").arg(multiaddr).with("timeout", seconds(timeouts.quick()));
+        RpcCall.of("swarm/connect").args(multiaddrs).with("timeout", seconds(timeouts.quick()));
     try {
       rpc.object(call, Deadline.in(timeouts.quick()));
       return true;
@@ -259,31 +260,84 @@ public final class KuboClient implements AutoCloseable {
       }
     }
     if (!errors.isEmpty()) {
-      throw new ProblemException(
-          Problem.of(
-                  Kind.UNAVAILABLE,
-                  DaemonProblem.FAILED,
-                  "The IPFS daemon did not remove all blocks.")
-              .with("command", call.command())
-              .with("said", errors.getFirst()));
+      throw failure(call, "The IPFS daemon did not remove all blocks.", errors.getFirst());
     }
   }
 
-  /// The bytes of a file or directory that the daemon holds, links included, as its root says;
-  /// empty for any other dag node.
-  public OptionalLong cumulativeBytes(String cid) {
-    try {
-      JsonNode size =
-          rpc.object(RpcCall.of("files/stat").arg("/ipfs/" + cid), Deadline.in(timeouts.quick()))
-              .path("CumulativeSize");
-      return size.isMissingNode() ? OptionalLong.empty() : OptionalLong.of(number(size));
-    } catch (ProblemException e) {
-      if (DaemonProblem.is(e, DaemonProblem.UNREACHABLE)
-          || Thread.currentThread().isInterrupted()) {
-        throw e;
-      }
-      return OptionalLong.empty();
+  /// Returns for each DAG the total size of its distinct blocks, which must all be local.
+  ///
+  /// A call for several DAGs has a short timeout, so that a large one cannot delay the others.
+  List<Long> dagSizes(List<String> cids) {
+    RpcCall call = RpcCall.of("dag/stat").with("offline", "true").with("progress", "false");
+    Deadline deadline = Deadline.in(cids.size() == 1 ? timeouts.pin() : timeouts.quick());
+    JsonNode answer = rpc.object(call.args(cids), deadline);
+    // Kubo before 0.21 measures one DAG, and returns its statistics at the top level.
+    List<JsonNode> stats =
+        answer.has("DagStats") ? answer.path("DagStats").valueStream().toList() : List.of(answer);
+    if (stats.size() != cids.size()) {
+      throw failure(call, "The IPFS daemon did not measure every DAG.", "results are missing");
     }
+    return stats.stream().map(one -> number(one.path("Size"))).toList();
+  }
+
+  /// Returns the size of a local block.
+  long blockSize(String cid) {
+    return number(call(RpcCall.of("block/stat").with("offline", "true").arg(cid)).path("Size"));
+  }
+
+  /// Fetches one block. Fails with `daemon_timeout` after [KuboTimeouts#pinStall()].
+  void fetchBlock(String cid) {
+    rpc.object(RpcCall.of("block/stat").arg(cid), Deadline.in(timeouts.pinStall()));
+  }
+
+  /// Stores the block of zero bytes, without a pin.
+  ///
+  /// @param hash the name of a multihash function
+  void putEmptyBlock(String hash) {
+    String body = "--b\r\nContent-Disposition: form-data; name=\"data\"\r\n\r\n\r\n--b--\r\n";
+    rpc.lines(
+        RpcCall.once("block/put").with("mhtype", hash),
+        new DaemonHttp.Upload(
+            "multipart/form-data; boundary=b",
+            new ByteArrayInputStream(body.getBytes(StandardCharsets.UTF_8))),
+        Deadline.in(timeouts.quick()),
+        _ -> {});
+  }
+
+  /// Pins CIDs in order without fetching anything, and stops at the first missing block. Fails with
+  /// `daemon_timeout` after one to two seconds. Like [#pinAdd], it replaces existing pins.
+  void pinLocal(List<String> cids, boolean recursive) {
+    RpcCall call =
+        RpcCall.once("pin/add")
+            .with("offline", "true")
+            .with("recursive", String.valueOf(recursive))
+            .args(cids);
+    Duration timeout = LOCAL_TIMEOUT.plus(LOCAL_TIMEOUT_PER_CID.multipliedBy(cids.size()));
+    if (rpc.object(call, Deadline.in(timeout)).path("Pins").size() != cids.size()) {
+      throw failure(call, "The IPFS daemon did not confirm the pin.", "pins are missing");
+    }
+  }
+
+  /// Returns the ids of the IPFS peers that the daemon is connected to.
+  Set<String> swarmPeers() {
+    JsonNode answer =
+        rpc.object(RpcCall.of("swarm/peers"), Deadline.in(timeouts.quick()), SWARM_BYTES_MAX);
+    return answer
+        .path("Peers")
+        .valueStream()
+        .map(peer -> peer.path("Peer").asText())
+        .collect(Collectors.toSet());
+  }
+
+  KuboTimeouts timeouts() {
+    return timeouts;
+  }
+
+  private static ProblemException failure(RpcCall call, String message, String said) {
+    return new ProblemException(
+        Problem.of(Kind.UNAVAILABLE, DaemonProblem.FAILED, message)
+            .with("command", call.command())
+            .with("said", said));
   }
 
   private JsonNode call(RpcCall call) {

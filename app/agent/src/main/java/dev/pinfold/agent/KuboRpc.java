@@ -41,7 +41,11 @@ final class KuboRpc implements AutoCloseable {
 
   /// Runs a call whose response is one JSON object.
   JsonNode object(RpcCall call, Deadline deadline) {
-    return send(call, null, deadline, body -> JsonLines.object(body, ANSWER_BYTES_MAX));
+    return object(call, deadline, ANSWER_BYTES_MAX);
+  }
+
+  JsonNode object(RpcCall call, Deadline deadline, int bytesMax) {
+    return send(call, null, deadline, body -> JsonLines.object(body, bytesMax));
   }
 
   /// Runs a streaming call and delivers each JSON object as it arrives.
@@ -152,7 +156,7 @@ final class KuboRpc implements AutoCloseable {
 
   private static Problem timedOut(RpcCall call) {
     return problem(
-        call, Kind.CANCELLED, DaemonProblem.TIMEOUT, "The IPFS daemon did not answer in time.");
+        call, Kind.CANCELLED, DaemonProblem.TIMEOUT, "The IPFS daemon did not respond in time.");
   }
 
   private static Problem daemonFailed(RpcCall call, Kind kind, @Nullable String said) {

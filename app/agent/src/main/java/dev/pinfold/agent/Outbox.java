@@ -81,18 +81,22 @@ final class Outbox {
     }
   }
 
-  /// Waits for one, then a little longer for more, and takes the oldest. They count as not heard of
-  /// until [#done()] or [#putBack()].
-  List<Acknowledgement> take(int max, Duration gather) throws InterruptedException {
+  /// Waits until there is something to send.
+  void awaitAny() throws InterruptedException {
     lock.lock();
     try {
       while (waiting.isEmpty()) {
         changed.await();
       }
-      long nanos = gather.toNanos();
-      while (nanos > 0 && waiting.size() < max) {
-        nanos = changed.awaitNanos(nanos);
-      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /// Takes the oldest entries. They count as unacknowledged until [#done()] or [#putBack()].
+  List<Acknowledgement> take(int max) {
+    lock.lock();
+    try {
       while (underway.size() < max && !waiting.isEmpty()) {
         Acknowledgement first = waiting.pollFirstEntry().getValue();
         underway.put(first.cid(), first);

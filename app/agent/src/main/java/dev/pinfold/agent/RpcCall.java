@@ -2,6 +2,8 @@ package dev.pinfold.agent;
 
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Collectors;
 
 /// A command of the Kubo RPC API and its arguments.
 ///
@@ -35,6 +37,14 @@ record RpcCall(String command, String query, boolean repeatable) {
 
   RpcCall arg(String value) {
     return with("arg", value);
+  }
+
+  RpcCall args(List<String> values) {
+    String encoded =
+        values.stream()
+            .map(value -> "arg=" + URLEncoder.encode(value, StandardCharsets.UTF_8))
+            .collect(Collectors.joining("&"));
+    return new RpcCall(command, (query.isEmpty() ? "?" : query + "&") + encoded, repeatable);
   }
 
   String path() {

@@ -13,6 +13,11 @@ final class Signal {
     raised.release();
   }
 
+  /// Discards earlier calls of [#raise()].
+  void clear() {
+    raised.drainPermits();
+  }
+
   /// Waits until it is raised, or was since the last wait, or the time is over.
   void await(Duration time) throws InterruptedException {
     if (raised.tryAcquire(time.toNanos(), TimeUnit.NANOSECONDS)) {

@@ -2,25 +2,29 @@ package dev.pinfold.agent;
 
 import org.jspecify.annotations.Nullable;
 
-/// One CID that the agent is busy with. Guarded by the lock of its [WorkTable].
+/// The agent's work on one CID. Guarded by the lock of the [WorkTable].
 final class Task {
 
-  /// What is done, or waits to be.
+  /// The item that is running or waiting. It changes only while the task is not in a [Lane] queue.
   WorkItem item;
 
-  /// What comes after it, as it arrived while the item runs.
+  /// An item of a later epoch that arrived while this one was running.
   @Nullable WorkItem next;
 
-  /// Who runs the item; null while it waits.
-  @Nullable Thread runner;
+  Stage stage;
 
-  /// Whether the runner was interrupted because the item is not wanted any more.
-  boolean cancelled;
+  /// Null while the task is waiting.
+  @Nullable Run run;
 
-  /// How often the daemon went away while the item ran.
+  /// Arrival order.
+  final long sequence;
+
+  /// How often the daemon went down while the item was running.
   int outages;
 
-  Task(WorkItem item) {
+  Task(WorkItem item, long sequence) {
     this.item = item;
+    this.stage = Stage.first(item);
+    this.sequence = sequence;
   }
 }

@@ -32,8 +32,9 @@ final class Verification {
 
   /// What a verification saw.
   ///
+  /// @param adopted pins that the daemon already had when they were assigned
   /// @param passes how many slices were gone through
-  record Result(long held, long placements, long missing, long extra, int passes) {}
+  record Result(long held, long placements, long missing, long extra, long adopted, int passes) {}
 
   private static final Logger LOG = System.getLogger(Verification.class.getName());
   private static final int SLICES_MAX = 1 << 10;
@@ -44,33 +45,34 @@ final class Verification {
   private final KuboClient daemon;
   private final Coordinator coordinator;
   private final Predicate<String> busy;
+  private final Consumer<Placement> onConfirmed;
   private final RandomGenerator random;
 
   private long held;
   private long placements;
   private long missing;
   private long extra;
+  private long adopted;
 
   /// @param busy whether the agent works on a CID
+  /// @param onConfirmed receives each pinned placement that the daemon has
   Verification(
       AgentOptions options,
       KuboClient daemon,
       Coordinator coordinator,
       Predicate<String> busy,
+      Consumer<Placement> onConfirmed,
       RandomGenerator random) {
     this.peer = options.peer();
     this.limits = options.limits();
     this.daemon = daemon;
     this.coordinator = coordinator;
     this.busy = busy;
+    this.onConfirmed = onConfirmed;
     this.random = random;
   }
 
   Result run() {
-    held = 0;
-    placements = 0;
-    missing = 0;
-    extra = 0;
     long salt = random.nextLong();
     int slices = 1;
     int slice = 0;
@@ -86,7 +88,7 @@ final class Verification {
       compare(pins);
       slice++;
     }
-    return new Result(held, placements, missing, extra, slices);
+    return new Result(held, placements, missing, extra, adopted, slices);
   }
 
   /// Ends a stream that has more than there is memory for.
@@ -148,6 +150,7 @@ final class Verification {
     report.send();
     missing += report.missing();
     extra += report.extra();
+    adopted += report.adopted();
   }
 
   private void compare(Placement placement, PinSet pins, DriftReport report) {
@@ -155,9 +158,9 @@ final class Verification {
     String cid = placement.cid();
     switch (placement.status()) {
       case PINNED -> {
-        if (!pins.mark(cid, placement.recursive())
-            && !busy.test(cid)
-            && !daemon.holds(cid, placement.recursive())) {
+        if (pins.mark(cid, placement.recursive())) {
+          onConfirmed.accept(placement);
+        } else if (!busy.test(cid) && !daemon.holds(cid, placement.recursive())) {
           report.add(new Drift(cid, false));
         }
       }

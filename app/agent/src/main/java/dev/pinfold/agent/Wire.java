@@ -2,10 +2,13 @@ package dev.pinfold.agent;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pinfold.model.Priority;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The JSON objects of `PROTOCOL.md`.
@@ -37,6 +40,10 @@ final class Wire {
         .put("pinning", inFlight.pinning())
         .put("unpinning", inFlight.unpinning())
         .put("unacknowledged", inFlight.unacknowledged());
+    if (heartbeat.swarm() instanceof Heartbeat.Swarm swarm) {
+      ObjectNode links = node.putObject("swarm").put("version", swarm.version());
+      swarm.connected().forEach(links.putArray("connected")::add);
+    }
     GarbageCollection collection = heartbeat.collection();
     if (collection != null) {
       ObjectNode gc =
@@ -53,16 +60,33 @@ final class Wire {
   }
 
   static Heartbeat.Answer heartbeatAnswer(JsonNode node) throws JsonLines.BadAnswerException {
+    Map<String, Boolean> checks = new LinkedHashMap<>();
+    node.path("check")
+        .properties()
+        .forEach(check -> checks.put(check.getKey(), !check.getValue().asText().equals("direct")));
     return new Heartbeat.Answer(
         Duration.ofMillis(number(node, "interval_ms")),
         optionalText(node, "gc"),
-        optionalText(node, "restore"));
+        optionalText(node, "restore"),
+        node.has("swarm") ? neighbors(node.path("swarm")) : null,
+        node.path("verify").asBoolean(),
+        checks);
+  }
+
+  private static Heartbeat.Neighbors neighbors(JsonNode swarm) throws JsonLines.BadAnswerException {
+    List<Heartbeat.Neighbor> peers = new ArrayList<>();
+    for (JsonNode peer : swarm.path("neighbors")) {
+      peers.add(new Heartbeat.Neighbor(text(peer, "id"), texts(peer.path("addresses"))));
+    }
+    return new Heartbeat.Neighbors(text(swarm, "version"), peers);
+  }
+
+  private static List<String> texts(JsonNode array) {
+    return array.valueStream().map(JsonNode::asText).toList();
   }
 
   static WorkItem workItem(JsonNode node) throws JsonLines.BadAnswerException {
     String action = text(node, "action");
-    List<String> origins = new ArrayList<>();
-    node.path("origins").forEach(origin -> origins.add(origin.asText()));
     return new WorkItem(
         text(node, "cid"),
         switch (action) {
@@ -73,8 +97,10 @@ final class Wire {
         recursive(node),
         number(node, "epoch"),
         node.path("attempts").asInt(),
-        origins,
-        optionalText(node, "update_from"));
+        texts(node.path("origins")),
+        optionalText(node, "update_from"),
+        node.path("owner").asInt(),
+        Priority.of(node.path("priority").asText()).orElse(Priority.NORMAL));
   }
 
   static ObjectNode encode(Acknowledgement acknowledgement) {
@@ -84,7 +110,7 @@ final class Wire {
             .put("epoch", acknowledgement.epoch())
             .put("state", acknowledgement.state().name().toLowerCase(Locale.ROOT));
     if (acknowledgement.error() != null) {
-      node.put("error", acknowledgement.error());
+      node.put(acknowledgement.state().ended() ? "error" : "waiting", acknowledgement.error());
     }
     if (acknowledgement.sizeBytes() != null) {
       node.put("size_bytes", acknowledgement.sizeBytes());
@@ -119,7 +145,8 @@ final class Wire {
     String status = text(node, "status");
     for (Placement.Status each : Placement.Status.values()) {
       if (each.name().toLowerCase(Locale.ROOT).equals(status)) {
-        return new Placement(text(node, "cid"), each, recursive(node));
+        Long measure = node.hasNonNull("measure") ? (Long) number(node, "measure") : null;
+        return new Placement(text(node, "cid"), each, recursive(node), measure);
       }
     }
     throw unknown("status", status);

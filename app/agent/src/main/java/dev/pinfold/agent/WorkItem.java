@@ -1,5 +1,6 @@
 package dev.pinfold.agent;
 
+import dev.pinfold.model.Priority;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// @param attempts how often this was tried before
 /// @param origins addresses of IPFS peers that have the content
 /// @param updateFrom a CID that the peer holds and that shares content with this one
+/// @param owner identifies the owner, for fair scheduling
 public record WorkItem(
     String cid,
     Action action,
@@ -18,7 +20,21 @@ public record WorkItem(
     long epoch,
     int attempts,
     List<String> origins,
-    @Nullable String updateFrom) {
+    @Nullable String updateFrom,
+    int owner,
+    Priority priority) {
+
+  /// An item of normal priority whose owner is unknown.
+  public WorkItem(
+      String cid,
+      Action action,
+      boolean recursive,
+      long epoch,
+      int attempts,
+      List<String> origins,
+      @Nullable String updateFrom) {
+    this(cid, action, recursive, epoch, attempts, origins, updateFrom, 0, Priority.NORMAL);
+  }
 
   /// What is to be done.
   public enum Action {

@@ -1,334 +1,270 @@
 package dev.pinfold.agent;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pinfold.agent.WorkItem.Action;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/// What the agent is to do and does: a bounded queue of pins, one of unpins, and what runs. Safe
-/// for use by several threads.
+/// The agent's scheduler: queues work items in the [Lane] of their [Stage], and starts a [Run]
+/// whenever a lane has a free slot. Thread-safe.
 ///
 /// Invariants:
-/// 1. A CID has at most one task; so nothing is done twice at once for one CID.
-/// 2. A task is in exactly one queue, or has a runner.
-/// 3. Of two items of a CID the one of the greater epoch stays; an item of the same epoch changes
-///    nothing.
-/// 4. At most `capacity` items wait, tasks that come back after they ran not counted: these are
-///    fewer than the runners.
-///
-/// A task: `offer` → queued → `take` → running → `end` → gone, or queued again if a newer item has
-/// come; running → `putBack` → queued, in front.
+/// 1. A CID has at most one task, so no two operations on one CID overlap.
+/// 2. A task is either queued in exactly one lane or has a run.
+/// 3. Of two items for a CID, the one with the later epoch wins.
 final class WorkTable {
 
-  /// What became of an offered item.
-  enum Offered {
-    TAKEN,
-    /// It, or a newer one, is there already.
-    KNOWN,
-    FULL
-  }
+  /// Enough for [LocalPins] to fill one batch while another is in flight.
+  private static final int LOCAL_SLOTS = 3 * LocalPins.BATCH_MAX;
 
-  /// A task at the moment it was taken.
-  record Taken(Task task, WorkItem item) {}
+  /// A search costs the daemon little, and may last minutes.
+  private static final int SEARCHES_PER_TRANSFER = 12;
+
+  private static final int DOUBLINGS_MAX = 10;
 
   private final int capacity;
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Condition changed = lock.newCondition();
-
-  @GuardedBy("lock")
+  private final Consumer<Run> worker;
+  private final Lane local = new Lane(LOCAL_SLOTS);
+  private final Lane searches;
+  private final Lane transfers;
+  private final Lane unpins;
+  private final List<Lane> lanes;
   private final Map<String, Task> tasks = new HashMap<>();
 
-  @GuardedBy("lock")
-  private final Deque<Task> pins = new ArrayDeque<>();
+  /// Includes runs that were stopped and have lost their slot, but whose threads have not ended.
+  private final Set<Run> runs = new LinkedHashSet<>();
 
-  @GuardedBy("lock")
-  private final Deque<Task> unpins = new ArrayDeque<>();
-
-  @GuardedBy("lock")
+  private long sequence;
   private boolean open;
-
-  @GuardedBy("lock")
   private boolean closed;
 
-  WorkTable(int capacity) {
-    this.capacity = capacity;
+  /// @param worker executes a run, and must finish it with [#end] or [#requeue]
+  WorkTable(AgentOptions.Limits limits, Consumer<Run> worker) {
+    this.capacity = limits.queuedItems();
+    this.worker = worker;
+    this.searches = new Lane(SEARCHES_PER_TRANSFER * limits.pins());
+    this.transfers = new Lane(limits.pins());
+    this.unpins = new Lane(limits.unpins());
+    this.lanes = List.of(local, searches, transfers, unpins);
   }
 
-  /// Whether tasks may be taken: not while the daemon is away.
-  void open(boolean now) {
-    lock.lock();
-    try {
-      open = now;
-      changed.signalAll();
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /// Forgets all that waits; what runs may end.
-  void dropWaiting() {
-    lock.lock();
-    try {
-      pins.clear();
-      unpins.clear();
-      tasks.values().removeIf(task -> task.runner == null);
-      tasks.values().forEach(task -> task.next = null);
-      changed.signalAll();
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /// Ends taking for good; what runs may end.
-  void close() {
-    lock.lock();
-    try {
-      closed = true;
-      changed.signalAll();
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /// Waits until half of the queue is free, so that work comes in large answers, and tells how many
-  /// items there is room for; 0 when closed.
-  int awaitRoom() throws InterruptedException {
-    lock.lock();
-    try {
-      while (!closed && (!open || waiting() > capacity / 2)) {
-        changed.await();
-      }
-      return closed ? 0 : capacity - waiting();
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  Offered offer(WorkItem item) {
-    lock.lock();
-    try {
-      Task task = tasks.get(item.cid());
-      if (task == null) {
-        if (waiting() >= capacity) {
-          return Offered.FULL;
-        }
-        Task fresh = new Task(item);
-        tasks.put(item.cid(), fresh);
-        queue(item.action()).addLast(fresh);
-        changed.signalAll();
-        return Offered.TAKEN;
-      }
-      return replace(task, item);
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  @GuardedBy("lock")
-  private Offered replace(Task task, WorkItem item) {
-    WorkItem latest = task.next == null ? task.item : task.next;
-    if (item.epoch() <= latest.epoch()) {
-      return Offered.KNOWN;
-    }
-    if (task.runner == null) {
-      queue(task.item.action()).remove(task);
-      task.item = item;
-      queue(item.action()).addLast(task);
-      changed.signalAll();
-      return Offered.TAKEN;
-    }
-    task.next = item;
-    boolean pointless = task.item.action() == Action.PIN && item.action() == Action.UNPIN;
-    if (pointless && !task.cancelled) {
-      task.cancelled = true;
-      task.runner.interrupt();
-    }
-    return Offered.TAKEN;
-  }
-
-  /// Waits for a task of this action and makes the calling thread its runner; empty when closed.
-  Optional<Taken> take(Action action) throws InterruptedException {
-    lock.lock();
-    try {
-      Deque<Task> queue = queue(action);
-      while (!closed && (!open || queue.isEmpty())) {
-        changed.await();
-      }
-      if (closed) {
-        return Optional.empty();
-      }
-      Task task = queue.removeFirst();
-      task.runner = Thread.currentThread();
-      changed.signalAll();
-      return Optional.of(new Taken(task, task.item));
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /// The runner is done with the task; returns whether it was cancelled, in which case the
-  /// interrupt is taken from the thread.
-  boolean end(Task task) {
-    lock.lock();
-    try {
-      boolean cancelled = release(task);
-      if (task.next == null) {
-        tasks.remove(task.item.cid());
-      } else {
-        task.item = task.next;
-        task.next = null;
-        queue(task.item.action()).addLast(task);
-      }
-      changed.signalAll();
-      return cancelled;
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /// The runner could not do the task, as the daemon went away; returns how often that was so.
-  int putBack(Task task) {
-    lock.lock();
-    try {
-      release(task);
-      task.outages++;
-      if (task.next != null) {
-        task.item = task.next;
-        task.next = null;
-      }
-      queue(task.item.action()).addFirst(task);
-      changed.signalAll();
-      return task.outages;
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /// Interrupts come under the lock only, so none can reach the thread after this.
-  private static boolean release(Task task) {
-    boolean cancelled = task.cancelled;
-    task.runner = null;
-    task.cancelled = false;
-    if (cancelled) {
-      Thread.interrupted();
-    }
-    return cancelled;
-  }
-
-  /// Whether something newer is wanted than what runs, so that its failure means nothing.
-  boolean cancelled(Task task) {
-    lock.lock();
-    try {
-      return task.cancelled;
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  int outages(Task task) {
-    lock.lock();
-    try {
-      return task.outages;
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  boolean has(String cid) {
-    lock.lock();
-    try {
-      return tasks.containsKey(cid);
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /// What runs, at most one item a runner.
-  List<WorkItem> running() {
-    lock.lock();
-    try {
-      List<WorkItem> running = new ArrayList<>();
-      for (Task task : tasks.values()) {
-        if (task.runner != null && !task.cancelled) {
-          running.add(task.item);
-        }
-      }
-      return running;
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /// Counts what waits and what runs.
-  Heartbeat.InFlight inFlight(int unacknowledged) {
-    lock.lock();
-    try {
-      int pinning = 0;
-      int unpinning = 0;
-      for (Task task : tasks.values()) {
-        if (task.runner != null) {
-          switch (task.item.action()) {
-            case PIN -> pinning++;
-            case UNPIN -> unpinning++;
-          }
-        }
-      }
-      return new Heartbeat.InFlight(waiting(), pinning, unpinning, unacknowledged);
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /// Waits until nothing runs; returns false if the time was over first.
-  boolean awaitIdle(Duration time) throws InterruptedException {
-    long nanos = time.toNanos();
-    lock.lock();
-    try {
-      while (tasks.size() > waiting()) {
-        if (nanos <= 0) {
-          return false;
-        }
-        nanos = changed.awaitNanos(nanos);
-      }
-      return true;
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  /// Interrupts all runners.
-  void interruptRunners() {
-    lock.lock();
-    try {
-      for (Task task : tasks.values()) {
-        if (task.runner != null) {
-          task.cancelled = true;
-          task.runner.interrupt();
-        }
-      }
-    } finally {
-      lock.unlock();
-    }
-  }
-
-  @GuardedBy("lock")
-  private int waiting() {
-    return pins.size() + unpins.size();
-  }
-
-  @GuardedBy("lock")
-  private Deque<Task> queue(Action action) {
-    return switch (action) {
-      case PIN -> pins;
+  private Lane lane(Stage stage) {
+    return switch (stage) {
+      case LOCAL -> local;
+      case SEARCH -> searches;
+      case TRANSFER -> transfers;
       case UNPIN -> unpins;
     };
+  }
+
+  /// Allows or suspends the start of runs.
+  synchronized void open(boolean now) {
+    open = now;
+    dispatch();
+  }
+
+  /// Permanently stops starting runs. Those in progress continue.
+  synchronized void close() {
+    closed = true;
+    notifyAll();
+  }
+
+  /// Drops all waiting items. Runs in progress continue.
+  synchronized void dropWaiting() {
+    lanes.forEach(Lane::clearQueue);
+    tasks.values().removeIf(task -> task.run == null);
+    tasks.values().forEach(task -> task.next = null);
+    notifyAll();
+  }
+
+  /// Waits until the table is open and not full, and returns the number of free places; 0 once it
+  /// is closed.
+  synchronized int awaitRoom() throws InterruptedException {
+    while (!closed && (!open || waiting() >= capacity)) {
+      wait();
+    }
+    return closed ? 0 : capacity - waiting();
+  }
+
+  /// Adds an item. Returns false if the table is full, or already has this item or a later one.
+  synchronized boolean offer(WorkItem item) {
+    Task task = tasks.get(item.cid());
+    if (task == null) {
+      if (waiting() >= capacity) {
+        return false;
+      }
+      task = new Task(item, sequence++);
+      tasks.put(item.cid(), task);
+      lane(task.stage).enqueue(task);
+    } else if (!update(task, item)) {
+      return false;
+    }
+    dispatch();
+    return true;
+  }
+
+  /// An item of the same epoch may bring new origins or a higher priority.
+  private boolean update(Task task, WorkItem item) {
+    WorkItem latest = task.next == null ? task.item : task.next;
+    if (item.epoch() < latest.epoch() || item.equals(latest)) {
+      return false;
+    }
+    Run run = task.run;
+    if (run == null) {
+      lane(task.stage).dequeue(task);
+      task.stage = item.epoch() == latest.epoch() ? task.stage : Stage.first(item);
+      task.item = item;
+      lane(task.stage).enqueue(task);
+    } else if (item.epoch() == task.item.epoch()) {
+      task.item = item;
+    } else {
+      task.next = item;
+      if (task.item.action() == Action.PIN && item.action() == Action.UNPIN) {
+        stop(run, Run.Stop.CANCELLED);
+      }
+    }
+    return true;
+  }
+
+  private void dispatch() {
+    for (Lane lane : lanes) {
+      while (open && !closed && lane.hasFreeSlot() && lane.next() instanceof Task task) {
+        Run run = lane.occupy(task);
+        task.run = run;
+        runs.add(run);
+        run.start(() -> worker.accept(run));
+      }
+    }
+    notifyAll();
+  }
+
+  private void stop(Run run, Run.Stop reason) {
+    lane(run.stage).release(run);
+    run.stop(reason);
+  }
+
+  /// Finishes a run whose item needs no further work.
+  synchronized void end(Run run) {
+    finish(run, null);
+  }
+
+  /// Finishes a run, and queues its item for a stage.
+  synchronized void requeue(Run run, Stage stage) {
+    finish(run, stage);
+  }
+
+  private void finish(Run run, @Nullable Stage stage) {
+    Task task = run.task;
+    lane(run.stage).release(run);
+    runs.remove(run);
+    task.run = null;
+    if (task.next != null) {
+      task.item = task.next;
+      task.next = null;
+      task.stage = Stage.first(task.item);
+      lane(task.stage).enqueue(task);
+    } else if (stage != null) {
+      task.stage = stage;
+      lane(stage).enqueue(task);
+    } else {
+      tasks.remove(task.item.cid());
+    }
+    dispatch();
+  }
+
+  /// Counts an outage of the daemon during a run, and returns the total for its task.
+  synchronized int countOutage(Run run) {
+    return ++run.task.outages;
+  }
+
+  /// Takes slots from searches and transfers in favour of waiting items.
+  ///
+  /// @param slice how long a first attempt may go without progress while others wait. It doubles
+  ///     with each failed attempt, so content that is slow to find is found eventually.
+  synchronized void rebalance(Duration slice) {
+    for (Lane lane : List.of(searches, transfers)) {
+      // Runs that start below are not candidates, which bounds the loop.
+      List<Run> candidates = new ArrayList<>(lane.running());
+      while (open
+          && !closed
+          && lane.next() instanceof Task waiter
+          && evictOne(lane, waiter.item, candidates, slice)) {
+        dispatch();
+      }
+    }
+  }
+
+  private boolean evictOne(Lane lane, WorkItem waiter, List<Run> candidates, Duration slice) {
+    for (Run run : candidates) {
+      Duration idle = run.idle();
+      int doublings = Math.min(run.item.attempts(), DOUBLINGS_MAX);
+      boolean expired = idle.compareTo(slice.multipliedBy(1L << doublings)) >= 0;
+      if (expired || (waiter.attempts() == 0 && idle.compareTo(slice) >= 0)) {
+        stop(run, expired ? Run.Stop.STALLED : Run.Stop.PREEMPTED);
+        return candidates.remove(run);
+      }
+    }
+    // The youngest run loses the least work.
+    for (Run run : candidates.reversed()) {
+      if (lane.outranks(waiter, run)) {
+        stop(run, Run.Stop.PREEMPTED);
+        return candidates.remove(run);
+      }
+    }
+    return false;
+  }
+
+  synchronized boolean has(String cid) {
+    return tasks.containsKey(cid);
+  }
+
+  /// Returns whether the table has an item for the CID at this epoch or a later one.
+  synchronized boolean has(String cid, long epoch) {
+    Task task = tasks.get(cid);
+    return task != null && (task.next == null ? task.item : task.next).epoch() >= epoch;
+  }
+
+  /// Returns the latest version of a run's item, which may have more origins than at its start.
+  synchronized WorkItem current(Run run) {
+    return run.task.item;
+  }
+
+  /// Returns the runs that have not been stopped.
+  synchronized List<Run> running() {
+    return runs.stream().filter(run -> run.stopped() == null).toList();
+  }
+
+  /// Returns whether work is in progress that usually finishes within milliseconds.
+  synchronized boolean hasQuickWork() {
+    return runs.stream().anyMatch(run -> run.stage == Stage.LOCAL || run.stage == Stage.UNPIN);
+  }
+
+  synchronized Heartbeat.InFlight inFlight(int unacknowledged) {
+    int unpinning = (int) runs.stream().filter(run -> run.stage == Stage.UNPIN).count();
+    return new Heartbeat.InFlight(waiting(), runs.size() - unpinning, unpinning, unacknowledged);
+  }
+
+  /// Waits until nothing is running. Returns false on timeout.
+  synchronized boolean awaitIdle(Duration timeout) throws InterruptedException {
+    Deadline deadline = Deadline.in(timeout);
+    while (!runs.isEmpty() && !deadline.passed()) {
+      TimeUnit.NANOSECONDS.timedWait(this, deadline.remainingNanos());
+    }
+    return runs.isEmpty();
+  }
+
+  synchronized void cancelAll() {
+    runs.forEach(run -> stop(run, Run.Stop.CANCELLED));
+  }
+
+  private int waiting() {
+    return tasks.size() - runs.size();
   }
 }

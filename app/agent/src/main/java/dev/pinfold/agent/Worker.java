@@ -1,85 +1,174 @@
 package dev.pinfold.agent;
 
-import dev.pinfold.agent.WorkItem.Action;
+import dev.pinfold.agent.Acknowledgement.State;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.Seldom;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
-/// Does the items of one action, one after the other. Several threads may run the same worker.
+/// Executes a [Run] on the daemon and reports its result. Thread-safe.
 final class Worker {
 
   private static final Logger LOG = System.getLogger(Worker.class.getName());
 
-  /// An item during which the daemon goes away as often as this is taken for the reason.
+  /// An item during which the daemon goes down more often than this is assumed to be the cause.
   private static final int OUTAGES_MAX = 3;
 
-  private final ItemRunner runner;
+  private final KuboClient daemon;
+  private final LocalPins localPins;
+  private final OriginDialer dialer;
   private final WorkTable table;
   private final Outbox outbox;
   private final DaemonWatch watch;
+  private final SizeMeter sizes;
+  private final Canaries canaries;
   private final Counter.Board counters;
+  private final Seldom throttle = new Seldom();
 
   Worker(
-      ItemRunner runner,
+      KuboClient daemon,
+      OriginDialer dialer,
       WorkTable table,
       Outbox outbox,
       DaemonWatch watch,
+      SizeMeter sizes,
+      Canaries canaries,
       Counter.Board counters) {
-    this.runner = runner;
+    this.daemon = daemon;
+    this.localPins = new LocalPins(daemon);
+    this.dialer = dialer;
     this.table = table;
     this.outbox = outbox;
     this.watch = watch;
+    this.sizes = sizes;
+    this.canaries = canaries;
     this.counters = counters;
   }
 
-  /// Works until the table is closed.
-  void run(Action action) throws InterruptedException {
-    Optional<WorkTable.Taken> taken = table.take(action);
-    while (taken.isPresent()) {
-      work(taken.get());
-      taken = table.take(action);
-    }
-  }
-
-  private void work(WorkTable.Taken taken) {
-    Task task = taken.task();
-    WorkItem item = taken.item();
-    acknowledge(ItemRunner.begun(item));
-    Acknowledgement outcome;
+  void execute(Run run) {
+    Stage next = null;
     try {
-      outcome = runner.run(item);
+      next = step(run);
+      if (next == null) {
+        succeeded(run.item);
+      }
     } catch (ProblemException e) {
-      if (table.cancelled(task)) {
-        counters.count(Counter.CANCELLED);
-        table.end(task);
-        return;
-      }
-      if (DaemonProblem.is(e, DaemonProblem.UNREACHABLE)) {
-        watch.lost(e);
-        if (table.outages(task) < OUTAGES_MAX) {
-          table.putBack(task);
-          return;
-        }
-      }
-      outcome = ItemRunner.failed(item, DaemonProblem.text(e));
+      next = recover(run, e);
     } catch (RuntimeException e) {
-      // A defect must not take the worker with it: the item fails, the next one may not.
-      LOG.log(Level.ERROR, "item failed by a defect: cid=" + item.cid(), e);
-      outcome = ItemRunner.failed(item, e.toString());
+      LOG.log(Level.ERROR, "internal error in a work item: cid=" + run.item.cid(), e);
+      failed(run, e.toString());
+    } finally {
+      // The result is in the outbox by now, so a duplicate of the item cannot start in between.
+      dialer.end(run);
+      if (next == null) {
+        table.end(run);
+      } else {
+        table.requeue(run, next);
+      }
     }
-    // Before the task ends, so that a copy of the item cannot slip in between and run again.
-    acknowledge(outcome);
-    counters.count(
-        switch (outcome.state()) {
-          case PINNED -> Counter.PINNED;
-          case UNPINNED -> Counter.UNPINNED;
-          case FAILED, PINNING, UNPINNING -> Counter.FAILED;
-        });
-    table.end(task);
   }
 
-  private void acknowledge(Acknowledgement acknowledgement) {
+  /// Returns the next stage, or null if the item is done.
+  private @Nullable Stage step(Run run) {
+    WorkItem item = run.item;
+    return switch (run.stage) {
+      case LOCAL ->
+          switch (localPins.pin(item.cid(), item.recursive())) {
+            case PINNED -> null;
+            case ROOT_MISSING -> Stage.SEARCH;
+            case INCOMPLETE -> Stage.TRANSFER;
+          };
+      case SEARCH -> {
+        dialer.begin(run);
+        daemon.fetchBlock(item.cid());
+        // Content of a single block is complete now, and needs no transfer slot.
+        yield localPins.pin(item.cid(), item.recursive()) == LocalPins.Result.PINNED
+            ? null
+            : Stage.TRANSFER;
+      }
+      case TRANSFER -> {
+        dialer.begin(run);
+        if (!daemon.holds(item.cid(), item.recursive()) && !updated(item)) {
+          daemon.pinAdd(item.cid(), item.recursive(), run::progress);
+        }
+        yield null;
+      }
+      case UNPIN -> {
+        canaries.remove(item.cid());
+        daemon.pinRm(item.cid());
+        yield null;
+      }
+    };
+  }
+
+  /// Tries `pin update`, which skips the blocks shared with an existing pin. It reports no progress
+  /// and so looks stalled, which is why retries use `pin add`.
+  private boolean updated(WorkItem item) {
+    String from = item.updateFrom();
+    if (from == null || !item.recursive() || item.attempts() > 0) {
+      return false;
+    }
+    try {
+      daemon.pinUpdate(from, item.cid());
+      return true;
+    } catch (ProblemException e) {
+      if (DaemonProblem.is(e, DaemonProblem.FAILED)
+          || DaemonProblem.is(e, DaemonProblem.NOT_PINNED)
+          || DaemonProblem.is(e, DaemonProblem.TIMEOUT)) {
+        return daemon.holds(item.cid(), true);
+      }
+      throw e;
+    }
+  }
+
+  /// Handles a failed call. Returns the stage to queue the item for, or null if it has ended.
+  private @Nullable Stage recover(Run run, ProblemException failure) {
+    Run.Stop stop = run.stopped();
+    if (stop == Run.Stop.CANCELLED) {
+      counters.count(Counter.CANCELLED);
+      return null;
+    }
+    if (stop == Run.Stop.PREEMPTED) {
+      return run.stage;
+    }
+    if (DaemonProblem.is(failure, DaemonProblem.UNREACHABLE)) {
+      watch.lost(failure);
+    }
+    if (!watch.state().up() && table.countOutage(run) <= OUTAGES_MAX) {
+      return Stage.first(run.item);
+    }
+    boolean fetching = run.stage == Stage.SEARCH || run.stage == Stage.TRANSFER;
+    boolean stalled =
+        stop == Run.Stop.STALLED || (fetching && DaemonProblem.is(failure, DaemonProblem.TIMEOUT));
+    failed(run, stalled ? run.describe() : DaemonProblem.text(failure));
+    return null;
+  }
+
+  private void succeeded(WorkItem item) {
+    if (item.action() == WorkItem.Action.UNPIN) {
+      report(Acknowledgement.of(item, State.UNPINNED, null));
+      counters.count(Counter.UNPINNED);
+      return;
+    }
+    report(Acknowledgement.of(item, State.PINNED, null));
+    counters.count(Counter.PINNED);
+    canaries.add(item.cid(), item.recursive());
+    sizes.add(item.cid(), item.epoch(), item.recursive());
+  }
+
+  private void failed(Run run, String reason) {
+    WorkItem item = run.item;
+    report(Acknowledgement.of(item, State.FAILED, reason));
+    counters.count(Counter.FAILED);
+    String action = run.stage == Stage.UNPIN ? "unpin" : "pin";
+    String line =
+        "%s failed: cid=%s attempt=%d: %s"
+            .formatted(action, item.cid(), item.attempts() + 1, reason);
+    throttle.say(run.stage.name(), more -> LOG.log(Level.WARNING, line + more));
+  }
+
+  private void report(Acknowledgement acknowledgement) {
     if (!outbox.add(acknowledgement)) {
       counters.count(Counter.DROPPED);
     }

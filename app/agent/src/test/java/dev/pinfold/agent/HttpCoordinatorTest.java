@@ -50,7 +50,8 @@ final class HttpCoordinatorTest {
                 true, null, "12D3", List.of("/ip4/192.0.2.7/tcp/4001"), "kubo/0.43.1", 9, 8),
             new Heartbeat.InFlight(12, 10, 1, 3),
             new GarbageCollection(
-                "gc-6", GarbageCollection.State.FAILED, 5, List.of("Qm1"), "no space"));
+                "gc-6", GarbageCollection.State.FAILED, 5, List.of("Qm1"), "no space"),
+            null);
     assertEquals(
         new Heartbeat.Answer(Duration.ofMillis(2500), "gc-7", null),
         coordinator.heartbeat(heartbeat));

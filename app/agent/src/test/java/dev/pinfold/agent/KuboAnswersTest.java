@@ -7,22 +7,23 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.agent.KuboClient.PinKind;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.systems.Kubo;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
-import org.junit.jupiter.api.io.TempDir;
 
 /// The client and answers that the daemon of the other tests does not give: Kubo's, slow ones,
 /// broken ones.
@@ -30,11 +31,25 @@ final class KuboAnswersTest {
 
   private static final Duration LONG = Duration.ofMinutes(10);
 
-  private FakeKubo kubo;
+  private static Kubo daemon;
+
+  private FaultProxy kubo;
+
+  @BeforeAll
+  static void startDaemon() throws IOException {
+    daemon = Kubo.start();
+  }
+
+  @AfterAll
+  static void stopDaemon() throws IOException {
+    if (daemon != null) {
+      daemon.close();
+    }
+  }
 
   @BeforeEach
   void start() throws IOException {
-    kubo = new FakeKubo();
+    kubo = new FaultProxy(daemon.api());
   }
 
   @AfterEach
@@ -161,12 +176,10 @@ final class KuboAnswersTest {
   }
 
   @Test
-  void daemonAtAUnixSocketAnswers(@TempDir Path directory) throws IOException {
-    try (FakeKubo local = new FakeKubo(directory.resolve("ipfs.sock"));
-        KuboClient client = new KuboClient(local.api(), KuboTimeouts.DEFAULT)) {
-      client.pinAdd("Qm", true, _ -> {});
-      assertTrue(client.holds("Qm", true));
-      assertEquals(Set.of("Qm"), local.pins);
+  void daemonAtAUnixSocketAnswers() {
+    try (KuboClient client =
+        new KuboClient(URI.create("/unix" + daemon.socket()), KuboTimeouts.DEFAULT)) {
+      assertEquals(daemon.id(), client.id().peerId());
     }
   }
 
@@ -201,12 +214,12 @@ final class KuboAnswersTest {
 
   @Test
   void interruptEndsACallAtOnce() throws Exception {
-    kubo.hold("Qm", new CountDownLatch(1));
+    kubo.script("pin/add", _ -> new CountDownLatch(1).await());
     AtomicReference<String> seen = new AtomicReference<>();
     try (KuboClient client = client(LONG)) {
       Thread caller =
           Thread.ofVirtual().start(() -> seen.set(code(() -> client.pinAdd("Qm", true, _ -> {}))));
-      Await.until("it runs", () -> kubo.running.get() == 1);
+      Await.until("it runs", () -> kubo.added().size() == 1);
       caller.interrupt();
       caller.join();
     }
@@ -283,7 +296,7 @@ final class KuboAnswersTest {
     try (KuboClient client = client(LONG)) {
       client.pinUpdate("Qm1", "Qm2");
     }
-    assertEquals(List.of(), kubo.added);
+    assertEquals(List.of(), kubo.added());
   }
 
   @Test
@@ -309,7 +322,7 @@ final class KuboAnswersTest {
                   _ -> {
                     throw new IllegalStateException("enough");
                   }));
-      assertTrue(client.id().peerId().equals("fake"));
+      assertEquals(daemon.id(), client.id().peerId());
     }
   }
 }

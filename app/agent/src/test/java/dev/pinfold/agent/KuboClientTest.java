@@ -125,7 +125,7 @@ final class KuboClientTest {
     Set<String> below = held(PinKind.INDIRECT);
     assertFalse(below.isEmpty());
     assertEquals(Optional.of(PinKind.INDIRECT), client.pinLs(below.iterator().next()));
-    assertTrue(client.cumulativeBytes(cid).getAsLong() >= 600_000);
+    assertTrue(client.dagSizes(List.of(cid)).getFirst() >= 600_000);
   }
 
   @Test
@@ -182,7 +182,8 @@ final class KuboClientTest {
     String peer = client.id().peerId();
     try (Socket silent = silent()) {
       assertFalse(
-          client.swarmConnect("/ip4/127.0.0.1/tcp/" + silent.getLocalPort() + "/p2p/" + peer));
+          client.swarmConnect(
+              List.of("/ip4/127.0.0.1/tcp/" + silent.getLocalPort() + "/p2p/" + peer)));
     }
   }
 

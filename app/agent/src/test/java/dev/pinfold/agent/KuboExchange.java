@@ -5,11 +5,15 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.Socket;
+import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /// One request to a [FakeKubo] and its answer, written as the HTTP server of Go writes it: a stream
 /// in chunks, an error after the first byte in the trailer `X-Stream-Error`.
@@ -72,6 +76,41 @@ final class KuboExchange {
 
   String arg() {
     return parameter("arg");
+  }
+
+  /// Returns all values of the parameter `arg`.
+  List<String> args() {
+    return Stream.of(target.split("[?&]", -1))
+        .filter(part -> part.startsWith("arg="))
+        .map(part -> URLDecoder.decode(part.substring("arg=".length()), StandardCharsets.UTF_8))
+        .toList();
+  }
+
+  /// Sends the request to a daemon and copies its response. The connection ends afterwards.
+  void forward(URI daemon) throws IOException {
+    byte[] content = body.readAllBytes();
+    try (Socket upstream = new Socket(daemon.getHost(), daemon.getPort())) {
+      String head =
+          "POST %s HTTP/1.1\r\nHost: %s\r\nConnection: close\r\nContent-Type: %s\r\nContent-Length: %d\r\n\r\n"
+              .formatted(target, daemon.getAuthority(), header("content-type"), content.length);
+      upstream.getOutputStream().write(head.getBytes(StandardCharsets.UTF_8));
+      upstream.getOutputStream().write(content);
+      Thread.ofVirtual().start(() -> closeWithClient(upstream));
+      byte[] buffer = new byte[8192];
+      for (int count; (count = upstream.getInputStream().read(buffer)) >= 0; ) {
+        out.write(buffer, 0, count);
+        out.flush();
+      }
+    }
+  }
+
+  /// The daemon cancels a call when its connection closes.
+  private void closeWithClient(Socket upstream) {
+    try (upstream) {
+      in.transferTo(OutputStream.nullOutputStream());
+    } catch (IOException e) {
+      // The client is gone either way.
+    }
   }
 
   /// A header, its name in lower case; empty if it is missing.

@@ -23,7 +23,8 @@ final class MemoryCoordinator implements Coordinator {
     WorkItem item;
     Status status;
     boolean leased;
-    int handedOut;
+    long size;
+    final List<String> texts = new ArrayList<>();
     @Nullable Acknowledgement last;
     final List<State> states = new ArrayList<>();
 
@@ -47,6 +48,9 @@ final class MemoryCoordinator implements Coordinator {
   private @Nullable String poison;
   private @Nullable String collection;
   private volatile @Nullable String restore;
+  private volatile Heartbeat.Neighbors neighbors = new Heartbeat.Neighbors("", List.of());
+  private Map<String, Boolean> checks = Map.of();
+  private boolean verify;
 
   /// Also those that failed.
   final AtomicInteger heartbeatCalls = new AtomicInteger();
@@ -137,8 +141,27 @@ final class MemoryCoordinator implements Coordinator {
     return got(() -> List.copyOf(entries.get(cid).states));
   }
 
-  int handedOut(String cid) {
-    return got(() -> entries.get(cid).handedOut);
+  /// Returns the progress and error texts of all acknowledgements.
+  List<String> texts(String cid) {
+    return got(() -> List.copyOf(entries.get(cid).texts));
+  }
+
+  long size(String cid) {
+    return got(() -> entries.get(cid).size);
+  }
+
+  /// Names a daemon to connect to.
+  void neighbor(String id, String address) {
+    neighbors = new Heartbeat.Neighbors(id, List.of(new Heartbeat.Neighbor(id, List.of(address))));
+  }
+
+  /// Requests checks in the response to the next heartbeat.
+  void check(Map<String, Boolean> cids, boolean all) {
+    locked(
+        () -> {
+          checks = cids;
+          verify = all;
+        });
   }
 
   List<Drift> drifts() {
@@ -166,7 +189,14 @@ final class MemoryCoordinator implements Coordinator {
             entries.values().forEach(this::makeDue);
           }
           heartbeat = now;
-          return new Heartbeat.Answer(INTERVAL, collection, restore);
+          boolean current =
+              now.swarm() == null || now.swarm().version().equals(neighbors.version());
+          Heartbeat.Answer answer =
+              new Heartbeat.Answer(
+                  INTERVAL, collection, restore, current ? null : neighbors, verify, checks);
+          checks = Map.of();
+          verify = false;
+          return answer;
         });
   }
 
@@ -212,7 +242,6 @@ final class MemoryCoordinator implements Coordinator {
           };
       if (open && due.size() < max) {
         entry.leased = true;
-        entry.handedOut++;
         due.add(entry.item);
       }
     }
@@ -250,6 +279,15 @@ final class MemoryCoordinator implements Coordinator {
       return new Acknowledgement.Answer.Stale(
           ack.cid(), now, entry.item.epoch(), entry.item.recursive());
     }
+    if (entry.status == Status.PINNED && ack.state() == State.PINNING) {
+      return new Acknowledgement.Answer.Accepted(ack.cid());
+    }
+    if (ack.sizeBytes() != null) {
+      entry.size = ack.sizeBytes();
+    }
+    if (ack.error() != null) {
+      entry.texts.add(ack.error());
+    }
     entry.last = ack;
     entry.states.add(ack.state());
     switch (ack.state()) {
@@ -273,7 +311,11 @@ final class MemoryCoordinator implements Coordinator {
                 return new Placement.Page(page, page.getLast().cid());
               }
               Entry entry = each.getValue();
-              page.add(new Placement(each.getKey(), entry.status, entry.item.recursive()));
+              Long measure =
+                  entry.status == Status.PINNED && entry.size == 0
+                      ? (Long) entry.item.epoch()
+                      : null;
+              page.add(new Placement(each.getKey(), entry.status, entry.item.recursive(), measure));
             }
           }
           return new Placement.Page(page, null);

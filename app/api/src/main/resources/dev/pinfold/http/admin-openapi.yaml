@@ -667,6 +667,33 @@ paths:
                   restore:
                     type: string
                     description: The ID of the store's last restore, if it was ever restored.
+                  gc:
+                    type: string
+                    description: The ID of a garbage collection that the daemon must run.
+                  protocol:
+                    type: integer
+                    description: The agent protocol version, 2. Sent only if the heartbeat has `swarm`.
+                  swarm:
+                    type: object
+                    description: The daemons to connect to. Omitted if the agent has this version of the list.
+                    properties:
+                      version: {type: string}
+                      neighbors:
+                        type: array
+                        items:
+                          type: object
+                          properties:
+                            id: {type: string}
+                            addresses:
+                              type: array
+                              items: {type: string}
+                  verify:
+                    type: boolean
+                    description: Whether the agent must verify all of its pins now.
+                  check:
+                    type: object
+                    description: CIDs to check at the daemon now, with their pin modes.
+                    additionalProperties: {enum: [recursive, direct]}
         default:
           $ref: "#/components/responses/Problem"
     delete:
@@ -699,6 +726,12 @@ paths:
           in: query
           description: How long to wait if no work is available (long polling), in milliseconds.
           schema: {type: integer, minimum: 0, maximum: 60000, default: 0}
+        - name: per_group
+          in: query
+          description: |-
+            Enables fair queuing: the maximum number of unfinished items per owner and priority. An empty
+            response may then come early, and asks the agent for a heartbeat.
+          schema: {type: integer, minimum: 1, maximum: 5000}
       responses:
         "200":
           description: One line per work item. Empty if no work is available.
@@ -735,9 +768,12 @@ paths:
                 error:
                   type: [string, "null"]
                   description: The reason for the failure.
+                waiting:
+                  type: [string, "null"]
+                  description: With `pinning`, the progress of the attempt.
                 size_bytes:
                   type: [integer, "null"]
-                  description: The size of the pinned content in bytes.
+                  description: The size of the pinned content in bytes. It may follow in a second `pinned` line.
       responses:
         "200":
           description: One line per input line, in order.
@@ -806,6 +842,9 @@ paths:
                       mode:
                         enum: [direct]
                         description: The desired pin mode. Omitted for `recursive`.
+                      measure:
+                        type: integer
+                        description: Present if a pinned placement has no size. The epoch with which to report it.
                   - type: object
                     required: [next]
                     properties:
@@ -3005,6 +3044,17 @@ components:
         in_flight:
           type: object
           description: The work that the agent is processing. The server does not store it.
+        swarm:
+          type: object
+          required: [connected]
+          properties:
+            version:
+              type: string
+              description: The version of the neighbor list that the agent has.
+            connected:
+              type: array
+              description: The IPFS peer IDs of the neighbors that the daemon is connected to.
+              items: {type: string}
     WorkItem:
       type: object
       required: [cid, action, epoch, attempts]
@@ -3018,10 +3068,13 @@ components:
         attempts:
           type: integer
           description: The number of failed attempts.
+        owner:
+          type: integer
+          description: The number of the owner whose request has the highest priority.
+        priority: {enum: [critical, high, normal, low]}
         origins:
           type: array
-          maxItems: 16
-          description: The multiaddresses of providers of the content.
+          description: The origins of all requests, and the addresses of peers that have the content.
           items: {type: string}
         update_from:
           type: string
@@ -3204,6 +3257,9 @@ components:
           $ref: "#/components/schemas/Epoch"
         attempts: {type: integer}
         error: {type: string}
+        waiting:
+          type: string
+          description: Why the content is not pinned on this peer yet. Empty once it is.
         assigned: {type: string, format: date-time}
         observed: {type: string, format: date-time}
         due:

@@ -748,8 +748,14 @@ components:
                 items: {type: string}
               status: {type: string}
               timestamp: {type: string, format: date-time}
-              error: {type: string}
+              error:
+                type: string
+                description: The last error, or with status `pinning` the progress of the attempt.
               attempt_count: {type: integer}
+              next_retry:
+                type: string
+                format: date-time
+                description: With status `pin_error`, the time of the next attempt, if one is planned.
               priority_pin: {type: boolean}
     Peer:
       type: object

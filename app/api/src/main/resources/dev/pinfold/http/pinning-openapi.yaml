@@ -720,7 +720,9 @@ components:
       properties:
         status_details:
           type: string
-          description: The errors that peers reported.
+          description: |-
+            Why the request is waiting or has failed: the progress or error that each peer reported, and
+            the time of its next retry.
       additionalProperties:
         type: string
 

@@ -1,7 +1,9 @@
 package dev.pinfold.pins;
 
 import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.Placement;
 import dev.pinfold.model.RequestId;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +65,8 @@ public sealed interface Command {
   /// A peer's report on its assignment.
   ///
   /// @param epoch of the assignment
-  /// @param error reason of a failure; else empty
+  /// @param error the reason for a failure, or with `PINNING` what the peer is waiting for; else
+  ///     empty
   /// @param size of the content in bytes; 0 if unknown
   /// @param allocator for what follows from it: another peer where one has given up, fewer where
   ///     there are too many; null to leave that
@@ -84,6 +87,15 @@ public sealed interface Command {
 
     public Acknowledge with(Allocator chosen) {
       return new Acknowledge(cid, peer, epoch, observation, error, size, chosen);
+    }
+
+    /// Returns whether this report completed a pin, as opposed to adding the size later.
+    ///
+    /// @param after the pin after the command was applied
+    public boolean hasJustPinned(Pin after) {
+      Placement placement = after.placements().get(peer);
+      return observation == Observation.PINNED
+          && (size == 0 || placement == null || placement.observed().equals(after.updated()));
     }
   }
 

@@ -2,13 +2,15 @@ package dev.pinfold.model;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
 
 /// A pin on one IPFS peer.
 ///
 /// @param epoch the number of this assignment; what a peer says of an earlier one is refused
 /// @param attempts how often the peer has failed at it since it was assigned
-/// @param error what the peer said when it last failed; empty if it did not
+/// @param error the reason for the last failure, or while `PINNING` what the peer is waiting for;
+///     may be empty
 /// @param assigned when the peer was given it
 /// @param observed when `status` last changed
 /// @param due not before this is the peer to (re)start; null if nothing remains to be done, or if
@@ -34,6 +36,29 @@ public record Placement(
   /// The same assignment, observed anew.
   public Placement observed(PlacementStatus next, Instant now, @Nullable Instant nextDue) {
     return new Placement(next, epoch, attempts, "", assigned, now, nextDue);
+  }
+
+  /// Returns this assignment in progress.
+  ///
+  /// @param waiting what the peer is waiting for; empty if it has not said
+  public Placement pinning(String waiting, Instant now) {
+    return new Placement(PlacementStatus.PINNING, epoch, attempts, waiting, assigned, now, now);
+  }
+
+  /// Explains why the content is not pinned on this peer yet: the progress of the current attempt,
+  /// or the last failure and the time of the next attempt. Empty if the peer is not to pin it, or
+  /// has done so.
+  public String waitReason() {
+    return switch (status) {
+      case QUEUED -> "queued for the peer's agent";
+      case PINNING -> error.isEmpty() ? "in progress" : error;
+      case FAILED ->
+          error
+              + (due == null
+                  ? "; no further retry after " + attempts + " attempts"
+                  : "; next retry at " + due.truncatedTo(ChronoUnit.SECONDS));
+      case PINNED, UNPIN_QUEUED, UNPINNING, UNPIN_FAILED -> "";
+    };
   }
 
   /// Whether it waits for a time that only a clock which was ahead has given it.

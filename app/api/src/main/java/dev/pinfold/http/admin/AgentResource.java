@@ -1,5 +1,7 @@
 package dev.pinfold.http.admin;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Exchange;
@@ -18,9 +20,12 @@ import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.service.Assignment;
 import dev.pinfold.pins.service.GarbageCollections;
+import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.PeerWork;
 import dev.pinfold.pins.service.Peers;
+import dev.pinfold.pins.service.PinChecks;
 import dev.pinfold.pins.service.RestoreMark;
 import java.time.Clock;
 import java.time.Duration;
@@ -30,11 +35,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// The server's side of the protocol with the agents of IPFS peers.
+/// The server side of the agent protocol, which `app/agent/PROTOCOL.md` specifies.
 ///
-/// A peer that has sent no heartbeat since it was removed, or ever, gets 404 for everything else.
+/// All routes but the heartbeat return 404 for a peer that is not registered.
 final class AgentResource {
 
   private static final int HEARTBEAT_BYTES_MAX = 256 << 10;
@@ -43,10 +49,13 @@ final class AgentResource {
   private static final int CID_CHARS_MAX = 2_048;
   private static final int ERROR_CHARS_MAX = 1_000;
   private static final int WORK = 64;
+  private static final int PER_GROUP_MAX = 5_000;
   private static final int WAIT_MILLIS_MAX = 60_000;
 
-  /// The most origins that are sent of a pin: agents take lines up to 64 KiB.
-  private static final int ORIGINS_MAX = 20;
+  /// Limits the origins of one item, because agents accept lines of up to 64 KiB.
+  private static final int ORIGINS_CHARS_MAX = 16_000;
+
+  private static final int NEIGHBOR_ADDRESSES_MAX = 32;
 
   private final PeerWork work;
   private final GarbageCollections collections;
@@ -69,10 +78,23 @@ final class AgentResource {
     Heartbeat heartbeat = Heartbeat.read(peer, body, clock.instant());
     Duration interval = work.heartbeat(heartbeat.peer(), heartbeat.session());
     String collection = collections.heartbeat(peer, heartbeat.collection());
+    // Agents of protocol version 1 neither run checks nor connect their daemons.
+    Heartbeat.Swarm swarm = heartbeat.swarm();
+    PinChecks.Pending checks = swarm == null ? null : work.takeChecks(peer);
+    if (swarm != null) {
+      peers.mesh().report(peer, swarm.connected());
+    }
     exchange.json(
         Json.document(
             json -> {
               json.beginObject().number("interval_ms", interval.toMillis());
+              if (swarm != null) {
+                json.number("protocol", 2);
+                neighbors(peers.mesh().neighbors(heartbeat.peer()), swarm.version(), json);
+              }
+              if (checks != null) {
+                checks(checks, json);
+              }
               if (collection != null) {
                 json.text("gc", collection);
               }
@@ -84,18 +106,50 @@ final class AgentResource {
             }));
   }
 
+  /// Writes the neighbors, unless the agent already has this version of the list.
+  private static void neighbors(List<Peer> neighbors, String known, JsonWriter json) {
+    CRC32C checksum = new CRC32C();
+    neighbors.forEach(peer -> checksum.update((peer.ipfsId() + addresses(peer)).getBytes(UTF_8)));
+    String version = Long.toHexString(checksum.getValue());
+    if (!version.equals(known)) {
+      json.beginObject("swarm").text("version", version).beginArray("neighbors");
+      for (Peer peer : neighbors) {
+        json.beginObject()
+            .text("id", peer.ipfsId())
+            .texts("addresses", addresses(peer))
+            .endObject();
+      }
+      json.endArray().endObject();
+    }
+  }
+
+  private static List<String> addresses(Peer peer) {
+    return peer.ipfsAddresses().stream().sorted().limit(NEIGHBOR_ADDRESSES_MAX).toList();
+  }
+
+  private static void checks(PinChecks.Pending checks, JsonWriter json) {
+    json.bool("verify", checks.all()).beginObject("check");
+    checks.cids().forEach((cid, mode) -> json.text(cid.toString(), mode.word()));
+    json.endObject();
+  }
+
   // ---- work
 
   void work(Exchange exchange) {
-    Parameters parameters = Parameters.of(exchange, "max", "wait_ms");
+    Parameters parameters = Parameters.of(exchange, "max", "wait_ms", "per_group");
+    int perGroup = (int) parameters.number("per_group", 0, 1, PER_GROUP_MAX);
     int max = (int) parameters.number("max", WORK, 1, PeerWork.WORK_MAX);
     Duration wait = Duration.ofMillis(parameters.number("wait_ms", 0, 0, WAIT_MILLIS_MAX));
     String peer = PeersResource.known(exchange, peers);
     List<Pin> pins;
     exchange.waits();
     try {
-      // A `HEAD` request is sent no work, so none is handed out.
-      pins = exchange.method().equals("HEAD") ? List.of() : work.work(peer, max, wait);
+      if (exchange.method().equals("HEAD")) {
+        // The response has no body, so nothing may be leased.
+        pins = List.of();
+      } else {
+        pins = perGroup == 0 ? work.work(peer, max, wait) : work.work(peer, max, perGroup, wait);
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ProblemException(
@@ -106,15 +160,15 @@ final class AgentResource {
         WhenEmpty.EMPTY_BODY,
         sink -> {
           for (Pin pin : pins) {
-            Placement placement = pin.placements().get(peer);
-            if (placement != null) {
-              sink.item(Json.document(json -> item(pin, placement, json)));
-            }
+            Assignment assignment = work.assignment(peer, pin);
+            sink.item(Json.document(json -> item(assignment, json)));
           }
         });
   }
 
-  private static void item(Pin pin, Placement placement, JsonWriter json) {
+  private static void item(Assignment assignment, JsonWriter json) {
+    Pin pin = assignment.pin();
+    Placement placement = assignment.placement();
     boolean held = placement.status().intent() == PinIntent.HELD;
     json.beginObject()
         .text("cid", pin.cid().toString())
@@ -122,10 +176,19 @@ final class AgentResource {
         .number("epoch", placement.epoch())
         .number("attempts", placement.attempts());
     if (held) {
-      json.text("mode", pin.mode().word());
-      List<String> origins = pin.spec().origins();
-      if (!origins.isEmpty()) {
-        json.texts("origins", origins.subList(0, Math.min(ORIGINS_MAX, origins.size())));
+      json.text("mode", pin.mode().word())
+          .number("owner", assignment.owner())
+          .text("priority", assignment.priority().word());
+      if (!assignment.origins().isEmpty()) {
+        json.beginArray("origins");
+        int chars = 0;
+        for (String origin : assignment.origins()) {
+          chars += origin.length() + 3;
+          if (chars <= ORIGINS_CHARS_MAX) {
+            json.text(origin);
+          }
+        }
+        json.endArray();
       }
       Cid from = pin.spec().pinUpdate();
       if (from != null) {
@@ -168,7 +231,8 @@ final class AgentResource {
               throw Members.invalid(
                   "$.state", word, "pinning, pinned, failed, unpinning or unpinned");
         };
-    String error = members.text("error", "", LINE_BYTES_MAX);
+    String error =
+        members.text(state == Observation.PINNING ? "waiting" : "error", "", LINE_BYTES_MAX);
     line.required("epoch");
     return new Command.Acknowledge(
         cid(members),
@@ -183,8 +247,8 @@ final class AgentResource {
     return Cid.parse(members.required("cid", CID_CHARS_MAX));
   }
 
-  /// An agent knows two answers. Anything else fails the request, which the agent then repeats: a
-  /// result that was recorded is not recorded twice.
+  /// Any outcome other than accepted or stale fails the whole request. The agent retries it, which
+  /// is safe because reports are idempotent.
   private static void check(Outcome outcome) {
     if (!(outcome instanceof Outcome.Stale)) {
       outcome.orThrow();
@@ -241,7 +305,7 @@ final class AgentResource {
         });
   }
 
-  /// The statuses that are asked for by the protocol's words; all of them if there is no word.
+  /// Parses the `status` parameter. Without it, all statuses are selected.
   private static Set<PlacementStatus> statuses(Parameters parameters) {
     List<String> words = parameters.list("status", PlacementStatus.values().length);
     Set<PlacementStatus> statuses = EnumSet.noneOf(PlacementStatus.class);
@@ -265,6 +329,9 @@ final class AgentResource {
     if (pin.mode() == PinMode.DIRECT) {
       json.text("mode", pin.mode().word());
     }
+    if (placement.status() == PlacementStatus.PINNED && pin.size() == 0) {
+      json.number("measure", placement.epoch());
+    }
     json.endObject();
   }
 
@@ -272,11 +339,11 @@ final class AgentResource {
     try {
       return Cid.parse(after);
     } catch (ProblemException _) {
-      throw Parameters.invalid("after", after, "a token that an answer before gave");
+      throw Parameters.invalid("after", after, "the value of \"next\" in the previous page");
     }
   }
 
-  /// The protocol's word. A peer that failed to unpin is asked again, so it is in the queue.
+  /// Returns the protocol's name for a status. A failed unpin is retried, so it counts as queued.
   private static String word(PlacementStatus status) {
     return switch (status) {
       case QUEUED, PINNING, PINNED, FAILED, UNPIN_QUEUED, UNPINNING ->
@@ -316,7 +383,7 @@ final class AgentResource {
         });
   }
 
-  /// The result of a difference, from the placement as it is now.
+  /// Derives the response to a drift report from the resulting placement.
   private static String result(Command.Verify verify, Outcome outcome) {
     Pin pin = outcome instanceof Outcome.Done done ? done.pin() : null;
     Placement placement = pin == null ? null : pin.placements().get(verify.peer());

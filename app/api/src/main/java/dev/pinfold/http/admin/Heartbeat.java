@@ -2,6 +2,7 @@ package dev.pinfold.http.admin;
 
 import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.http.json.JsonValue.JsonObject;
+import dev.pinfold.pins.service.DaemonMesh;
 import dev.pinfold.pins.service.GarbageCollections.Outcome;
 import dev.pinfold.pins.service.GarbageCollections.Told;
 import dev.pinfold.pins.service.Peer;
@@ -10,12 +11,16 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// A heartbeat of an agent. Unknown members are ignored, so that agents may be newer than the
-/// server.
+/// A parsed heartbeat. Unknown fields are ignored, so that agents may be newer than the server.
 ///
-/// @param session identifies the start of the agent
-/// @param collection the last garbage collection that it began; null if there was none
-record Heartbeat(Peer peer, String session, @Nullable Told collection) {
+/// @param session changes with each start of the agent
+/// @param collection the last garbage collection that the agent started; null if there was none
+/// @param swarm null for an agent of protocol version 1
+record Heartbeat(Peer peer, String session, @Nullable Told collection, @Nullable Swarm swarm) {
+
+  /// @param version the version of the neighbor list that the agent has
+  /// @param connected the IPFS peer ids of the neighbors that its daemon is connected to
+  record Swarm(String version, List<String> connected) {}
 
   private static final int NAME_CHARS_MAX = 255;
   private static final int PEER_ID_CHARS_MAX = 128;
@@ -33,7 +38,7 @@ record Heartbeat(Peer peer, String session, @Nullable Told collection) {
     Members ipfs = Members.of(body.object().required("ipfs").asObject());
     ipfs.object().required("up");
     boolean up = ipfs.bool("up", false);
-    String error = error(ipfs, "the IPFS daemon does not answer");
+    String error = error(ipfs, "the IPFS daemon does not respond");
     Peer peer =
         new Peer(
             id,
@@ -47,7 +52,24 @@ record Heartbeat(Peer peer, String session, @Nullable Told collection) {
             body.text("agent_version", "", VERSION_CHARS_MAX),
             now,
             now);
-    return new Heartbeat(peer, body.required("session", NAME_CHARS_MAX), collection(body.object()));
+    return new Heartbeat(
+        peer,
+        body.required("session", NAME_CHARS_MAX),
+        collection(body.object()),
+        swarm(body.object()));
+  }
+
+  private static @Nullable Swarm swarm(JsonObject body) {
+    JsonValue value = body.optional("swarm");
+    if (value == null) {
+      return null;
+    }
+    return new Swarm(
+        Members.of(value.asObject()).text("version", "", VERSION_CHARS_MAX),
+        value.asObject().required("connected").asTexts().stream()
+            .filter(id -> id.length() <= PEER_ID_CHARS_MAX)
+            .limit(DaemonMesh.NEIGHBORS_MAX)
+            .toList());
   }
 
   private static String error(Members members, String otherwise) {
@@ -68,7 +90,8 @@ record Heartbeat(Peer peer, String session, @Nullable Told collection) {
     return switch (state) {
       case "running" -> new Told(id, null);
       case "done" -> new Told(id, outcome(collection, ""));
-      case "failed" -> new Told(id, outcome(collection, error(collection, "it failed")));
+      case "failed" ->
+          new Told(id, outcome(collection, error(collection, "the garbage collection failed")));
       default -> throw Members.invalid(value.place() + ".state", state, "running, done or failed");
     };
   }
@@ -82,7 +105,7 @@ record Heartbeat(Peer peer, String session, @Nullable Told collection) {
         error);
   }
 
-  /// A daemon may have more addresses than anybody can use: the first ones are kept.
+  /// Keeps only the first addresses of a daemon that announces very many.
   private static List<String> addresses(JsonObject ipfs) {
     JsonValue addresses = ipfs.optional("addresses");
     if (addresses == null) {

@@ -18,7 +18,7 @@ import dev.pinfold.pins.PinStore.Tally;
 import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.service.Owners;
-import dev.pinfold.pins.service.PinService;
+import dev.pinfold.pins.service.PinRecovery;
 import dev.pinfold.pins.service.RequestSearch;
 import dev.pinfold.pins.service.Services;
 import java.util.EnumSet;
@@ -42,18 +42,18 @@ final class PinsResource {
   /// The maximum number of requests shown with a pin.
   private static final int REQUESTS_TOLD = 100;
 
-  private final PinService service;
+  private final PinRecovery recovery;
   private final RequestSearch search;
   private final PinStore store;
   private final Owners owners;
   private final PinJson pins;
 
   PinsResource(Services services) {
-    this.service = services.pins();
+    this.recovery = new PinRecovery(services.pins(), services.peers());
     this.search = services.search();
-    this.store = service.store();
+    this.store = services.store();
     this.owners = services.owners();
-    this.pins = new PinJson(service, owners);
+    this.pins = new PinJson(services.pins(), owners);
   }
 
   static Cid cid(Exchange exchange) {
@@ -204,7 +204,7 @@ final class PinsResource {
       scope.only().checkMayWrite();
       scope.view(cid, store.pin(cid));
     }
-    Pin recovered = service.recover(cid, peer == null ? null : PeerIdRule.check("peer", peer));
+    Pin recovered = recovery.recover(cid, peer == null ? null : PeerIdRule.check("peer", peer));
     answer(exchange, scope.view(cid, recovered));
   }
 }

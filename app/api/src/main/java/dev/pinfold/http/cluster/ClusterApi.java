@@ -28,6 +28,7 @@ import dev.pinfold.pins.service.GarbageCollections;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.Peers;
+import dev.pinfold.pins.service.PinRecovery;
 import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.Sweeps;
 import dev.pinfold.pins.service.Withdrawal;
@@ -73,6 +74,7 @@ public final class ClusterApi {
   private final @Nullable IpfsDaemon daemon;
   private final ClusterPeers clusterPeers;
   private final Adding adding;
+  private final PinRecovery recovery;
 
   /// Creates the API.
   /// @param uploads null without an IPFS daemon; routes that need one then return 501
@@ -90,6 +92,7 @@ public final class ClusterApi {
     this.owners = owners;
     this.peers = peers;
     this.clock = clock;
+    this.recovery = new PinRecovery(service, peers);
     this.daemon = uploads == null ? null : uploads.daemon();
     Collecting collecting = new Collecting(peers, collections, identity, daemon);
     this.clusterPeers = new ClusterPeers(peers, sweeps, identity, collecting, clock);
@@ -378,10 +381,11 @@ public final class ClusterApi {
   private void recover(Exchange exchange) {
     Cid cid = cid(exchange);
     Pin pin = service.store().pin(cid);
-    exchange.json(info(cid, pin == null ? null : service.recover(cid, null)));
+    exchange.json(info(cid, pin == null ? null : recovery.recover(cid, null)));
   }
 
   private void recoverAll(Exchange exchange) {
+    recovery.verifyAllPeers();
     Set<PlacementStatus> failed = EnumSet.of(PlacementStatus.FAILED, PlacementStatus.UNPIN_FAILED);
     PinInfo info = everywhere();
     exchange.hold(PinStreams.HELD_BYTES);

@@ -16,7 +16,10 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// The peers in the cluster's terms: identity, health, free space.
@@ -170,8 +173,11 @@ final class ClusterPeers {
 
   // ---- health
 
+  /// The server appears as a peer without a daemon that is linked to all others. `ipfs-cluster-ctl`
+  /// draws one node per key of the link maps, so every peer and daemon needs a key.
   void graph(Exchange exchange) {
     List<Peer> alive = alive();
+    Map<String, SortedSet<String>> links = daemonLinks(alive);
     exchange.json(
         Json.document(
             json -> {
@@ -181,17 +187,36 @@ final class ClusterPeers {
                   .text(identity.id(), identity.name());
               alive.forEach(peer -> json.text(peer.id(), peer.name()));
               json.endObject().beginObject("ipfs_links");
-              alive.forEach(peer -> json.texts(peer.ipfsId(), List.of()));
+              links.forEach((daemon, others) -> json.texts(daemon, List.copyOf(others)));
               json.endObject()
                   .beginObject("cluster_links")
-                  .texts(identity.id(), alive.stream().map(Peer::id).toList())
-                  .endObject()
-                  .beginObject("cluster_trust_links");
+                  .texts(identity.id(), alive.stream().map(Peer::id).toList());
+              alive.forEach(peer -> json.texts(peer.id(), List.of(identity.id())));
+              json.endObject().beginObject("cluster_trust_links");
               alive.forEach(peer -> json.bool(peer.id(), true));
               json.endObject().beginObject("cluster_to_ipfs");
-              alive.forEach(peer -> json.text(peer.id(), peer.ipfsId()));
+              alive.stream()
+                  .filter(peer -> links.containsKey(peer.ipfsId()))
+                  .forEach(peer -> json.text(peer.id(), peer.ipfsId()));
               json.endObject().endObject();
             }));
+  }
+
+  /// Returns the swarm connections between the daemons that are up, in both directions.
+  private Map<String, SortedSet<String>> daemonLinks(List<Peer> alive) {
+    List<Peer> up =
+        alive.stream().filter(peer -> peer.error().isEmpty() && !peer.ipfsId().isEmpty()).toList();
+    Map<String, SortedSet<String>> links = new TreeMap<>();
+    up.forEach(peer -> links.put(peer.ipfsId(), new TreeSet<>()));
+    for (Peer peer : up) {
+      for (String other : peers.mesh().connected(peer.id())) {
+        if (links.get(other) instanceof SortedSet<String> back) {
+          back.add(peer.ipfsId());
+          Objects.requireNonNull(links.get(peer.ipfsId())).add(other);
+        }
+      }
+    }
+    return links;
   }
 
   void alerts(Exchange exchange) {

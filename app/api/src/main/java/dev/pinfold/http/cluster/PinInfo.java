@@ -166,8 +166,13 @@ final class PinInfo {
         .text("timestamp", Rfc3339.format(placement == null ? now : placement.observed()))
         .text("error", error(id, status, placement))
         .number("attempt_count", placement == null ? 0 : placement.attempts())
-        .bool("priority_pin", pin != null && placement != null && isUrgent(pin, placement, now))
-        .endObject();
+        .bool("priority_pin", pin != null && placement != null && isUrgent(pin, placement, now));
+    if (status == TrackerStatus.PIN_ERROR
+        && placement != null
+        && placement.due() instanceof Instant due) {
+      json.text("next_retry", Rfc3339.format(due));
+    }
+    json.endObject();
   }
 
   private String error(String id, TrackerStatus status, @Nullable Placement placement) {

@@ -85,7 +85,7 @@ final class PinStatusJson {
     Pin pin = pins.get(request.cid());
     Outages outages = service.outages();
     PinStatus status = request.status();
-    String error = status == PinStatus.FAILED ? error(pin) : "";
+    String error = status == PinStatus.PINNED ? "" : details(pin, status);
     if (status == PinStatus.PINNED && pin != null && outages.isUnavailable(pin)) {
       status = outages.status(pin);
       error = outages.reasons(pin).limit(ERRORS_MAX).collect(Collectors.joining("; "));
@@ -119,9 +119,7 @@ final class PinStatusJson {
         requests.stream()
             .filter(
                 request ->
-                    request.status() == PinStatus.FAILED
-                        || (outage && request.status() == PinStatus.PINNED)
-                        || !delegates.areForAll(request))
+                    request.status() != PinStatus.PINNED || outage || !delegates.areForAll(request))
             .map(PinRequest::cid)
             .distinct()
             .toList();
@@ -137,14 +135,19 @@ final class PinStatusJson {
     return pins;
   }
 
-  private static String error(@Nullable Pin pin) {
+  /// Returns why a request has failed or is still waiting, as far as its peers have reported that.
+  private static String details(@Nullable Pin pin, PinStatus status) {
     if (pin == null) {
       return "";
     }
+    boolean failed = status == PinStatus.FAILED;
     return pin.placements().values().stream()
-        .filter(placement -> placement.status() == PlacementStatus.FAILED)
-        .map(Placement::error)
-        .filter(error -> !error.isEmpty())
+        .filter(
+            placement ->
+                placement.status() == PlacementStatus.FAILED
+                    || (!failed && placement.status() == PlacementStatus.PINNING))
+        .filter(placement -> !placement.error().isEmpty())
+        .map(failed ? Placement::error : Placement::waitReason)
         .distinct()
         .limit(ERRORS_MAX)
         .collect(Collectors.joining("; "));

@@ -132,8 +132,14 @@ final class PinPrinter {
     words.add(state.path("status").asText());
     words.add(output.time(state.path("timestamp").asText()));
     String error = state.path("error").asText();
-    if (!error.isEmpty()) {
-      words.add(error + " (attempt " + state.path("attempt_count").asInt() + ")");
+    if (state.path("status").asText().equals("pinning") && !error.isEmpty()) {
+      words.add(error);
+    } else if (!error.isEmpty()) {
+      String retry =
+          state.has("next_retry")
+              ? ", next retry " + output.time(state.path("next_retry").asText())
+              : "";
+      words.add(error + " (attempt " + state.path("attempt_count").asInt() + retry + ")");
     }
     return String.join("  ", words);
   }

@@ -6,7 +6,7 @@ import { number, size, t, word } from '../core/text.js'
 import { ago, badge, button, card, chips, copyable, facts, heading, ownerLink, pairs, peerLink, quiet, text, time } from '../parts/bits.js'
 import { live } from '../parts/live.js'
 import { changeRequest, removeRequest } from '../parts/pin-forms.js'
-import { hasFailed, retryButton } from '../parts/summaries.js'
+import { explanation, hasFailed, retryButton } from '../parts/summaries.js'
 import { actions, PAGE, table } from '../parts/table.js'
 
 const PLACEMENTS_MAX = 200
@@ -36,7 +36,7 @@ const requestView = request => html`
 
 const placementTable = (cid, placements) => [table(placements.slice(0, PLACEMENTS_MAX), [
   [t('peer'), ({ id }) => peerLink(id)],
-  [t('status'), ({ status, error }) => html`${badge(status)} <bdi class="reason">${error}</bdi>`, 'wide'],
+  [t('status'), one => html`${badge(one.status)} <bdi class="reason">${explanation(one)}</bdi>`, 'wide'],
   [t('attempts'), ({ attempts }) => number(attempts)],
   [t('observed'), ({ observed }) => ago(observed)],
   [t('due'), one => hasFailed(one) ? one.due ? ago(one.due) : t('due.never') : '–'],

@@ -22,6 +22,9 @@ export const failures = counts => counts.pin_error + counts.unpin_error
 
 export const hasFailed = placement => placement.status.endsWith('_error')
 
+/** Returns the progress of a running pin, or the last error. */
+export const explanation = placement => placement.status === 'pinning' ? placement.waiting : placement.error
+
 export const retryButton = (cid, { peer, kind } = {}) => button(t('action.retry'), async () => {
   await change('POST', path`pins/${cid}/recover?` + query({ peer }))
   say(t('retried'))
@@ -30,7 +33,7 @@ export const retryButton = (cid, { peer, kind } = {}) => button(t('action.retry'
 /** Renders pins with pending or failed work on a peer. */
 export const workTable = (pins, empty) => table(pins, [
   [t('pin'), pinLink, 'wide'],
-  [t('status'), ({ placement }) => [badge(placement.status), reason(placement.error)], 'wide'],
+  [t('status'), ({ placement }) => [badge(placement.status), reason(explanation(placement))], 'wide'],
   [t('peer'), pin => [peerLink(pin.peer), pin.matching > 1 ? ` +${pin.matching - 1}` : '']],
   actions(pin => hasFailed(pin.placement) ? retryButton(pin.cid) : '')
 ], empty)

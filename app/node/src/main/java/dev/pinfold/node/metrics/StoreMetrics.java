@@ -1,5 +1,6 @@
 package dev.pinfold.node.metrics;
 
+import dev.pinfold.model.Pin;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Outcome;
 import io.prometheus.metrics.core.metrics.Counter;
@@ -50,12 +51,14 @@ public final class StoreMetrics {
   void command(Command command, Outcome outcome) {
     commands.labelValues(word(command), word(outcome)).inc();
     if (command instanceof Command.Acknowledge acknowledge
-        && outcome instanceof Outcome.Done(_, _, boolean repeated)
+        && outcome instanceof Outcome.Done(Pin pin, _, boolean repeated)
         && !repeated) {
-      switch (acknowledge.observation()) {
-        case PINNING -> pinsBegun.increment();
-        case FAILED -> pinsFailed.increment();
-        case PINNED, UNPINNING, UNPINNED -> {}
+      // Attempts are counted when they end, because agents do not report the start of a quick one.
+      if (acknowledge.observation() == Command.Observation.FAILED) {
+        pinsBegun.increment();
+        pinsFailed.increment();
+      } else if (pin != null && acknowledge.hasJustPinned(pin)) {
+        pinsBegun.increment();
       }
     }
   }

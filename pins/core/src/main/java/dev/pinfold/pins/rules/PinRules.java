@@ -122,26 +122,36 @@ public final class PinRules {
     if (!current) {
       return Change.nothing(pin, new Outcome.Stale(status.intent(), placement.epoch()));
     }
+    String error = Texts.kept(told.error(), ERROR_CHARS_MAX);
     boolean known =
         switch (told.observation()) {
-          case PINNING -> status == PlacementStatus.PINNING || status == PlacementStatus.PINNED;
+          case PINNING ->
+              status == PlacementStatus.PINNED
+                  || (status == PlacementStatus.PINNING && error.equals(placement.error()));
           case PINNED, FAILED -> status == PlacementStatus.PINNED;
           case UNPINNING -> status == PlacementStatus.UNPINNING;
           case UNPINNED -> false;
         };
     if (known) {
-      return unchanged(pin);
+      // Agents measure the size after they have reported the pin.
+      return told.observation() == Command.Observation.PINNED
+              && told.size() > 0
+              && told.size() != pin.size()
+          ? changed(
+              pin,
+              pin.withSize(told.size()).with(pin.placements(), pin.status(), now, version),
+              List.of())
+          : unchanged(pin);
     }
     SortedMap<String, Placement> placements = new TreeMap<>(pin.placements());
     List<PinEvent> events = new ArrayList<>(1);
     switch (told.observation()) {
-      case PINNING -> placements.put(peer, placement.observed(PlacementStatus.PINNING, now, now));
+      case PINNING -> placements.put(peer, placement.pinning(error, now));
       case PINNED -> {
         placements.put(peer, placement.observed(PlacementStatus.PINNED, now, null));
         events.add(PinEvent.on(peer, PinEvent.Kind.PINNED, "", now));
       }
       case FAILED -> {
-        String error = Texts.kept(told.error(), ERROR_CHARS_MAX);
         placements.put(peer, failed(placement, error, now));
         events.add(PinEvent.on(peer, PinEvent.Kind.FAILED, error, now));
       }

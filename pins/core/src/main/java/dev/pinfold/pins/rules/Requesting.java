@@ -61,7 +61,9 @@ final class Requesting {
     List<PinEvent> events = new ArrayList<>();
     PinEvent.Kind kind = before == null ? PinEvent.Kind.REQUESTED : PinEvent.Kind.CHANGED;
     events.add(PinEvent.by(id.owner(), kind, now));
-    Retry retry = before == null ? Retry.NONE : Retry.FAILED;
+    // A new request is a reason to retry only if it names a source that was not tried yet.
+    boolean newOrigins = !found.spec().origins().containsAll(spec.origins());
+    Retry retry = before == null && !newOrigins ? Retry.NONE : Retry.FAILED;
     if (pin != null && pin.mode() == PinMode.DIRECT && wanted.mode() == PinMode.RECURSIVE) {
       // Peers have only the first block.
       retry = Retry.ALL;

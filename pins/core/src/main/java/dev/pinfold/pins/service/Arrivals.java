@@ -1,99 +1,115 @@
 package dev.pinfold.pins.service;
 
+import dev.pinfold.model.Cid;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
-/// Wakes agents that wait for work of their peer; work of one peer wakes nobody else.
+/// Notifies the waiting requests of agents about new work. Work for one peer wakes no other.
 ///
-/// Safe for use by many threads.
+/// Thread-safe.
 final class Arrivals {
 
-  private final ReentrantLock lock = new ReentrantLock();
-  private final Map<String, Arrival> peers = new HashMap<>();
-  private boolean ended;
+  private final Map<String, Mailbox> peers = new ConcurrentHashMap<>();
+  private volatile boolean ended;
 
-  /// Arrivals of work for one peer. Guarded by the lock.
-  private static final class Arrival {
+  /// The notifications of one peer. Guarded by its own monitor.
+  private static final class Mailbox {
     private long count;
-    private final Condition arrived;
+    private boolean heartbeatWanted;
 
-    Arrival(Condition arrived) {
-      this.arrived = arrived;
+    /// Null until the peer's agent has asked this server for fairly queued work.
+    private volatile @Nullable RecentWork recent;
+
+    synchronized void wake() {
+      count++;
+      notifyAll();
     }
   }
 
-  private Arrival of(String peer) {
-    return peers.computeIfAbsent(peer, _ -> new Arrival(lock.newCondition()));
+  private Mailbox of(String peer) {
+    return peers.computeIfAbsent(peer, _ -> new Mailbox());
   }
 
-  /// Number of arrivals of work for the peer.
+  /// Starts recording the recent work of a peer.
+  RecentWork subscribe(String peer) {
+    RecentWork recent = new RecentWork();
+    of(peer).recent = recent;
+    return recent;
+  }
+
+  boolean isSubscribed(String peer) {
+    return of(peer).recent != null;
+  }
+
+  /// Records new work for a peer, without waking it yet.
+  ///
+  /// @param changed see [RecentWork.Hint#changed]
+  void record(String peer, WorkGroup group, Cid cid, boolean changed) {
+    RecentWork recent = of(peer).recent;
+    if (recent != null) {
+      recent.addNewest(group, cid, changed);
+    }
+  }
+
+  /// Returns the number of notifications for the peer so far.
   long count(String peer) {
-    lock.lock();
-    try {
-      return of(peer).count;
-    } finally {
-      lock.unlock();
+    Mailbox mailbox = of(peer);
+    synchronized (mailbox) {
+      return mailbox.count;
     }
   }
 
-  /// Notes that work has arrived for these peers.
+  /// Wakes the waiting requests of these peers.
   void arrive(Iterable<String> woken) {
-    lock.lock();
-    try {
-      for (String peer : woken) {
-        Arrival arrival = of(peer);
-        arrival.count++;
-        arrival.arrived.signalAll();
-      }
-    } finally {
-      lock.unlock();
-    }
+    woken.forEach(peer -> of(peer).wake());
   }
 
-  /// Notes that work may have arrived for any peer.
+  /// Wakes the waiting requests of all peers.
   void arriveForAll() {
-    lock.lock();
-    try {
-      arrive(peers.keySet());
-    } finally {
-      lock.unlock();
+    peers.values().forEach(Mailbox::wake);
+  }
+
+  /// Ends the peer's waiting request with an empty response, after which its agent sends a
+  /// heartbeat immediately.
+  void requestHeartbeat(String peer) {
+    Mailbox mailbox = of(peer);
+    synchronized (mailbox) {
+      mailbox.heartbeatWanted = true;
+      mailbox.wake();
     }
   }
 
-  /// Ends all waits, also later ones.
-  void end() {
-    lock.lock();
-    try {
-      ended = true;
-      peers.values().forEach(arrival -> arrival.arrived.signalAll());
-    } finally {
-      lock.unlock();
+  /// Returns and clears the flag that [#requestHeartbeat] sets.
+  boolean takeHeartbeatRequest(String peer) {
+    Mailbox mailbox = of(peer);
+    synchronized (mailbox) {
+      boolean wanted = mailbox.heartbeatWanted;
+      mailbox.heartbeatWanted = false;
+      return wanted;
     }
+  }
+
+  /// Ends all current and future waits.
+  void end() {
+    ended = true;
+    arriveForAll();
   }
 
   boolean ended() {
-    lock.lock();
-    try {
-      return ended;
-    } finally {
-      lock.unlock();
-    }
+    return ended;
   }
 
-  /// Waits until the number of arrivals is greater than `seen`, or time is up.
-  void await(String peer, long seen, Duration atMost) throws InterruptedException {
-    lock.lock();
-    try {
-      Arrival arrival = of(peer);
-      long left = atMost.toNanos();
-      while (arrival.count == seen && left > 0 && !ended) {
-        left = arrival.arrived.awaitNanos(left);
+  /// Waits until the number of notifications exceeds `seen`, or until the timeout.
+  void await(String peer, long seen, Duration timeout) throws InterruptedException {
+    Mailbox mailbox = of(peer);
+    long end = System.nanoTime() + timeout.toNanos();
+    synchronized (mailbox) {
+      while (mailbox.count == seen && end - System.nanoTime() > 0 && !ended) {
+        TimeUnit.NANOSECONDS.timedWait(mailbox, end - System.nanoTime());
       }
-    } finally {
-      lock.unlock();
     }
   }
 }

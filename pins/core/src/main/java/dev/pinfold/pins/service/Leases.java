@@ -3,122 +3,174 @@ package dev.pinfold.pins.service;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.Placement;
-import dev.pinfold.model.PlacementStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
-/// Leases on work that was handed to peers and is not finished, so that nothing is handed out
-/// twice. Only in memory: after a restart everything is handed out again, which does no harm.
+/// Leases on unfinished work that was handed to agents, so that no item is handed out twice. They
+/// are kept in memory only: after a restart all work is handed out again, which is harmless.
 ///
-/// Safe for use by many threads.
+/// Thread-safe.
 final class Leases {
 
-  /// The most leases of one peer.
+  /// The maximum number of leases per peer.
   static final int PEER_MAX = 10_000;
 
   private final Duration length;
-  private final Map<String, Held> peers = new HashMap<>();
+  private final Map<String, PeerLeases> peers = new HashMap<>();
 
-  /// The leases of one peer, the oldest first.
-  private static final class Held {
+  private record Lease(long epoch, WorkGroup group, Instant until) {}
+
+  private static final class PeerLeases {
     private String session = "";
 
-    /// Turn of the last request for work.
+    /// The number of the latest request for work.
     private long turn;
 
+    /// In order of expiry.
     private final LinkedHashMap<Cid, Lease> leases = new LinkedHashMap<>();
-  }
 
-  private record Lease(long epoch, Instant until) {}
+    private final Map<WorkGroup, Integer> counts = new HashMap<>();
+
+    void put(Cid cid, Lease lease) {
+      remove(cid);
+      leases.put(cid, lease);
+      counts.merge(lease.group(), 1, Integer::sum);
+    }
+
+    void remove(Cid cid) {
+      Lease lease = leases.remove(cid);
+      if (lease != null) {
+        counts.computeIfPresent(lease.group(), (_, count) -> count == 1 ? null : count - 1);
+      }
+    }
+
+    void clear() {
+      leases.clear();
+      counts.clear();
+    }
+  }
 
   Leases(Duration length) {
     this.length = length;
   }
 
-  /// Notes the session of an agent; a new session has lost the work of the one before.
-  synchronized void session(String peer, String session) {
-    Held held = peers.computeIfAbsent(peer, _ -> new Held());
-    if (!held.session.equals(session)) {
-      held.session = session;
-      held.leases.clear();
-      held.turn++;
-    }
+  private PeerLeases of(String peer) {
+    return peers.computeIfAbsent(peer, _ -> new PeerLeases());
   }
 
-  /// Forgets all leases.
-  synchronized void clear() {
-    peers.values().forEach(held -> held.leases.clear());
-  }
-
-  /// Begins a request for work. Earlier requests of the peer that still wait get nothing: an agent
-  /// asks once at a time, so the earlier one was killed or has lost its connection, and its work
-  /// would be missed until the lease ends.
+  /// Records the session of an agent. A new session ends all leases of the previous one.
   ///
-  /// @return the turn to [#take] with
-  synchronized long turn(String peer) {
-    return ++peers.computeIfAbsent(peer, _ -> new Held()).turn;
+  /// @return whether the session is new
+  synchronized boolean session(String peer, String session) {
+    PeerLeases held = of(peer);
+    if (held.session.equals(session)) {
+      return false;
+    }
+    held.session = session;
+    held.clear();
+    held.turn++;
+    return true;
   }
 
-  /// Number of leases of a peer.
+  /// Ends all leases.
+  synchronized void clear() {
+    peers.values().forEach(PeerLeases::clear);
+  }
+
+  /// Starts a request for work. Earlier requests of the peer that still wait get nothing. An agent
+  /// sends one request at a time, so an earlier one has lost its client, and work handed to it
+  /// would be delayed until the lease expires.
+  ///
+  /// @return the turn to pass to [#take]
+  synchronized long turn(String peer) {
+    return ++of(peer).turn;
+  }
+
+  synchronized boolean isCurrent(String peer, long turn) {
+    return of(peer).turn == turn;
+  }
+
+  /// Removes the expired leases of a peer, and returns the number that remain.
   synchronized int count(String peer, Instant now) {
-    Held held = peers.get(peer);
-    if (held == null) {
-      return 0;
-    }
-    Iterator<Lease> leases = held.leases.values().iterator();
-    while (leases.hasNext() && leases.next().until().isBefore(now)) {
-      leases.remove();
+    PeerLeases held = of(peer);
+    while (!held.leases.isEmpty() && held.leases.firstEntry().getValue().until().isBefore(now)) {
+      held.remove(held.leases.firstEntry().getKey());
     }
     return held.leases.size();
   }
 
-  /// Leases up to `max` of `pins` that the peer does not have at their epoch.
-  ///
-  /// @param turn of the request; only the last one gets anything
+  synchronized int count(String peer, WorkGroup group) {
+    return of(peer).counts.getOrDefault(group, 0);
+  }
+
+  synchronized boolean has(String peer, Cid cid) {
+    return of(peer).leases.containsKey(cid);
+  }
+
+  /// Leases up to `max` of `pins`, skipping those that are leased at their current epoch.
   synchronized List<Pin> take(String peer, long turn, List<Pin> pins, int max, Instant now) {
-    Held held = peers.computeIfAbsent(peer, _ -> new Held());
-    if (held.turn != turn) {
-      return List.of();
-    }
     List<Pin> taken = new ArrayList<>();
     for (Pin pin : pins) {
-      if (taken.size() == max || held.leases.size() >= PEER_MAX) {
-        break;
-      }
-      long epoch = pin.placements().getOrDefault(peer, NONE).epoch();
-      Lease lease = held.leases.get(pin.cid());
-      if (lease == null || lease.epoch() != epoch || lease.until().isBefore(now)) {
-        held.leases.remove(pin.cid());
-        held.leases.put(pin.cid(), new Lease(epoch, now.plus(length)));
+      Placement placement = pin.placements().get(peer);
+      if (taken.size() < max
+          && placement != null
+          && take(peer, turn, pin, WorkGroup.of(pin, placement), false, now)) {
         taken.add(pin);
       }
     }
     return taken;
   }
 
-  private static final Placement NONE =
-      Placement.assigned(PlacementStatus.QUEUED, 0, Instant.EPOCH);
+  /// Leases one pin, and returns whether it is to be handed out.
+  ///
+  /// @param turn only the latest request of the peer gets a lease
+  /// @param again whether to hand it out even if it is leased at its current epoch
+  synchronized boolean take(
+      String peer, long turn, Pin pin, WorkGroup group, boolean again, Instant now) {
+    PeerLeases held = of(peer);
+    Placement placement = pin.placements().get(peer);
+    if (placement == null || held.turn != turn || held.leases.size() >= PEER_MAX) {
+      return false;
+    }
+    Lease lease = held.leases.get(pin.cid());
+    if (!again
+        && lease != null
+        && lease.epoch() == placement.epoch()
+        && !lease.until().isBefore(now)) {
+      return false;
+    }
+    held.put(pin.cid(), new Lease(placement.epoch(), group, now.plus(length)));
+    return true;
+  }
 
-  /// Prolongs the lease on an item that the peer works on.
+  /// Extends the lease on an item that is in progress.
   synchronized void prolong(String peer, Cid cid, Instant now) {
-    Held held = peers.get(peer);
-    Lease lease = held == null ? null : held.leases.remove(cid);
-    if (held != null && lease != null) {
-      held.leases.put(cid, new Lease(lease.epoch(), now.plus(length)));
+    Lease lease = find(peer, cid);
+    if (lease != null) {
+      of(peer).put(cid, new Lease(lease.epoch(), lease.group(), now.plus(length)));
     }
   }
 
-  /// Ends the lease on a finished item.
+  /// Ends the lease on a finished item, unless the lease is for a later epoch.
   ///
-  /// @return whether the peer was at its limit, so that it can be handed more only now
-  synchronized boolean end(String peer, Cid cid) {
-    Held held = peers.get(peer);
-    return held != null && held.leases.remove(cid) != null && held.leases.size() == PEER_MAX - 1;
+  /// @return whether the peer was at [#PEER_MAX], so that it can receive work again now
+  synchronized boolean end(String peer, Cid cid, long epoch) {
+    Lease lease = find(peer, cid);
+    if (lease == null || lease.epoch() > epoch) {
+      return false;
+    }
+    of(peer).remove(cid);
+    return of(peer).leases.size() == PEER_MAX - 1;
+  }
+
+  private @Nullable Lease find(String peer, Cid cid) {
+    PeerLeases held = peers.get(peer);
+    return held == null ? null : held.leases.get(cid);
   }
 }

@@ -13,7 +13,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// Serves the agents: hands out work for their peers, and records the results.
@@ -37,6 +39,8 @@ public final class PeerWork {
   private final Sweeps sweeps;
   private final RestoreMark mark;
   private final Clock clock;
+  private final Map<String, FairQueue> queues = new ConcurrentHashMap<>();
+  private final FairQueue.ScanBudget scanBudget = new FairQueue.ScanBudget();
 
   /// Creates the service with a [RestoreMark] that it reads from the registry of `peers`.
   ///
@@ -77,8 +81,16 @@ public final class PeerWork {
     if (peers.heartbeat(told, session)) {
       sweeps.joined(told.id());
     }
-    leases.session(told.id(), session);
+    if (leases.session(told.id(), session) && queues.get(told.id()) instanceof FairQueue queue) {
+      queue.rereadHead();
+    }
     return settings.heartbeat();
+  }
+
+  /// Removes and returns the checks that [PinRecovery] has requested from a peer; null if there are
+  /// none.
+  public PinChecks.@Nullable Pending takeChecks(String peer) {
+    return peers.checks().take(peer);
   }
 
   /// Forgets what is handed out, as it would seem to be for long after a clock that was ahead.
@@ -86,29 +98,80 @@ public final class PeerWork {
     leases.clear();
   }
 
-  /// Work for a peer, the most urgent first: content to unpin, and content to pin.
+  /// Leases and returns work for a peer in the order of the store's queue: unpins, then pins by
+  /// priority.
   ///
-  /// @param wait longest wait if there is none
+  /// @param wait how long to wait if there is no work
   public List<Pin> work(String peer, int max, Duration wait) throws InterruptedException {
     int wanted = Math.clamp(max, 1, WORK_MAX);
     long turn = leases.turn(peer);
-    long end = System.nanoTime() + (wait.compareTo(WAIT_MAX) > 0 ? WAIT_MAX : wait).toNanos();
+    long end = deadline(wait);
     while (true) {
       long seen = service.arrivals().count(peer);
       boolean idle = service.store().isIdle(peer);
       List<Pin> work = idle ? List.of() : due(peer, turn, wanted);
-      long left = end - System.nanoTime();
-      if (!work.isEmpty() || left <= 0 || service.arrivals().ended()) {
+      if (!work.isEmpty() || !await(peer, seen, idle, end)) {
         return work;
       }
-      // Nothing tells of retries that become due, of leases that end, or of other nodes' commands.
-      long pause = idle ? left : Math.min(left, LOOK_EVERY.toNanos());
-      service.arrivals().await(peer, seen, Duration.ofNanos(pause));
     }
+  }
+
+  /// Leases and returns work for a peer, shared fairly among owners and priorities. Returns early
+  /// with no work if the server needs a heartbeat from the agent.
+  ///
+  /// @param perGroup the maximum number of unfinished items per owner and priority
+  /// @param wait how long to wait if there is no work
+  public List<Pin> work(String peer, int max, int perGroup, Duration wait)
+      throws InterruptedException {
+    FairQueue queue = queues.computeIfAbsent(peer, this::fairQueue);
+    int wanted = Math.clamp(max, 1, WORK_MAX);
+    long turn = leases.turn(peer);
+    long end = deadline(wait);
+    while (true) {
+      long seen = service.arrivals().count(peer);
+      if (!leases.isCurrent(peer, turn) || service.arrivals().takeHeartbeatRequest(peer)) {
+        return List.of();
+      }
+      List<Pin> work =
+          queue.select(
+              new FairQueue.Poll(turn, wanted, perGroup, !mark.holdsUnpins(), clock.instant()));
+      if (!work.isEmpty()
+          || !(queue.hasMore() || await(peer, seen, service.store().isIdle(peer), end))) {
+        return work;
+      }
+    }
+  }
+
+  private FairQueue fairQueue(String peer) {
+    RecentWork recent = service.arrivals().subscribe(peer);
+    return new FairQueue(peer, service.store(), peers, leases, recent, scanBudget);
+  }
+
+  /// Returns the work item for a pin that was handed out to a peer.
+  public Assignment assignment(String peer, Pin pin) {
+    return Assignment.of(pin, peer, service.store(), peers);
+  }
+
+  private static long deadline(Duration wait) {
+    return System.nanoTime() + (wait.compareTo(WAIT_MAX) > 0 ? WAIT_MAX : wait).toNanos();
+  }
+
+  /// Waits until it is worth looking for work again. Returns false if the request has to end.
+  private boolean await(String peer, long seen, boolean idle, long end)
+      throws InterruptedException {
+    long left = end - System.nanoTime();
+    if (left <= 0 || service.arrivals().ended()) {
+      return false;
+    }
+    // Due retries, expired leases and commands on other servers cause no notification.
+    long timeout = idle ? left : Math.min(left, LOOK_EVERY.toNanos());
+    service.arrivals().await(peer, seen, Duration.ofNanos(timeout));
+    return true;
   }
 
   /// Has all agents that wait look again: in another store, work may come without waking them.
   public void storeSwitched() {
+    queues.values().forEach(FairQueue::rereadHead);
     service.arrivals().arriveForAll();
   }
 
@@ -145,12 +208,17 @@ public final class PeerWork {
       switch (acknowledge.observation()) {
         case PINNING, UNPINNING -> leases.prolong(acknowledge.peer(), acknowledge.cid(), now);
         case PINNED, FAILED, UNPINNED -> {
-          if (leases.end(acknowledge.peer(), acknowledge.cid())) {
+          if (leases.end(acknowledge.peer(), acknowledge.cid(), acknowledge.epoch())) {
             roomy.add(acknowledge.peer());
           }
         }
       }
     }
+    told.stream()
+        .map(Command.Acknowledge::peer)
+        .distinct()
+        .filter(peer -> queues.get(peer) instanceof FairQueue queue && queue.canUnblock())
+        .forEach(roomy::add);
     service.arrivals().arrive(roomy);
     return mark.holdsUnpins() ? outcomes.stream().map(PeerWork::withoutUnpin).toList() : outcomes;
   }
@@ -200,9 +268,12 @@ public final class PeerWork {
   ///
   /// @return an outcome for each, in their order
   public List<Outcome> verify(List<Command.Verify> found) {
-    return service.apply(
-        found.stream()
-            .map(verify -> new Submission(verify.with(peers.allocator()), null, !verify.held()))
-            .toList());
+    List<Outcome> outcomes =
+        service.apply(
+            found.stream()
+                .map(verify -> new Submission(verify.with(peers.allocator()), null, !verify.held()))
+                .toList());
+    found.forEach(verify -> peers.checks().reported(verify.peer(), verify.cid()));
+    return outcomes;
   }
 }

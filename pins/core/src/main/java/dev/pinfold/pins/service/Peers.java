@@ -50,6 +50,7 @@ public final class Peers {
   private final ServiceSettings settings;
   private final Clock clock;
   private final Latecomers latecomers;
+  private final PinChecks checks;
   private final ConcurrentSkipListMap<String, Peer> peers = new ConcurrentSkipListMap<>();
   private final Map<String, Instant> kept = new HashMap<>();
 
@@ -86,6 +87,7 @@ public final class Peers {
     this.settings = settings;
     this.clock = clock;
     this.latecomers = new Latecomers(registry, clock);
+    this.checks = new PinChecks(registry);
     this.started = clock.instant();
     registry
         .list(PEERS, "", PEERS_MAX)
@@ -373,6 +375,15 @@ public final class Peers {
 
   private AtomicLong queue(String id) {
     return queues.computeIfAbsent(id, _ -> new AtomicLong());
+  }
+
+  /// Returns the swarm connections between the peers' daemons.
+  public DaemonMesh mesh() {
+    return new DaemonMesh(this, registry);
+  }
+
+  PinChecks checks() {
+    return checks;
   }
 
   Latecomers latecomers() {

@@ -506,17 +506,27 @@ public final class PinService {
     peers.recordMissing();
     Set<String> woken = new HashSet<>();
     for (int i = 0; i < outcomes.size(); i++) {
-      if (outcomes.get(i) instanceof Outcome.Done(Pin pin, _, _) && pin != null) {
+      if (outcomes.get(i) instanceof Outcome.Done(Pin pin, PinRequest request, _) && pin != null) {
         retentions.pinChanged(pin.cid());
-        if (submissions.get(i).command() instanceof Command.Acknowledge told
-            && told.observation() == Command.Observation.PINNED) {
+        Command command = submissions.get(i).command();
+        if (command instanceof Command.Acknowledge told && told.hasJustPinned(pin)) {
           pinned.increment();
         }
         // A release has the pin as it was before, so it is unknown which of its peers are to unpin.
-        boolean all = submissions.get(i).command() instanceof Command.Release;
+        boolean all = command instanceof Command.Release;
+        PinRequest wanted = 
+ command instanceof Command.Want && affectsScheduling(request, pin) ? request : null;
         for (Map.Entry<String, Placement> entry : pin.placements().entrySet()) {
+          Placement placement = entry.getValue();
           // An assignment's epoch is the version of the pin that made it.
-          if (all || entry.getValue().epoch() == pin.version()) {
+          if (all
+              || placement.epoch() == pin.version()
+              || (wanted != null && !placement.status().isSettled())) {
+            arrivals.record(
+                entry.getKey(),
+                all ? WorkGroup.UNPINS : WorkGroup.of(pin, placement, wanted),
+                pin.cid(),
+                wanted != null && placement.epoch() != pin.version());
             woken.add(entry.getKey());
           }
         }
@@ -529,6 +539,14 @@ public final class PinService {
     }
     arrivals.arrive(woken);
     return outcomes;
+  }
+
+  /// Returns whether a request matters to the peers that are already working on its pin.
+  private static boolean affectsScheduling(@Nullable PinRequest request, Pin pin) {
+    return request != null
+        && (pin.requests().size() > 1
+            || !request.spec().origins().isEmpty()
+            || request.spec().priority() != Priority.NORMAL);
   }
 
   static ProblemException notPinned() {

@@ -78,9 +78,9 @@ class LeasesTest {
   @Test
   void orUntilItHasEndedOrIsAssignedAnew() {
     leases.take("a", a, pins(2), 2, now);
-    leases.end("a", Stage.cid(0));
-    leases.end("a", Stage.cid(7));
-    leases.end("nobody", Stage.cid(0));
+    leases.end("a", Stage.cid(0), Long.MAX_VALUE);
+    leases.end("a", Stage.cid(7), Long.MAX_VALUE);
+    leases.end("nobody", Stage.cid(0), Long.MAX_VALUE);
     assertEquals(pins(1), leases.take("a", a, pins(2), 2, now));
     List<Pin> anew = List.of(pin(0, 2), pin(1, 1));
     assertEquals(anew.subList(0, 1), leases.take("a", a, anew, 2, now));
@@ -116,9 +116,10 @@ class LeasesTest {
     List<Pin> pins = pins(Leases.PEER_MAX + 10);
     assertEquals(Leases.PEER_MAX, leases.take("a", a, pins, pins.size(), now).size());
     assertEquals(List.of(), leases.take("a", a, pins, 10, now));
-    assertFalse(leases.end("a", Stage.cid(Leases.PEER_MAX + 5)), "it was not handed that");
-    assertTrue(leases.end("a", Stage.cid(3)), "it may have more only now");
-    assertFalse(leases.end("a", Stage.cid(4)));
+    assertFalse(
+        leases.end("a", Stage.cid(Leases.PEER_MAX + 5), Long.MAX_VALUE), "it was not handed that");
+    assertTrue(leases.end("a", Stage.cid(3), Long.MAX_VALUE), "it may have more only now");
+    assertFalse(leases.end("a", Stage.cid(4), Long.MAX_VALUE));
     assertEquals(2, leases.take("a", a, pins, 10, now).size());
   }
 }

@@ -1,0 +1,55 @@
+package dev.pinfold.agent;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/// A small sample of pins that the daemon must have. Checking one of them detects a repository that
+/// was wiped or replaced, even if the daemon kept its peer id and restarted unnoticed.
+///
+/// Thread-safe.
+final class Canaries {
+
+  private static final int SAMPLE_MAX = 64;
+
+  private final KuboClient daemon;
+
+  /// Whether each CID is pinned recursively, the least recently checked first.
+  private final LinkedHashMap<String, Boolean> sample = new LinkedHashMap<>();
+
+  Canaries(KuboClient daemon) {
+    this.daemon = daemon;
+  }
+
+  synchronized void add(String cid, boolean recursive) {
+    if (sample.size() < SAMPLE_MAX) {
+      sample.put(cid, recursive);
+    }
+  }
+
+  /// Must be called before the CID is unpinned.
+  synchronized void remove(String cid) {
+    sample.remove(cid);
+  }
+
+  /// Checks the next pin. If the daemon has lost it, empties the sample and returns true.
+  boolean isOneLost() {
+    Map.Entry<String, Boolean> next;
+    synchronized (this) {
+      next = sample.pollFirstEntry();
+      if (next == null) {
+        return false;
+      }
+      sample.putLast(next.getKey(), next.getValue());
+    }
+    if (daemon.holds(next.getKey(), next.getValue())) {
+      return false;
+    }
+    synchronized (this) {
+      boolean lost = sample.containsKey(next.getKey());
+      if (lost) {
+        sample.clear();
+      }
+      return lost;
+    }
+  }
+}

@@ -1,0 +1,119 @@
+package dev.pinfold.agent;
+
+import dev.pinfold.base.ProblemException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+
+/// Pins content that the daemon already has, without using the network.
+///
+/// CIDs that arrive while a call is in flight share the next call, which halves the daemon's CPU
+/// time per pin. A CID that arrives alone is sent immediately. Calls have a short timeout, and the
+/// members of a failed batch are retried individually, so one large or missing DAG does not delay
+/// the others for long.
+///
+/// Thread-safe.
+final class LocalPins {
+
+  static final int BATCH_MAX = 32;
+
+  /// The daemon syncs to disk for each pin. A second call keeps it busy during a round trip.
+  private static final int CALLS_MAX = 2;
+
+  enum Result {
+    PINNED,
+    /// The daemon does not have the root block.
+    ROOT_MISSING,
+    /// The daemon lacks other blocks, or needs more time to check them.
+    INCOMPLETE
+  }
+
+  /// @param result completes with INCOMPLETE if the batch failed for any reason but this CID's root
+  private record Member(String cid, CompletableFuture<Result> result) {}
+
+  private final KuboClient daemon;
+  private final Queue<Member> waiting = new ArrayDeque<>();
+  private int calls;
+
+  /// Batches fail at their first missing block, so they are used only while content is local.
+  private volatile boolean batching = true;
+
+  LocalPins(KuboClient daemon) {
+    this.daemon = daemon;
+  }
+
+  /// Pins a CID if all its blocks are local.
+  ///
+  /// It asks for an existing pin first, because Kubo replaces one: it drops the pin's name and
+  /// traverses the whole DAG again.
+  Result pin(String cid, boolean recursive) {
+    if (daemon.holds(cid, recursive)) {
+      return Result.PINNED;
+    }
+    if (recursive && batching) {
+      // Not interruptible, so that an unpin of this CID cannot overtake the batch.
+      Result result = enqueue(cid).join();
+      if (result != Result.INCOMPLETE) {
+        return result;
+      }
+      if (daemon.holds(cid, true)) {
+        return Result.PINNED;
+      }
+    }
+    try {
+      daemon.pinLocal(List.of(cid), recursive);
+      batching = true;
+      return Result.PINNED;
+    } catch (ProblemException e) {
+      if (!DaemonProblem.lacksBlock(e) && !DaemonProblem.is(e, DaemonProblem.TIMEOUT)) {
+        throw e;
+      }
+      batching = false;
+      return resultOf(e, cid);
+    }
+  }
+
+  private static Result resultOf(ProblemException failure, String cid) {
+    return DaemonProblem.lacksBlock(failure) && DaemonProblem.text(failure).contains(cid)
+        ? Result.ROOT_MISSING
+        : Result.INCOMPLETE;
+  }
+
+  private synchronized CompletableFuture<Result> enqueue(String cid) {
+    Member member = new Member(cid, new CompletableFuture<>());
+    waiting.add(member);
+    if (calls == 0 || (calls < CALLS_MAX && waiting.size() >= BATCH_MAX)) {
+      calls++;
+      Thread.ofVirtual().name("pinfold-agent-batch").start(this::sendBatches);
+    }
+    return member.result();
+  }
+
+  private synchronized List<Member> nextBatch() {
+    List<Member> batch = new ArrayList<>();
+    while (batch.size() < BATCH_MAX && !waiting.isEmpty()) {
+      batch.add(waiting.remove());
+    }
+    if (batch.isEmpty()) {
+      calls--;
+    }
+    return batch;
+  }
+
+  private void sendBatches() {
+    for (List<Member> batch = nextBatch(); !batch.isEmpty(); batch = nextBatch()) {
+      try {
+        daemon.pinLocal(batch.stream().map(Member::cid).toList(), true);
+        batch.forEach(member -> member.result().complete(Result.PINNED));
+      } catch (ProblemException e) {
+        // Any other error occurs again, and is reported, when its CID is pinned alone.
+        batching = false;
+        batch.forEach(member -> member.result().complete(resultOf(e, member.cid())));
+      } catch (RuntimeException e) {
+        batch.forEach(member -> member.result().completeExceptionally(e));
+      }
+    }
+  }
+}

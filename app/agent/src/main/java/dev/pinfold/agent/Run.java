@@ -1,0 +1,84 @@
+package dev.pinfold.agent;
+
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/// One execution of one [Stage] of a [Task], on a thread of its own. Thread-safe.
+final class Run {
+
+  /// Why a run was interrupted.
+  enum Stop {
+    /// The item is no longer wanted, or the agent is closing.
+    CANCELLED,
+    /// Other work has a better claim to the slot. The stage is queued again.
+    PREEMPTED,
+    /// It made no progress while other work was waiting. The attempt fails.
+    STALLED
+  }
+
+  final Task task;
+  final Stage stage;
+
+  /// The item at the start of the run.
+  final WorkItem item;
+
+  private final long startedNanos = System.nanoTime();
+  private volatile long progressNanos = startedNanos;
+  private volatile long blocks;
+  private volatile @Nullable Stop stop;
+  private volatile @Nullable Thread thread;
+
+  Run(Task task) {
+    this.task = task;
+    this.stage = task.stage;
+    this.item = task.item;
+  }
+
+  void start(Runnable body) {
+    Thread started = Thread.ofVirtual().name("pinfold-agent-work").unstarted(body);
+    thread = started;
+    started.start();
+  }
+
+  void stop(Stop reason) {
+    stop = reason;
+    Thread running = thread;
+    if (running != null) {
+      running.interrupt();
+    }
+  }
+
+  /// Returns why the run was interrupted, or null if it was not.
+  @Nullable Stop stopped() {
+    return stop;
+  }
+
+  /// Records that the daemon now has this number of blocks.
+  void progress(long total) {
+    blocks = total;
+    progressNanos = System.nanoTime();
+  }
+
+  Duration age() {
+    return Duration.ofNanos(System.nanoTime() - startedNanos);
+  }
+
+  /// Returns the time since the start or the last progress.
+  Duration idle() {
+    return Duration.ofNanos(System.nanoTime() - progressNanos);
+  }
+
+  /// Describes the progress for users.
+  String describe() {
+    long seconds = idle().toSeconds();
+    String idle = seconds < 120 ? seconds + " s" : seconds / 60 + " min";
+    String fetched = blocks + (blocks == 1 ? " block" : " blocks") + " fetched so far";
+    return switch (stage) {
+      case LOCAL -> "checking the daemon's local blocks";
+      case SEARCH -> seconds < 1 ? "searching for a provider" : "no provider found for " + idle;
+      case TRANSFER ->
+          seconds < 2 ? fetched : fetched + "; no provider of the next block found for " + idle;
+      case UNPIN -> "removing the pin";
+    };
+  }
+}

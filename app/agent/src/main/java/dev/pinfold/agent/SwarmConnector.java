@@ -1,0 +1,106 @@
+package dev.pinfold.agent;
+
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.Seldom;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Keeps the daemon connected to the daemons of the other peers. Without a DHT, as in most private
+/// networks, content replicates only over these connections. Thread-safe.
+final class SwarmConnector {
+
+  private static final Logger LOG = System.getLogger(SwarmConnector.class.getName());
+
+  private final KuboClient daemon;
+  private final DaemonWatch watch;
+  private final Duration interval;
+  private final Runnable onChange;
+  private final Signal checkNow = new Signal();
+  private final Set<String> dialing = ConcurrentHashMap.newKeySet();
+  private final Seldom throttle = new Seldom();
+  private volatile Heartbeat.Neighbors neighbors = new Heartbeat.Neighbors("", List.of());
+  private volatile List<String> connected = List.of();
+
+  /// @param onChange runs when the set of connected neighbors has changed
+  SwarmConnector(KuboClient daemon, DaemonWatch watch, Duration interval, Runnable onChange) {
+    this.daemon = daemon;
+    this.watch = watch;
+    this.interval = interval;
+    this.onChange = onChange;
+  }
+
+  Heartbeat.Swarm state() {
+    return new Heartbeat.Swarm(neighbors.version(), connected);
+  }
+
+  void setNeighbors(Heartbeat.Neighbors changed) {
+    neighbors = changed;
+    checkNow();
+  }
+
+  void checkNow() {
+    checkNow.raise();
+  }
+
+  void run() throws InterruptedException {
+    while (true) {
+      watch.awaitUp();
+      try {
+        check();
+      } catch (ProblemException e) {
+        String line = "cannot list the daemon's swarm peers: " + DaemonProblem.text(e);
+        throttle.say("list", more -> LOG.log(Level.INFO, line + more));
+      }
+      checkNow.await(interval);
+    }
+  }
+
+  private void check() {
+    List<Heartbeat.Neighbor> wanted = neighbors.peers();
+    Set<String> present = wanted.isEmpty() ? Set.of() : daemon.swarmPeers();
+    List<String> now =
+        wanted.stream().map(Heartbeat.Neighbor::id).filter(present::contains).toList();
+    if (!now.equals(connected)) {
+      connected = now;
+      onChange.run();
+    }
+    for (Heartbeat.Neighbor neighbor : wanted) {
+      if (!present.contains(neighbor.id()) && dialing.add(neighbor.id())) {
+        Thread.ofVirtual().name("pinfold-agent-dial").start(() -> dial(neighbor));
+      }
+    }
+  }
+
+  /// Loopback addresses are included, for daemons on one host. The daemon authenticates the peer
+  /// id, so it cannot connect to the wrong daemon.
+  private void dial(Heartbeat.Neighbor neighbor) {
+    String suffix = "/p2p/" + neighbor.id();
+    List<String> addresses =
+        neighbor.addresses().stream()
+            .map(address -> address.endsWith(suffix) ? address : address + suffix)
+            .toList();
+    try {
+      if (daemon.swarmConnect(addresses)) {
+        // Reports the connection soon, but cannot loop quickly if the other side drops it.
+        Thread.sleep(interval.dividedBy(10));
+        checkNow();
+      } else {
+        String line =
+            "cannot connect to the daemon of another peer; check that its swarm port is reachable:"
+                + " ipfs_id="
+                + neighbor.id();
+        throttle.say("dial", more -> LOG.log(Level.WARNING, line + more));
+      }
+    } catch (ProblemException e) {
+      LOG.log(Level.DEBUG, "cannot dial a neighbor: ipfs_id=" + neighbor.id(), e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      dialing.remove(neighbor.id());
+    }
+  }
+}

@@ -1,0 +1,126 @@
+package dev.pinfold.agent;
+
+import dev.pinfold.base.ProblemException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/// Decides when to compare the daemon's pins with the placements: at startup, at an interval, on
+/// request, and when a [Canaries] pin is missing. Thread-safe.
+final class Verifier {
+
+  private static final Logger LOG = System.getLogger(Verifier.class.getName());
+
+  private final AgentOptions options;
+  private final KuboClient daemon;
+  private final Coordinator coordinator;
+  private final DaemonWatch watch;
+  private final Canaries canaries;
+  private final ServerLine server;
+  private final Backoff backoff;
+  private final Signal requested = new Signal();
+  private final CountDownLatch first = new CountDownLatch(1);
+
+  Verifier(
+      AgentOptions options,
+      KuboClient daemon,
+      Coordinator coordinator,
+      DaemonWatch watch,
+      Canaries canaries,
+      ServerLine server,
+      Backoff backoff) {
+    this.options = options;
+    this.daemon = daemon;
+    this.coordinator = coordinator;
+    this.watch = watch;
+    this.canaries = canaries;
+    this.server = server;
+    this.backoff = backoff;
+  }
+
+  /// Schedules a full verification. If one is running, another follows it.
+  void request() {
+    requested.raise();
+  }
+
+  /// Waits until the first verification has ended or failed. Returns false on timeout.
+  boolean awaitFirst(Duration timeout) throws InterruptedException {
+    return first.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  /// Runs verifications until the thread is interrupted.
+  void run(Runnable verification) throws InterruptedException {
+    while (true) {
+      try {
+        watch.awaitUp();
+        requested.clear();
+        verification.run();
+        server.answered(ServerLine.Call.VERIFICATION);
+        backoff.succeeded();
+        first.countDown();
+        requested.await(backoff.around(options.times().verify()));
+      } catch (RuntimeException e) {
+        failed(e);
+        first.countDown();
+        Thread.sleep(backoff.failed());
+      }
+    }
+  }
+
+  /// Checks one canary per probe interval until the thread is interrupted.
+  void watchCanaries() throws InterruptedException {
+    while (true) {
+      Thread.sleep(options.times().probe());
+      watch.awaitUp();
+      try {
+        if (canaries.isOneLost()) {
+          LOG.log(Level.WARNING, "the daemon has lost a pin; verifying all pins");
+          request();
+        }
+      } catch (ProblemException e) {
+        LOG.log(Level.DEBUG, "cannot check a canary pin", e);
+      }
+    }
+  }
+
+  /// Asks the daemon about single pins and reports every result, because a client is waiting.
+  ///
+  /// @param cids whether each CID must be pinned recursively
+  /// @param busy whether the agent is working on a CID, whose result is then reported anyway
+  void check(Map<String, Boolean> cids, Predicate<String> busy) {
+    try {
+      List<Drift> results =
+          cids.entrySet().stream()
+              .filter(pin -> !busy.test(pin.getKey()))
+              .map(pin -> new Drift(pin.getKey(), daemon.holds(pin.getKey(), pin.getValue())))
+              .toList();
+      if (!results.isEmpty()) {
+        coordinator.drift(options.peer(), results);
+      }
+    } catch (RuntimeException e) {
+      failed(e);
+      request();
+    }
+  }
+
+  /// An outage of the server or the daemon is logged once, by the class that tracks it.
+  private void failed(RuntimeException failure) {
+    if (Thread.currentThread().isInterrupted()) {
+      return;
+    }
+    if (!(failure instanceof ProblemException problem)) {
+      LOG.log(Level.ERROR, "internal error during verification", failure);
+    } else if (problem.problem().code().startsWith("server_")) {
+      server.failed(ServerLine.Call.VERIFICATION, problem);
+    } else if (DaemonProblem.is(problem, DaemonProblem.UNREACHABLE)) {
+      watch.lost(problem);
+    } else {
+      LOG.log(Level.WARNING, "verification failed and will be retried: " + LogText.line(problem));
+    }
+  }
+}

@@ -1,0 +1,168 @@
+package dev.pinfold.agent;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.pinfold.agent.Placement.Status;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Test;
+
+/// The agent with a daemon that crashes, fails or returns incomplete responses.
+final class AgentFaultsTest extends AgentFixture {
+
+  @Test
+  void killedDaemonIsReportedAndWorkResumesWithoutFailures() throws IOException {
+    List<String> cids = local(20);
+    String searching = want(absent());
+    Agent agent = agent();
+    await(searching, Status.PINNING);
+
+    kubo.kill();
+    want(cids);
+    Await.until("the outage is reported", () -> !server.heartbeat().daemon().up());
+    assertNotNull(server.heartbeat().daemon().error());
+    assertEquals(kubo.id(), server.heartbeat().daemon().ipfsPeerId());
+
+    kubo.restart();
+    provide(searching);
+    awaitAllPinned();
+    assertEquals(21, pins().size());
+    assertEquals(0, agent.figures().counts().failed());
+  }
+
+  @Test
+  void daemonErrorFailsTheItem() {
+    proxy.script("pin/add", exchange -> exchange.refuse("disk full"));
+    String cid = local();
+    server.want(WorkItem.pin(cid, 3));
+    Agent agent = agent();
+    await(cid, Status.FAILED);
+    assertEquals("disk full", server.last(cid).error());
+    assertEquals(3, server.last(cid).epoch());
+    assertTrue(agent.figures().daemonUp());
+  }
+
+  @Test
+  void errorAfterProgressReachesTheServer() {
+    proxy.script(
+        "pin/add",
+        exchange -> {
+          if (exchange.parameter("offline").isEmpty()) {
+            exchange.line("{\"Progress\":7}");
+            exchange.fail("no space left on device");
+          } else {
+            proxy.forward(exchange);
+          }
+        });
+    String cid = want(parentOf(absent()));
+    agent();
+    await(cid, Status.FAILED);
+    assertEquals("no space left on device", server.last(cid).error());
+  }
+
+  @Test
+  void itemThatRepeatedlyCrashesTheDaemonFails() {
+    proxy.script("pin/add", _ -> {});
+    String cid = want(local());
+    Agent agent = agent();
+    await(cid, Status.FAILED);
+    assertTrue(agent.figures().counts().daemonOutages() > 2);
+  }
+
+  @Test
+  void workIsTakenAlthoughVerificationFails() {
+    scriptPinList(exchange -> exchange.send(403, "forbidden"));
+    String cid = want(local());
+    Agent agent = agent();
+    await(cid, Status.PINNED);
+    assertEquals(0, agent.figures().counts().verifications());
+  }
+
+  /// Replaces the listing of all pins. Queries for one CID still reach the daemon.
+  private void scriptPinList(FaultProxy.Script script) {
+    proxy.script(
+        "pin/ls",
+        exchange -> {
+          if (exchange.arg().isEmpty()) {
+            script.answer(exchange);
+          } else {
+            proxy.forward(exchange);
+          }
+        });
+  }
+
+  @Test
+  void truncatedPinListCausesNoDrift() {
+    List<String> cids = pinned(local(20));
+    cids.forEach(cid -> server.believe(cid, Status.PINNED));
+    String first = "{\"Type\":\"recursive\",\"Cid\":\"" + cids.getFirst() + "\"}";
+    scriptPinList(exchange -> exchange.line(first));
+    Agent agent = idleAgent();
+    scriptPinList(
+        exchange -> {
+          exchange.line(first);
+          exchange.fail("failed to read a pin record");
+        });
+    agent.verify();
+    assertEquals(List.of(), server.drifts());
+  }
+
+  @Test
+  void pinIsNotAddedWhileItIsUnknownWhetherItExists() {
+    idleAgent();
+    proxy.script("pin/ls", exchange -> exchange.refuse("the datastore is closed"));
+    String cid = want(local());
+    await(cid, Status.FAILED);
+    assertEquals("the datastore is closed", server.last(cid).error());
+    assertEquals(List.of(), proxy.added());
+  }
+
+  @Test
+  void pinsAlthoughTheRepositorySizeIsForbidden() {
+    proxy.script("repo/stat", exchange -> exchange.send(403, "forbidden"));
+    String cid = want(local());
+    agent();
+    await(cid, Status.PINNED);
+    assertEquals(-1, server.heartbeat().daemon().freeBytes());
+  }
+
+  @Test
+  void pinsAlthoughTheRepositorySizeNeverArrives() {
+    proxy.script("repo/stat", _ -> new CountDownLatch(1).await());
+    String cid = want(local());
+    agent();
+    await(cid, Status.PINNED);
+    assertTrue(server.heartbeat().daemon().up());
+    assertEquals(-1, server.heartbeat().daemon().freeBytes());
+  }
+
+  @Test
+  void outageIsReportedWithTheLastKnownSizes() {
+    try (LogLines log = new LogLines(DaemonWatch.class)) {
+      Agent agent = agent();
+      Await.until(
+          "the sizes are known",
+          () -> server.heartbeat() != null && server.heartbeat().daemon().freeBytes() > 0);
+      proxy.script("id", exchange -> exchange.refuse("the daemon is shutting down"));
+      Await.until("the outage is reported", () -> !server.heartbeat().daemon().up());
+      assertEquals("the daemon is shutting down", server.heartbeat().daemon().error());
+      assertTrue(server.heartbeat().daemon().freeBytes() > 0);
+      proxy.script("id", exchange -> exchange.refuse("it does not\\nstart"));
+      Await.until(
+          "the latest error is reported",
+          () -> "it does not start".equals(server.heartbeat().daemon().error()));
+      proxy.script("id", proxy::forward);
+      Await.until("the daemon is back", () -> agent.figures().daemonUp());
+      Await.until("three lines are logged", () -> log.texts().size() == 3);
+      String up = "daemon is up: version=" + daemon.id().agentVersion();
+      assertEquals(
+          List.of(up, "daemon is down, no work is taken: the daemon is shutting down", up),
+          log.texts());
+      assertFalse(log.hasTraces());
+    }
+  }
+}

@@ -1,0 +1,53 @@
+package dev.pinfold.pins.service;
+
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinIntent;
+import dev.pinfold.model.PinRequest;
+import dev.pinfold.model.Placement;
+import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.model.Priority;
+import dev.pinfold.model.RequestRef;
+import dev.pinfold.pins.PinStore;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+
+/// A work item for one peer, combined from all requests on the pin.
+///
+/// @param owner the number of the owner whose request has the highest priority; -1 for an unpin
+/// @param priority the highest priority of all requests
+/// @param origins the origins of all requests, followed by the addresses of peers that have the pin
+public record Assignment(
+    Pin pin, Placement placement, int owner, Priority priority, List<String> origins) {
+
+  /// Number of replicas whose addresses are added to the origins.
+  private static final int HOLDERS_MAX = 3;
+
+  static Assignment of(Pin pin, String peer, PinStore store, Peers peers) {
+    Placement placement = Objects.requireNonNull(pin.placements().get(peer));
+    WorkGroup group = WorkGroup.of(pin, placement);
+    if (placement.status().intent() == PinIntent.RELEASED) {
+      return new Assignment(pin, placement, group.owner(), group.priority(), List.of());
+    }
+    Set<String> origins = new LinkedHashSet<>();
+    // Newest first, because origins go out of date and the list may be truncated.
+    for (RequestRef ref : pin.requests().reversed()) {
+      if (ref.id().equals(pin.lead())) {
+        origins.addAll(pin.spec().origins());
+      } else if (store.request(ref.id()) instanceof PinRequest request) {
+        origins.addAll(request.spec().origins());
+        if (request.spec().priority().compareTo(group.priority()) < 0) {
+          group = WorkGroup.of(ref.owner(), request.spec().priority(), placement);
+        }
+      }
+    }
+    pin.placements().entrySet().stream()
+        .filter(other -> other.getValue().status() == PlacementStatus.PINNED)
+        .map(other -> peers.find(other.getKey()))
+        .filter(Objects::nonNull)
+        .limit(HOLDERS_MAX)
+        .forEach(holder -> origins.addAll(holder.ipfsAddresses()));
+    return new Assignment(pin, placement, group.owner(), group.priority(), List.copyOf(origins));
+  }
+}

@@ -1,0 +1,147 @@
+package dev.pinfold.pins.service;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.PinMode;
+import dev.pinfold.pins.Registry;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Requests to agents to ask their daemons whether pins are still there.
+///
+/// Requests are stored in the registry, because the agent may be connected to another server. They
+/// are delivered in the response to a heartbeat, and the agent reports the results as drift.
+///
+/// Thread-safe.
+public final class PinChecks {
+
+  private static final String KIND = "peer-checks";
+  private static final String ALL = "all";
+  private static final String CIDS = "cids";
+
+  /// More pending checks than this are replaced by a full verification.
+  private static final int CIDS_MAX = 1_000;
+
+  private static final JsonMapper JSON = new JsonMapper();
+
+  /// The checks that one peer has to run.
+  ///
+  /// @param all whether to verify all of its pins
+  public record Pending(boolean all, Map<Cid, PinMode> cids) {}
+
+  private record Check(String peer, Cid cid) {}
+
+  private final Registry registry;
+
+  /// For each waiting caller, the checks without a result. Guarded by this object.
+  private final List<Set<Check>> awaited = new ArrayList<>();
+
+  PinChecks(Registry registry) {
+    this.registry = registry;
+  }
+
+  /// Requests a check of one pin.
+  void request(String peer, Cid cid, PinMode mode) {
+    update(
+        peer,
+        json -> {
+          if (json.withObjectProperty(CIDS).put(cid.toString(), mode.name()).size() > CIDS_MAX) {
+            json.put(ALL, true).remove(CIDS);
+          }
+        });
+  }
+
+  /// Requests a verification of all pins.
+  void requestAll(String peer) {
+    update(peer, json -> json.put(ALL, true));
+  }
+
+  private void update(String peer, Consumer<ObjectNode> change) {
+    registry.update(
+        KIND,
+        peer,
+        old -> {
+          ObjectNode json = old == null ? JSON.createObjectNode() : (ObjectNode) read(old);
+          change.accept(json);
+          return json.toString().getBytes(UTF_8);
+        });
+  }
+
+  /// Removes and returns the pending checks of a peer, or returns null if it has none.
+  @Nullable Pending take(String peer) {
+    byte[] stored = registry.get(KIND, peer);
+    if (stored == null) {
+      return null;
+    }
+    byte[][] taken = {stored};
+    registry.update(
+        KIND,
+        peer,
+        latest -> {
+          taken[0] = latest == null ? stored : latest;
+          return null;
+        });
+    JsonNode json = read(taken[0]);
+    Map<Cid, PinMode> cids = new LinkedHashMap<>();
+    json.path(CIDS)
+        .properties()
+        .forEach(
+            one -> cids.put(Cid.parse(one.getKey()), PinMode.valueOf(one.getValue().asText())));
+    return new Pending(json.path(ALL).asBoolean(), cids);
+  }
+
+  private static JsonNode read(byte[] json) {
+    try {
+      return JSON.readTree(json);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Runs `request`, then waits until all of `peers` have reported on the CID, or until the
+  /// timeout.
+  void await(List<String> peers, Cid cid, Duration timeout, Runnable request)
+      throws InterruptedException {
+    Set<Check> open = new HashSet<>();
+    peers.forEach(peer -> open.add(new Check(peer, cid)));
+    synchronized (this) {
+      awaited.add(open);
+    }
+    try {
+      request.run();
+      long end = System.nanoTime() + timeout.toNanos();
+      synchronized (this) {
+        while (!open.isEmpty() && end - System.nanoTime() > 0) {
+          TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+        }
+      }
+    } finally {
+      synchronized (this) {
+        awaited.removeIf(other -> other == open);
+      }
+    }
+  }
+
+  /// Notifies the callers that wait for a peer's report on a CID.
+  synchronized void reported(String peer, Cid cid) {
+    for (Set<Check> open : awaited) {
+      if (open.remove(new Check(peer, cid))) {
+        notifyAll();
+      }
+    }
+  }
+}

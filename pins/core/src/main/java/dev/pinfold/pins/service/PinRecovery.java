@@ -1,0 +1,78 @@
+package dev.pinfold.pins.service;
+
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PlacementStatus;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The `recover` operation: retries failed placements, and has the agents confirm with their
+/// daemons the placements that are recorded as pinned. Missing content is pinned again.
+///
+/// Thread-safe.
+public final class PinRecovery {
+
+  /// How long a caller waits for the results. Later results are still applied.
+  private static final Duration RESULT_TIMEOUT = Duration.ofSeconds(3);
+
+  private final PinService service;
+  private final Peers peers;
+
+  public PinRecovery(PinService service, Peers peers) {
+    this.service = service;
+    this.peers = peers;
+  }
+
+  /// Recovers one pin, and returns it with the results of the agents connected to this server.
+  ///
+  /// @param only the peer on which to recover it; null for all peers
+  /// @throws ProblemException `not_pinned`
+  public Pin recover(Cid cid, @Nullable String only) {
+    Pin pin = service.recover(cid, only);
+    List<String> holders =
+        pin.placements().entrySet().stream()
+            .filter(entry -> entry.getValue().status() == PlacementStatus.PINNED)
+            .map(entry -> entry.getKey())
+            .filter(peer -> (only == null || only.equals(peer)) && isAvailable(peer))
+            .toList();
+    if (holders.isEmpty()) {
+      return pin;
+    }
+    List<String> local = holders.stream().filter(service.arrivals()::isSubscribed).toList();
+    try {
+      peers.checks().await(local, cid, RESULT_TIMEOUT, () -> request(holders, pin));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ProblemException(
+          Problem.of(Problem.Kind.CANCELLED, "interrupted", "The server is shutting down."), e);
+    }
+    Pin checked = service.store().pin(cid);
+    return checked == null ? pin : checked;
+  }
+
+  private void request(List<String> holders, Pin pin) {
+    for (String peer : holders) {
+      peers.checks().request(peer, pin.cid(), pin.mode());
+      service.arrivals().requestHeartbeat(peer);
+    }
+  }
+
+  /// Has every available agent compare all of its placements with its daemon. Does not wait.
+  public void verifyAllPeers() {
+    for (Peer peer : peers.all()) {
+      if (isAvailable(peer.id())) {
+        peers.checks().requestAll(peer.id());
+        service.arrivals().requestHeartbeat(peer.id());
+      }
+    }
+  }
+
+  /// An agent verifies all pins anyway when it or its daemon returns.
+  private boolean isAvailable(String id) {
+    Peer peer = peers.find(id);
+    return peer != null && peers.isAlive(peer) && peer.error().isEmpty();
+  }
+}
