@@ -514,8 +514,8 @@ public final class PinService {
         }
         // A release has the pin as it was before, so it is unknown which of its peers are to unpin.
         boolean all = command instanceof Command.Release;
-        PinRequest wanted = 
- command instanceof Command.Want && affectsScheduling(request, pin) ? request : null;
+        PinRequest wanted =
+            command instanceof Command.Want && affectsScheduling(request, pin) ? request : null;
         for (Map.Entry<String, Placement> entry : pin.placements().entrySet()) {
           Placement placement = entry.getValue();
           // An assignment's epoch is the version of the pin that made it.

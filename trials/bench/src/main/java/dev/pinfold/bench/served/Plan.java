@@ -48,7 +48,7 @@ record Plan(
       Usage: ./dev bench-pins [OPTIONS] [PART...]
 
       Parts: import load post post-loaded waking lists export start disk memory backup cluster (needs etcd)
-      shards console (needs chromedriver) search feeds sinks caches drivers (the last three need micromamba);
+      shards console (needs chromedriver) search feeds sinks caches drivers pinning (the last four need micromamba);
       all of them without any.
         --pins N       pins in the large set (10,000,000; with --quick 50,000)
         --small N      pins in the small set that it is compared with (100,000; 10,000)
@@ -84,6 +84,7 @@ record Plan(
     CACHES,
     DRIVERS,
     WAKING,
+    PINNING,
     POST,
     POST_LOADED;
 

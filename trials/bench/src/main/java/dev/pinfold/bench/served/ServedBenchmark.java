@@ -76,6 +76,7 @@ public final class ServedBenchmark {
       case SINKS -> new SinksPart(plan, sets, report).run();
       case CACHES -> new CachesPart(plan, sets, report).run();
       case DRIVERS -> new DriversPart(plan, sets, report).run();
+      case PINNING -> PinningPart.run(plan, sets, report);
       case WAKING -> {
         for (int peers : List.of(20, 200)) {
           new WakingPart(plan, report).run(sets.empty("waking"), peers);

@@ -6,6 +6,7 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -76,6 +77,22 @@ final class ServerProcess implements AutoCloseable {
             .start();
     RUNNING.add(process);
     return new ServerProcess(process, log, start, ports);
+  }
+
+  /// Starts an agent of this server. Its output goes to the server's log.
+  Process startAgent(Plan plan, URI daemon, String peer) throws IOException {
+    List<String> words =
+        List.of(
+            "agent",
+            "--server=http://127.0.0.1:" + adminPort,
+            "--ipfs=" + daemon,
+            "--peer=" + peer);
+    Process agent =
+        pinfold(plan, plan.jvm(), words)
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+            .start();
+    RUNNING.add(agent);
+    return agent;
   }
 
   /// The command, started as the checkout that built its jar starts it.
