@@ -12,10 +12,10 @@
 
   <artifactId>pinfold-lint</artifactId>
   <name>Pinfold lint</name>
-  <description>Error Prone and NullAway on all modules, in one process.</description>
+  <description>Runs javac lint, Error Prone and NullAway on all modules in one process.</description>
 
   <properties>
-    <!-- Nothing of it is shipped, and the two ask for different versions of what they share. -->
+    <!-- This module is not shipped, and its two dependencies require conflicting versions of shared libraries. -->
     <enforcer.skip>true</enforcer.skip>
   </properties>
 

@@ -61,7 +61,7 @@ class HouseTest {
       found =
           files
               .map(file -> ROOT.relativize(file.getParent()).toString())
-              .filter(path -> WINGS.contains(path.split("/")[0]) && !path.contains("target"))
+              .filter(path -> WINGS.contains(path.split("/", -1)[0]) && !path.contains("target"))
               .sorted()
               .toList();
     }
@@ -82,7 +82,7 @@ class HouseTest {
   }
 
   private static int floor(String module) {
-    int floor = WINGS.indexOf(module.split("/")[0]);
+    int floor = WINGS.indexOf(module.split("/", -1)[0]);
     assertTrue(floor >= 0, "a wing that this test does not know: " + module);
     return floor;
   }

@@ -141,9 +141,11 @@ final class HttpCoordinatorTest {
     server.answer(
         "GET /admin/v1/peers/p/placements?max=2",
         200,
-        "{\"cid\":\"a\",\"status\":\"pinned\",\"mode\":\"direct\"}\n"
-            + "{\"cid\":\"b\",\"status\":\"unpin_queued\"}\n"
-            + "{\"next\":\"b+/=\"}\n");
+"""
+{"cid":"a","status":"pinned","mode":"direct"}
+{"cid":"b","status":"unpin_queued"}
+{"next":"b+/="}
+""");
     server.answer(
         "GET /admin/v1/peers/p/placements?max=2&after=b%2B%2F%3D", 200, "{\"next\":null}\n");
     Placement.Page first = coordinator.placements("p", null, 2);

@@ -149,8 +149,13 @@ final class KuboExchange {
       answered = true;
       streaming = true;
       write(
-          "HTTP/1.1 200 OK\r\nTrailer: X-Stream-Error\r\nX-Chunked-Output: 1\r\n"
-              + "Transfer-Encoding: chunked\r\n\r\n");
+"""
+HTTP/1.1 200 OK\r
+Trailer: X-Stream-Error\r
+X-Chunked-Output: 1\r
+Transfer-Encoding: chunked\r
+\r
+""");
     }
     byte[] bytes = (json + "\n").getBytes(StandardCharsets.UTF_8);
     write(Integer.toHexString(bytes.length) + "\r\n");

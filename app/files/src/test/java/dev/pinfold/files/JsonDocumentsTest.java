@@ -162,11 +162,13 @@ class JsonDocumentsTest {
   }
 
   @Test
+  "InputStreamSlowMultibyteRead") // The stream fails after a few bytes.
   void tellsThatTheInputCannotBeRead() {
     JsonDocuments documents =
         of(
             new InputStream() {
               @Override
+              @SuppressWarnings(
               public int read() throws IOException {
                 throw new IOException("broken");
               }

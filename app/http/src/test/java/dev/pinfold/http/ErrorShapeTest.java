@@ -71,7 +71,7 @@ class ErrorShapeTest {
   })
   void thePinningServiceHasWordsForSomeStatuses(int status, String reason) {
     byte[] body = ErrorShape.pinningService().body(Failure.of(status, "some_code", "Text."), "r1");
-    assertEquals(reason, new String(body, UTF_8).split("\"")[5]);
+    assertEquals(reason, new String(body, UTF_8).split("\"", -1)[5]);
   }
 
   @Test

@@ -48,7 +48,8 @@ class RelayedOperationsTest {
             "true",
             "ipfs.add-api",
             "http://127.0.0.1:1");
-    try (Node _ = node = Node.start(NodeConfig.read(null, Map.of(), keys), Listeners.none())) {
+    try (Node started = Node.start(NodeConfig.read(null, Map.of(), keys), Listeners.none())) {
+      node = started;
       apis = new ApiListeners(null, new Apis.Budgets(), closing).apis(node.parts(), null);
       token = node.parts().services().owners().tokens().issue("cluster", "", null, null).text();
       twice("cluster", "POST", "/pins/" + CID, "");

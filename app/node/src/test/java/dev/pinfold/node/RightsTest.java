@@ -195,7 +195,7 @@ class RightsTest {
 
   /// Asks for things that are not there, without a body.
   private String ask(URI api, String route, @Nullable String authorization) throws Exception {
-    String[] words = route.split(" ");
+    String[] words = route.split(" ", -1);
     String path =
         NAME.matcher(words[1]).replaceAll(name -> name.group(1) == null ? "000000" : name.group(1));
     HttpRequest.Builder request =

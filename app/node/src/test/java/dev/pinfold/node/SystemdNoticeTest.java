@@ -101,6 +101,7 @@ class SystemdNoticeTest {
       }
     }
 
+    @SuppressWarnings("restricted") // Calls the C library.
     private static MethodHandle function(String name, MemoryLayout... parameters) {
       Linker linker = Linker.nativeLinker();
       return linker.downcallHandle(

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Certificates are judged by Java's own TLS, over real connections.
 class AuthorityTest {
 
-  private static final Instant NOW = Instant.now();
+  private final Instant now = Instant.now();
 
   @TempDir Path directory;
 
@@ -73,9 +73,9 @@ class AuthorityTest {
 
   @Test
   void whoHasItsCertificateTrustsItsServersUnderEachName() throws Exception {
-    Authority authority = Authority.make(NOW);
+    Authority authority = Authority.make(now);
     SSLContext server =
-        server(authority.vouch(List.of("pins.example.org", "10.0.0.5", "::1"), NOW));
+        server(authority.vouch(List.of("pins.example.org", "10.0.0.5", "::1"), now));
     SSLContext client = client(authority);
     connect(server, client, "pins.example.org");
     connect(server, client, "10.0.0.5");
@@ -86,24 +86,24 @@ class AuthorityTest {
 
   @Test
   void othersAreNotTrusted() throws Exception {
-    Authority authority = Authority.make(NOW);
+    Authority authority = Authority.make(now);
     List<String> names = List.of("localhost");
-    SSLContext stranger = server(Authority.make(NOW).vouch(names, NOW));
+    SSLContext stranger = server(Authority.make(now).vouch(names, now));
     assertEquals(TlsFailure.UNTRUSTED, refusal(stranger, client(authority), "localhost"));
-    SSLContext old = server(authority.vouch(names, NOW.minus(Duration.ofDays(3_660))));
+    SSLContext old = server(authority.vouch(names, now.minus(Duration.ofDays(3_660))));
     assertEquals(TlsFailure.EXPIRED, refusal(old, client(authority), "localhost"));
-    SSLContext early = server(authority.vouch(names, NOW.plus(Duration.ofDays(2))));
+    SSLContext early = server(authority.vouch(names, now.plus(Duration.ofDays(2))));
     assertEquals(TlsFailure.NOT_YET_VALID, refusal(early, client(authority), "localhost"));
   }
 
   @Test
   void anAuthorityThatWasKeptVouchesForMore() throws Exception {
-    Authority made = Authority.make(NOW);
+    Authority made = Authority.make(now);
     Authority kept =
         Authority.read(
             write("kept.pem", made.pair().certificate()), write("kept.key", made.pair().key()));
     assertEquals(made.pair(), kept.pair());
-    connect(server(kept.vouch(List.of("other"), NOW)), client(made), "other");
+    connect(server(kept.vouch(List.of("other"), now)), client(made), "other");
   }
 
   @Test

@@ -297,7 +297,7 @@ class CountersTest {
   @Test
   void aFailedWriteChangesNothing() {
     Store store = database.engine().store();
-    byte[] key = "\u0050bad".getBytes(UTF_8);
+    byte[] key = "Pbad".getBytes(UTF_8);
     add("good", 1);
     store.write(new WriteBuffer().put(Table.CATALOG, key, new byte[] {1, 2, 3}), false);
     assertEquals(

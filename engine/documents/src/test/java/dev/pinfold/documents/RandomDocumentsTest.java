@@ -33,7 +33,7 @@ class RandomDocumentsTest {
   private static final ObjectMapper MAPPER =
       JsonMapper.builder()
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-          .nodeFactory(JsonNodeFactory.withExactBigDecimals(true))
+          .nodeFactory(new JsonNodeFactory(true))
           .build();
 
   private static final String[] NAMES = {"a", "b", "tags", "meta", "", "x.y", "[0]", "é😀", "n\0m"};

@@ -102,6 +102,7 @@ final class AgainstMongoTest {
     }
   }
 
+  @SuppressWarnings("ShortCircuitBoolean") // Both comparisons must run.
   private void writes(Chance chance) {
     for (int i = 0; i < 300; i++) {
       String id = "{_id: " + i % 45;

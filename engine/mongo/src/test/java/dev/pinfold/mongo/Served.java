@@ -8,6 +8,7 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import dev.pinfold.documents.Database;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import org.bson.BsonDocument;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.function.Executable;
 /// A server with the official driver in front of it.
 final class Served implements AutoCloseable {
   static final MongoServer.Options HERE =
-      MongoServer.Options.at(new InetSocketAddress("127.0.0.1", 0));
+      MongoServer.Options.at(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0));
 
   final Database database;
   final MongoServer server;

@@ -71,7 +71,8 @@ public final class TestCluster implements AutoCloseable {
               ThreadLocalRandom.current().nextInt(20_000, 32_000),
               1,
               InetAddress.getLoopbackAddress())) {
-        InetSocketAddress listen = new InetSocketAddress("127.0.0.1", probe.getLocalPort());
+        InetSocketAddress listen =
+            new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), probe.getLocalPort());
         if (!listens.containsValue(listen)) {
           listens.put(name, listen);
           addresses.put(name, network.relay(name, listen));

@@ -77,7 +77,7 @@ class CrashTest {
       String line;
       while ((line = out.readLine()) != null) {
         if (line.startsWith("problem ")) {
-          problems.add(line.split(" ")[2]);
+          problems.add(line.split(" ", -1)[2]);
         } else {
           acknowledge(line);
         }

@@ -27,7 +27,7 @@ public final class CrashWriter {
 
   private CrashWriter() {}
 
-  /// @param arguments the directory, and "small" for memory tables that are soon full
+  /// Takes the database directory and, optionally, "small" for memory tables that fill quickly.
   public static void main(String[] arguments) throws Exception {
     Database database =
         Database.open(

@@ -95,7 +95,7 @@ class RealDataTest {
     byte[] lines = resource("/pins.ndjson");
     Importer.Result result = load("pins", lines, Path.of("cid"));
     Map<String, JsonNode> expected = new HashMap<>();
-    for (String line : new String(lines, UTF_8).split("\n")) {
+    for (String line : new String(lines, UTF_8).lines().toList()) {
       JsonNode pin = MAPPER.readTree(line);
       expected.put(pin.get("cid").asText(), pin);
     }

@@ -109,6 +109,7 @@ public record RequestQuery(
   ///
   /// @deprecated Use [#of] and the `with` methods.
   @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // The annotations of Error Prone are not part of the API.
   public RequestQuery(
       int owner,
       Set<PinStatus> statuses,

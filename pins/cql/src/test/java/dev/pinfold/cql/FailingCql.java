@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// arrive, some arrive later, some never.
 public final class FailingCql extends GuardedCql {
 
+  @SuppressWarnings("StaticAssignmentOfThrowable") // Its stack trace is not used.
   private static final ProblemException FAILURE =
       new ProblemException(
           Problem.of(Problem.Kind.UNAVAILABLE, "store_unavailable", "The test wants it so."));

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 final class FailingTarget implements Target {
 
   interface Hook {
-    /// @param call such as `put journal/…`
+    /// Receives each call, such as `put journal/…`.
     void at(String call) throws IOException;
   }
 

@@ -92,12 +92,17 @@ final class Changers implements AutoCloseable {
 
   /// Ends when all that was asked for is answered.
   @Override
-  public void close() throws InterruptedException {
-    stopped = true;
-    for (Thread thread : threads) {
-      thread.join();
+  public void close() {
+    try {
+      stopped = true;
+      for (Thread thread : threads) {
+        thread.join();
+      }
+      check();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new AssertionError("interrupted while closing", e);
     }
-    check();
   }
 
   /// Fails unless the pins are there that must be, under the last of their names.

@@ -26,7 +26,7 @@ final class Cids {
     int held = 0;
     for (int i = 0; i < RAW_SHA2_256.length + hash.length; i++) {
       byte next = i < RAW_SHA2_256.length ? RAW_SHA2_256[i] : hash[i - RAW_SHA2_256.length];
-      bits = bits << 8 | next & 0xFF;
+      bits = (bits << 8) | (next & 0xFF);
       held += 8;
       while (held >= 5) {
         held -= 5;
@@ -36,6 +36,6 @@ final class Cids {
     }
     return held == 0
         ? text.toString()
-        : text.append(BASE32.charAt(bits << 5 - held & 31)).toString();
+        : text.append(BASE32.charAt((bits << (5 - held)) & 31)).toString();
   }
 }

@@ -47,7 +47,7 @@ final class ClusterLoop extends PinningLoop {
     ask(
         again -> {
           Http.Answer answer = api.delete("/pins/" + cid);
-          assertTrue(answer.status() == 200 || again && answer.status() == 404, answer::toString);
+          assertTrue(answer.status() == 200 || (again && answer.status() == 404), answer::toString);
           ledger.acknowledge(ledger.pins(), cid, Fate.GONE);
         });
   }

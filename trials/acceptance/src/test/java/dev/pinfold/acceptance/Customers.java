@@ -106,11 +106,16 @@ final class Customers implements AutoCloseable {
 
   /// Ends when all that was asked for is answered.
   @Override
-  public void close() throws InterruptedException {
-    stopped = true;
-    for (Thread thread : threads) {
-      thread.join();
+  public void close() {
+    try {
+      stopped = true;
+      for (Thread thread : threads) {
+        thread.join();
+      }
+      check();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new AssertionError("interrupted while closing", e);
     }
-    check();
   }
 }

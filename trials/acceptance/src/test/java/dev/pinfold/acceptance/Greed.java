@@ -119,20 +119,25 @@ final class Greed implements AutoCloseable {
   }
 
   @Override
-  public void close() throws InterruptedException {
-    stopped = true;
-    for (Thread thread : threads) {
-      thread.interrupt();
-    }
-    while (threads.stream().anyMatch(Thread::isAlive)) {
-      for (Socket socket : sockets) {
-        try {
-          socket.close();
-        } catch (IOException e) {
-          throw new IllegalStateException("A socket cannot be closed", e);
-        }
+  public void close() {
+    try {
+      stopped = true;
+      for (Thread thread : threads) {
+        thread.interrupt();
       }
-      Thread.sleep(10);
+      while (threads.stream().anyMatch(Thread::isAlive)) {
+        for (Socket socket : sockets) {
+          try {
+            socket.close();
+          } catch (IOException e) {
+            throw new IllegalStateException("A socket cannot be closed", e);
+          }
+        }
+        Thread.sleep(10);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new AssertionError("interrupted while closing", e);
     }
   }
 }

@@ -170,7 +170,7 @@ final class IpfsHost implements AutoCloseable {
 
   /// Kills the agent and the daemon.
   @Override
-  public void close() throws IOException, InterruptedException {
+  public void close() throws IOException {
     try {
       if (agent != null) {
         agent.close();

@@ -3,6 +3,7 @@ package dev.pinfold.acceptance;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +45,7 @@ final class Machines implements AutoCloseable {
         .orFail();
   }
 
-  private Programs.Ended shell(String script) throws Exception {
+  private Programs.Ended shell(String script) throws IOException, InterruptedException {
     return Programs.run(
         new ProcessBuilder("sh", "-ec", "n=" + name + " net=" + net + "\n" + script));
   }
@@ -140,14 +141,19 @@ final class Machines implements AutoCloseable {
   }
 
   @Override
-  public void close() throws Exception {
-    for (ServerProcess server : servers) {
-      if (server != null) {
-        server.kill();
+  public void close() throws IOException {
+    try {
+      for (ServerProcess server : servers) {
+        if (server != null) {
+          server.kill();
+        }
       }
+      shell(
+              "for i in 0 1 2; do ip link delete $n-$i; ip netns delete $n-$i; done; ip netns delete $n")
+          .orFail();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new AssertionError("interrupted while closing", e);
     }
-    shell(
-            "for i in 0 1 2; do ip link delete $n-$i; ip netns delete $n-$i; done; ip netns delete $n")
-        .orFail();
   }
 }

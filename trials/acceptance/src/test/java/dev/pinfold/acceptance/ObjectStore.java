@@ -137,8 +137,13 @@ final class ObjectStore implements AutoCloseable {
   }
 
   @Override
-  public void close() throws IOException, InterruptedException {
-    line.close();
-    kill();
+  public void close() throws IOException {
+    try {
+      line.close();
+      kill();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new AssertionError("interrupted while closing", e);
+    }
   }
 }

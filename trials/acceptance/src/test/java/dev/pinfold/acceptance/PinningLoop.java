@@ -12,7 +12,7 @@ abstract class PinningLoop implements Runnable {
 
   /// Something to ask for, and what is noted when it is answered.
   interface Question {
-    /// @param again whether it was asked before, and may have been done
+    /// Sends the request. `again` is true for a retry, whose first attempt may have succeeded.
     void ask(boolean again) throws IOException, InterruptedException;
   }
 

@@ -43,7 +43,7 @@ final class PinningServiceLoop extends PinningLoop {
     ask(
         again -> {
           Http.Answer answer = api.delete("/pins/" + old.id());
-          assertTrue(answer.status() == 202 || again && answer.status() == 404, answer::toString);
+          assertTrue(answer.status() == 202 || (again && answer.status() == 404), answer::toString);
           ledger.acknowledge(ledger.requests(), old.name(), Fate.GONE);
         });
   }

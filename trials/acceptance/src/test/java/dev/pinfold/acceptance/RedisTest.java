@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class RedisTest {
   private static final int RATE = 50;
 
-  private enum Trouble {
+  enum Trouble {
     NONE,
     KILLED,
     PAUSED,

@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -323,7 +324,7 @@ class RestApiTest {
     Instant before = Instant.now();
     JsonNode pin = api.post("/pins/" + cid + "?expire-in=72h30m").expect(200).json();
     Duration left = Duration.between(before, Instant.parse(pin.path("expire_at").asText()));
-    assertEquals(72 * 60 + 30, left.toMinutes(), 1);
+    assertEquals(72 * 60 + 30, (double) left.toMinutes(), 1);
   }
 
   @Test
@@ -532,7 +533,7 @@ class RestApiTest {
     RawHttp.Answer answer = RawHttp.send(api.base(), List.of("GET " + path + " HTTP/1.1"));
     assertEquals("HTTP/1.1 200 OK", answer.statusLine());
     assertEquals("application/json", answer.headers().get("content-type"));
-    assertEquals("x-stream-error", answer.headers().get("trailer").toLowerCase());
+    assertEquals("x-stream-error", answer.headers().get("trailer").toLowerCase(Locale.ROOT));
     // With it, clients that are older than Cluster 1 read lists, too.
     assertEquals("1", answer.headers().get("x-chunked-output"));
     assertEquals("", answer.trailers().get("x-stream-error"));

@@ -1,6 +1,7 @@
 package dev.pinfold.acceptance;
 
 import static dev.pinfold.acceptance.Template.assertMatches;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -103,13 +104,14 @@ class RestAuthTest {
     Http.Answer answer = as("alice", PASSWORD).post("/token").expect(200);
     assertMatches("{\"token\":\"@text\"}\n", answer.body());
     String token = answer.json().path("token").asText();
-    String[] parts = token.split("\\.");
+    String[] parts = token.split("\\.", -1);
     assertEquals(3, parts.length);
     assertEquals(
         "{\"iss\":\"alice\"}",
         new String(Base64.getUrlDecoder().decode(parts[1]), StandardCharsets.UTF_8));
     assertEquals(
-        token, jwt(new String(Base64.getUrlDecoder().decode(parts[0])), "{\"iss\":\"alice\"}"));
+        token,
+        jwt(new String(Base64.getUrlDecoder().decode(parts[0]), UTF_8), "{\"iss\":\"alice\"}"));
     api.withToken(token).get("/id").expect(200);
     // A token can be had for a token, and it is the same.
     assertEquals(answer.body(), api.withToken(token).post("/token").expect(200).body());

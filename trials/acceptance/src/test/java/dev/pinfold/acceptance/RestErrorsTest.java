@@ -194,8 +194,13 @@ class RestErrorsTest {
         .send(
             "POST",
             "/add?stream-channels=false" + options,
-            "--b\r\nContent-Disposition: form-data; name=\"file\"; filename=\"f\"\r\n"
-                + "\r\nsome content\r\n--b--\r\n");
+"""
+--b\r
+Content-Disposition: form-data; name="file"; filename="f"\r
+\r
+some content\r
+--b--\r
+""");
   }
 
   @Test

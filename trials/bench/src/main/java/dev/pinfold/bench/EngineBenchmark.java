@@ -49,7 +49,7 @@ public final class EngineBenchmark {
     this.rounds = quick ? 3 : 7;
   }
 
-  /// @param arguments see the class
+  /// Runs with the arguments that the class comment describes.
   public static void main(String[] arguments) throws Exception {
     List<String> parts = new ArrayList<>(Arrays.asList(arguments));
     boolean quick = parts.remove("--quick");
@@ -354,6 +354,7 @@ public final class EngineBenchmark {
   }
 
   /// The lines again and again, each with an id of its own put before its members.
+  @SuppressWarnings("JdkObsolete") // SequenceInputStream requires an Enumeration.
   private static InputStream repeated(List<byte[]> lines, int count) {
     return new SequenceInputStream(
         new Enumeration<>() {

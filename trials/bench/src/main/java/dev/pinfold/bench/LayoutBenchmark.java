@@ -52,7 +52,7 @@ public final class LayoutBenchmark {
     this.rounds = quick ? 3 : 7;
   }
 
-  /// @param arguments see the class
+  /// Runs with the arguments that the class comment describes.
   public static void main(String[] arguments) throws Exception {
     RocksDB.loadLibrary();
     LayoutBenchmark benchmark = new LayoutBenchmark(List.of(arguments).contains("--quick"));

@@ -91,7 +91,8 @@ final class ApiComparison {
     boolean closed =
         type.getFinalModifier().getOldModifier().orElse(null) == FinalModifier.FINAL
             && type.getConstructors().stream().noneMatch(ApiComparison::wasVisible);
-    Map<JApiCompatibility, String> elements = new IdentityHashMap<>(Map.of(type, name));
+    IdentityHashMap<JApiCompatibility, String> elements = new IdentityHashMap<>();
+    elements.put(type, name);
     if (type.getNewClass().isPresent()) {
       elements.put(type.getSuperclass(), name);
       type.getInterfaces().forEach(supertype -> elements.put(supertype, name));
@@ -125,7 +126,7 @@ final class ApiComparison {
   /// Adds a method or constructor with its parameters and return type, which have their own
   /// changes.
   private static void collect(
-      JApiBehavior member, String name, Map<JApiCompatibility, String> elements) {
+      JApiBehavior member, String name, IdentityHashMap<JApiCompatibility, String> elements) {
     if (wasHidden(member)) {
       return;
     }

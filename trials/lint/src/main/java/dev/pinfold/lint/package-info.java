@@ -1,4 +1,4 @@
-/// The lint of all sources: `./dev lint`.
+/// Static analysis of all Java sources, run by `./dev lint` and `./dev check`.
 @NullMarked
 package dev.pinfold.lint;
 

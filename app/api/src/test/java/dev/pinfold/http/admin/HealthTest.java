@@ -81,7 +81,7 @@ class HealthTest {
       assertEquals(200, Answer.of(transport).status(), path);
     }
     for (String name : server.admin.router().routes().keySet()) {
-      String[] route = name.split(" ");
+      String[] route = name.split(" ", -1);
       if (route[1].startsWith("/v1/")) {
         MemoryTransport transport = new MemoryTransport(route[0], route[1]).finish();
         api.handle(transport);

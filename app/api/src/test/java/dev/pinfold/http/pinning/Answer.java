@@ -48,7 +48,7 @@ record Answer(int status, Map<String, String> headers, String body, @Nullable St
 
   static String text(JsonObject object, String path) {
     JsonValue value = object;
-    for (String name : path.split("\\.")) {
+    for (String name : path.split("\\.", -1)) {
       value = value.asObject().required(name);
     }
     return value.asText();

@@ -180,7 +180,7 @@ final class Description {
         assertTrue(number >= (Long) schema.getOrDefault("minimum", Long.MIN_VALUE), place);
         assertTrue(number <= (Long) schema.getOrDefault("maximum", Long.MAX_VALUE), place);
         if ("int32".equals(schema.get("format"))) {
-          assertEquals(number, (int) number, place);
+          assertTrue(number >= Integer.MIN_VALUE && number <= Integer.MAX_VALUE, place);
         }
       }
       default -> throw new AssertionError("a schema without a known type at " + place);
@@ -198,7 +198,7 @@ final class Description {
     while (found.get("$ref") instanceof String reference) {
       assertTrue(reference.startsWith("#/"), reference);
       found = document;
-      for (String part : reference.substring(2).split("/")) {
+      for (String part : reference.substring(2).split("/", -1)) {
         assertTrue(found.containsKey(part), reference);
         found = map(found, part);
       }

@@ -1,6 +1,7 @@
 package dev.pinfold.cli.client;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -57,7 +58,7 @@ class DuplexExchangeTest {
             () -> {
               try (Socket socket = listening.accept();
                   BufferedReader in =
-                      new BufferedReader(new InputStreamReader(socket.getInputStream()))) {
+                      new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8))) {
                 side.run(in, socket.getOutputStream());
               } catch (IOException e) {
                 // The test has ended.
@@ -92,6 +93,7 @@ class DuplexExchangeTest {
   }
 
   @Test
+  @SuppressWarnings("try") // Closes the resource early on purpose.
   void eachLineIsAnsweredBeforeTheNextIsSent() throws IOException {
     Side echo =
         (in, out) -> {
@@ -106,7 +108,8 @@ class DuplexExchangeTest {
     try (DuplexExchange exchange = connect(echo);
         PipedOutputStream body = new PipedOutputStream();
         BufferedReader answer =
-            new BufferedReader(new InputStreamReader(send(exchange, new PipedInputStream(body))))) {
+            new BufferedReader(
+                new InputStreamReader(send(exchange, new PipedInputStream(body)), UTF_8))) {
       for (int i = 0; i < 100; i++) {
         write(body, "line " + i + "\n");
         body.flush();
@@ -135,6 +138,7 @@ class DuplexExchangeTest {
   }
 
   @Test
+  @SuppressWarnings("InputStreamSlowMultibyteRead") // The stream fails after a few bytes.
   void aBodyThatFailsIsSentAsFarAsItWasRead() throws IOException {
     Side counting =
         (in, out) -> {

@@ -82,7 +82,7 @@ class ServerOptionsTest {
 
   private static void assertTold(String told, String next, CommandRun run) {
     assertTrue(run.code() > 1, run.toString());
-    String[] lines = run.err().split("\n");
+    String[] lines = run.err().lines().toArray(String[]::new);
     assertEquals(2, lines.length, run.err());
     assertTrue(lines[0].contains(told), run.err());
     assertTrue(lines[1].contains(next), run.err());

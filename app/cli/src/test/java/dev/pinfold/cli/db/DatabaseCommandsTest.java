@@ -1,5 +1,6 @@
 package dev.pinfold.cli.db;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -66,7 +67,7 @@ class DatabaseCommandsTest {
       lines.add("{\"_id\":\"d" + i + "\",\"n\":" + i + ",\"tags\":[\"t" + i % 7 + "\"]}");
     }
     try (var out = new GZIPOutputStream(Files.newOutputStream(file))) {
-      out.write(String.join("\n", lines).getBytes());
+      out.write(String.join("\n", lines).getBytes(UTF_8));
     }
     good("import", "docs", file.toString());
     assertEquals(lines, new TreeSet<>(good("export", "docs").out().lines().toList()));
@@ -141,7 +142,7 @@ class DatabaseCommandsTest {
         good("explain", "orders", "--put", "o:1").out(),
         good("explain", "orders", "--rm", "o:1:").out());
     assertEquals(ExitCode.USAGE.number(), run("explain", "orders", "--set", "o1").code());
-    for (String line : good("schema", "orders", "--json").out().split("\n")) {
+    for (String line : good("schema", "orders", "--json").out().lines().toList()) {
       MAPPER.readTree(line);
     }
     MAPPER.readTree(good("stats", "--json").out());

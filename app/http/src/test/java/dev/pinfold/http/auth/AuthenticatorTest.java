@@ -215,6 +215,7 @@ class AuthenticatorTest {
   }
 
   @Test
+  @SuppressWarnings("ObjectToString") // Guards against a toString that shows passwords.
   void credentialsThatAreNoneAreRefused() {
     assertThrows(ProblemException.class, () -> new Passwords(Map.of()));
     assertThrows(ProblemException.class, () -> new Passwords(Map.of("", "x")));

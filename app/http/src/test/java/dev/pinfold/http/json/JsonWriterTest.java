@@ -146,6 +146,7 @@ class JsonWriterTest {
   }
 
   @Test
+  @SuppressWarnings("UnnecessaryStringBuilder") // A value that is not a String is the test case.
   void valuesOfTypesThatAreKnownLateAreWritten() {
     Map<String, Object> map = new LinkedHashMap<>();
     map.put("z", Arrays.asList(1, 2L, null, true, "x"));

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,8 +19,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// Bodies of requests: whole, by lines, too long, too slow, broken.
 class BodyTest {
 
-  private static final UnaryOperator<ListenerConfig> SMALL =
-      config -> config.with(new ListenerConfig.Limits(1024, 1000, 100));
+  private static ListenerConfig smallLimits(ListenerConfig config) {
+    return config.with(new ListenerConfig.Limits(1024, 1000, 100));
+  }
 
   private static void bodies(Router.Builder routes) {
     routes
@@ -80,7 +80,7 @@ class BodyTest {
 
   @Test
   void aBodyAsLongAsTheLimitIsTakenAndOneByteMoreIsNot() throws Exception {
-    try (Served served = Served.routes(SMALL, BodyTest::bodies)) {
+    try (Served served = Served.routes(BodyTest::smallLimits, BodyTest::bodies)) {
       try (RawClient client = served.connect()) {
         assertEquals("1000\n", client.send(post("/whole", "a".repeat(1000))).answer().text());
         assertEquals(
@@ -103,7 +103,7 @@ class BodyTest {
   @Test
   void whatFollowsABodyThatWasTooLongIsNotTakenForARequest() throws Exception {
     String smuggled = "GET /whole HTTP/1.1\r\nHost: x\r\n\r\n";
-    try (Served served = Served.routes(SMALL, BodyTest::bodies);
+    try (Served served = Served.routes(BodyTest::smallLimits, BodyTest::bodies);
         RawClient client = served.connect()) {
       client.send("POST /whole HTTP/1.1\r\nHost: x\r\nContent-Length: 5000000\r\n\r\n" + smuggled);
       assertEquals(413, client.answer().status());
@@ -221,7 +221,7 @@ class BodyTest {
 
   @Test
   void aHeadThatIsTooLongIsRefused() throws Exception {
-    try (Served served = Served.routes(SMALL, BodyTest::bodies)) {
+    try (Served served = Served.routes(BodyTest::smallLimits, BodyTest::bodies)) {
       try (RawClient client = served.connect()) {
         String fits = "X-Long: " + "a".repeat(4000);
         assertEquals(204, client.ask("POST", "/ignored", fits, "Content-Length: 0").status());
@@ -390,7 +390,7 @@ class BodyTest {
 
   @Test
   void moreLinesThanABodyMayHaveBytesAreFineButOneLongLineIsNot() throws Exception {
-    try (Served served = Served.routes(SMALL, BodyTest::bodies);
+    try (Served served = Served.routes(BodyTest::smallLimits, BodyTest::bodies);
         RawClient client = served.connect()) {
       RawClient.Answer many = client.send(post("/lines", "0123456789\n".repeat(1000))).answer();
       assertTrue(many.text().endsWith("0123456789@1000 "));

@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /// What a listener does when it has as many connections as it may have.
@@ -19,8 +18,9 @@ class ConnectionsTest {
 
   private static final String GET = "GET / HTTP/1.1\r\nHost: x\r\n\r\n";
 
-  private static final UnaryOperator<ListenerConfig> THREE =
-      config -> config.with(new ListenerConfig.Limits(4096, 1 << 20, 3));
+  private static ListenerConfig threeConnections(ListenerConfig config) {
+    return config.with(new ListenerConfig.Limits(4096, 1 << 20, 3));
+  }
 
   private final Semaphore inside = new Semaphore(0);
 
@@ -50,7 +50,7 @@ class ConnectionsTest {
 
   @Test
   void theLongestIdleOneGivesWay() throws Exception {
-    try (Served served = Served.routes(THREE, this::routes);
+    try (Served served = Served.routes(ConnectionsTest::threeConnections, this::routes);
         RawClient longest = served.connect()) {
       assertEquals(204, longest.ask("GET", "/").status());
       try (RawClient second = served.connect();
@@ -70,7 +70,7 @@ class ConnectionsTest {
   @Test
   void silentOnesKeepNobodyOut() throws Exception {
     List<RawClient> silent = new ArrayList<>();
-    try (Served served = Served.routes(THREE, this::routes)) {
+    try (Served served = Served.routes(ConnectionsTest::threeConnections, this::routes)) {
       for (int i = 0; i < 50; i++) {
         silent.add(served.connect());
       }
@@ -89,7 +89,7 @@ class ConnectionsTest {
   @Test
   void slowOnesGiveWayWhenNoneIsIdle() throws Exception {
     String slow = "POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 10\r\n\r\n1";
-    try (Served served = Served.routes(THREE, this::routes);
+    try (Served served = Served.routes(ConnectionsTest::threeConnections, this::routes);
         RawClient sender = busy(served, slow);
         RawClient _ = busy(served, "GET /large HTTP/1.1\r\nHost: x\r\n\r\n");
         RawClient _ = busy(served, slow);
@@ -108,7 +108,7 @@ class ConnectionsTest {
     CountDownLatch release = new CountDownLatch(1);
     try (Served served =
             Served.routes(
-                THREE,
+                ConnectionsTest::threeConnections,
                 routes ->
                     routes.get(
                         "/",

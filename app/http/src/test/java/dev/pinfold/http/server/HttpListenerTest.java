@@ -338,7 +338,7 @@ class HttpListenerTest {
       RawClient.Answer answer =
           client.ask("POST", "/token", basic("bob", "hidden"), "Content-Length: 0");
       assertEquals(200, answer.status());
-      String token = answer.text().split("\"")[3];
+      String token = answer.text().split("\"", -1)[3];
       assertEquals("{\"token\":\"" + token + "\"}\n", answer.text());
       served.handled();
       assertEquals(200, client.ask("GET", "/pins", "Authorization: Bearer " + token).status());
@@ -411,7 +411,7 @@ class HttpListenerTest {
   @Test
   void aPortThatIsTakenIsSaid() throws Exception {
     try (java.net.ServerSocket taken =
-        new java.net.ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+        new java.net.ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
       ListenerConfig config = ListenerConfig.of("api", "127.0.0.1", taken.getLocalPort());
       Api open = Served.open(HttpListenerTest::pins).build();
       ProblemException refused =

@@ -55,7 +55,7 @@ class StoppingTest {
 
   private static void awaitRefusal(int port) throws InterruptedException {
     for (int i = 0; i < 500; i++) {
-      try (RawClient client = new RawClient(port)) {
+      try (RawClient _ = new RawClient(port)) {
         Thread.sleep(10);
       } catch (IOException e) {
         return;

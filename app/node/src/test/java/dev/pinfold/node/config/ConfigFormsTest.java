@@ -148,7 +148,7 @@ class ConfigFormsTest {
       try {
         values.put(component.getName(), component.getAccessor().invoke(config));
       } catch (ReflectiveOperationException e) {
-        throw new AssertionError(e);
+        throw new LinkageError(e.getMessage(), e);
       }
     }
     assertNotNull(values.remove("privateFiles"));
@@ -172,7 +172,7 @@ class ConfigFormsTest {
   /// A path, cut at some of its dots.
   private static List<String> cut(String path, Random random) {
     List<String> parts = new ArrayList<>();
-    for (String name : path.split("\\.")) {
+    for (String name : path.split("\\.", -1)) {
       if (parts.isEmpty() || random.nextBoolean()) {
         parts.add(name);
       } else {

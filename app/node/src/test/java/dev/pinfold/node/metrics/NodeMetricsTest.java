@@ -37,6 +37,7 @@ class NodeMetricsTest {
   }
 
   @Test
+  @SuppressWarnings("try") // Closes the resource early on purpose.
   void showsWhatIsKept() {
     NodeConfig config =
         NodeConfig.read(null, Map.of(), Map.of("data", directory.resolve("data").toString()));

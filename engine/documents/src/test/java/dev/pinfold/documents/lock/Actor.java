@@ -74,6 +74,7 @@ final class Actor {
     table.releaseAll(owner);
   }
 
+  @SuppressWarnings("ThreadPriorityCheck") // Yielding varies the interleaving of the threads.
   static void await(BooleanSupplier condition) {
     while (!condition.getAsBoolean()) {
       Thread.yield();

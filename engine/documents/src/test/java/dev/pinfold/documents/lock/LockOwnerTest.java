@@ -44,6 +44,7 @@ class LockOwnerTest {
   }
 
   /// Both go on at one moment, as far as processors allow: so no parking.
+  @SuppressWarnings("ThreadPriorityCheck") // Yielding varies the interleaving of the threads.
   private void meet() {
     int all = (arrived.getAndIncrement() / 2 + 1) * 2;
     while (arrived.get() < all) {

@@ -124,6 +124,7 @@ class LockStressTest {
       }
     }
 
+    @SuppressWarnings("ThreadPriorityCheck") // Yielding varies the interleaving of the threads.
     private boolean tryOnce() {
       try {
         table.acquire(owner, plan);

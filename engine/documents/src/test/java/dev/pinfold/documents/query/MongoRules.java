@@ -207,10 +207,11 @@ final class MongoRules {
       case "$mod" -> {
         return value.isNumber()
             && value
-                .decimalValue()
-                .setScale(0, RoundingMode.DOWN)
-                .remainder(wanted.get(0).decimalValue())
-                .equals(new BigDecimal(wanted.get(1).asInt()));
+                    .decimalValue()
+                    .setScale(0, RoundingMode.DOWN)
+                    .remainder(wanted.get(0).decimalValue())
+                    .compareTo(new BigDecimal(wanted.get(1).asInt()))
+                == 0;
       }
       case "$type" -> {
         return any(

@@ -35,7 +35,7 @@ class SortedRowsTest {
           assertEquals("é" + first.getKey(), rows.row().id());
           assertArrayEquals(first.getValue(), rows.row().packed());
         }
-        assertEquals(onDisk && keep != 7 || bytesMax == 900, rows.isOnDisk());
+        assertEquals((onDisk && keep != 7) || bytesMax == 900, rows.isOnDisk());
       }
     }
   }

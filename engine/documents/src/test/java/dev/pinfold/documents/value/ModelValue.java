@@ -218,7 +218,7 @@ public final class ModelValue {
       case Elements elements -> {
         int index = elements.ids.indexOf(((Step.Element) last).id());
         if (value == null) {
-          elements.ids.remove(index);
+          elements.ids.remove(/* index */ index);
           elements.parts.remove(index);
         } else {
           elements.parts.set(index, value);

@@ -26,7 +26,7 @@ class PathTest {
       segments.add(
           switch (random.nextInt(8)) {
             case 0 -> new Path.Position(random.nextInt() >> random.nextInt(32));
-            case 1 -> new Path.ElementId(random.nextInt() >>> 1 + random.nextInt(31));
+            case 1 -> new Path.ElementId(random.nextInt() >>> (1 + random.nextInt(31)));
             case 2 -> new Path.AnyElement();
             case 3 -> new Path.AnyMember();
             default -> new Path.Name(Sample.name(random));

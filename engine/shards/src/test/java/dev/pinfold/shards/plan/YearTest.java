@@ -91,7 +91,7 @@ class YearTest {
     long start = simulation.now;
     for (int week = 1; week <= 52; week++) {
       simulation.at(
-          start + 7 * week * Simulation.DAY - Simulation.DAY,
+          start + 7L * week * Simulation.DAY - Simulation.DAY,
           () -> {
             simulation
                 .map

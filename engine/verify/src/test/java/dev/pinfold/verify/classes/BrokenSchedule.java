@@ -23,7 +23,10 @@ final class BrokenSchedule {
         new LockPlan[] {Schedules.READ_A, Schedules.WRITE_A},
         new LockPlan[] {Schedules.READ_A, Schedules.WRITE_A});
 
+    @SuppressWarnings("ImmutableEnumChecker") // Never modified.
     private final LockPlan[] one;
+
+    @SuppressWarnings("ImmutableEnumChecker") // Never modified.
     private final LockPlan[] two;
 
     Pair(LockPlan[] one, LockPlan[] two) {
@@ -44,7 +47,7 @@ final class BrokenSchedule {
     this.pair = pair;
   }
 
-  /// @param arguments see the class
+  /// Runs with the arguments that the class comment describes.
   public static void main(String[] arguments) {
     try {
       Lincheck.runConcurrentTest(

@@ -323,6 +323,7 @@ final class Conformance {
 
   // ---- requests
 
+  @SuppressWarnings("ReferenceEquality") // Compares by identity on purpose.
   private void granted(Holder holder, Granule granule, LockMode mode) {
     Place place = place(granule);
     Wait next = place.next();

@@ -187,8 +187,8 @@ class ConformanceTest {
         }
       }
 
-      /// Whether another event than the grant itself would show that it is missing, or make up for
-      /// it.
+      // Returns whether another event would reveal, or compensate for, the absence of the grant.
+      @SuppressWarnings("ReferenceEquality") // Compares by identity on purpose.
       private static boolean tellsMore(LockEvent event, Granted granted) {
         if (event == granted || !event.transaction().equals(granted.transaction())) {
           return false;

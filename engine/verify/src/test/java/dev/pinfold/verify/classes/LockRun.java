@@ -209,6 +209,7 @@ public final class LockRun implements Callable<List<String>> {
       return done;
     }
 
+    @SuppressWarnings("ThreadPriorityCheck") // Yielding varies the interleaving of the threads.
     private boolean body() {
       for (LockRequest request : requests) {
         if (protocol == Protocol.UPGRADE

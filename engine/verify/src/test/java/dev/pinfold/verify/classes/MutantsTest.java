@@ -74,6 +74,8 @@ class MutantsTest {
 
     private final String givenAwayBy;
     private final Protocol protocol;
+
+    @SuppressWarnings("ImmutableEnumChecker") // Never modified.
     private final List<Mutation> mutations;
 
     Mutant(String givenAwayBy, Protocol protocol, Mutation... mutations) {

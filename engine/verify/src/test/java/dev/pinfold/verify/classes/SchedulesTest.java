@@ -82,6 +82,8 @@ class SchedulesTest {
 
     private final BrokenSchedule.Pair pair;
     private final String givenAwayBy;
+
+    @SuppressWarnings("ImmutableEnumChecker") // Never modified.
     private final Mutation mutation;
 
     Broken(BrokenSchedule.Pair pair, String givenAwayBy, Mutation mutation) {

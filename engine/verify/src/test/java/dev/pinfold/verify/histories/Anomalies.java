@@ -34,7 +34,7 @@ public final class Anomalies {
   private final Map<String, Map<Integer, Observed>> aborted = new HashMap<>();
   private final Dependencies dependencies = new Dependencies();
   private final Set<String> findings = new LinkedHashSet<>();
-  private final Map<Observed, Window> windows = new IdentityHashMap<>();
+  private final IdentityHashMap<Observed, Window> windows = new IdentityHashMap<>();
 
   /// The commits that a view has seen, and those that it has not.
   private static final class Window {
@@ -67,6 +67,7 @@ public final class Anomalies {
 
   // ---- versions
 
+  @SuppressWarnings("ReferenceEquality") // Compares by identity on purpose.
   private void findWriters(List<Observed> history) {
     for (Observed transaction : history) {
       Map<String, Map<Integer, Observed>> by =
@@ -198,6 +199,7 @@ public final class Anomalies {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // Compares by identity on purpose.
   private void checkCommitted(Observed reader, String key, int value) {
     Observed writer = aborted.getOrDefault(key, Map.of()).get(value);
     if (writer != null && writer != reader) {
@@ -213,6 +215,7 @@ public final class Anomalies {
   }
 
   /// Nobody sees what another has overwritten itself.
+  @SuppressWarnings("ReferenceEquality") // Compares by identity on purpose.
   private void checkIntermediate(Observed reader, String key, List<Integer> values) {
     if (values.isEmpty()) {
       return;
@@ -242,6 +245,7 @@ public final class Anomalies {
   }
 
   /// It saw a version: it comes after its writer, and before the writer of the next.
+  @SuppressWarnings("ReferenceEquality") // Compares by identity on purpose.
   private void saw(Observed reader, String key, Integer value, Kind anti) {
     List<Integer> order = versions.getOrDefault(key, List.of());
     int at = value == null ? -1 : order.indexOf(value);
@@ -260,6 +264,7 @@ public final class Anomalies {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // Compares by identity on purpose.
   private void unseen(Observed reader, String key, int value, Kind anti) {
     Observed writer = writer(key, value);
     if (writer != null && writer != reader) {

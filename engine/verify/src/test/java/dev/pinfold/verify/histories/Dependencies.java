@@ -63,9 +63,10 @@ final class Dependencies {
 
   private final List<Observed> nodes = new ArrayList<>();
   /// By identity: to hash a transaction is to hash all that it read.
-  private final Map<Observed, Integer> numbers = new IdentityHashMap<>();
+  private final IdentityHashMap<Observed, Integer> numbers = new IdentityHashMap<>();
   private final List<List<Edge>> outgoing = new ArrayList<>();
 
+  @SuppressWarnings("ReferenceEquality") // Compares by identity on purpose.
   void add(Observed from, Observed to, Kind kind, String what) {
     if (from != to) {
       outgoing.get(number(from)).add(new Edge(from, to, kind, what));

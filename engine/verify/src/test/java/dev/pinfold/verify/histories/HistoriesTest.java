@@ -79,6 +79,8 @@ class HistoriesTest {
         Mutation.redirect(ENGINE, "transact", "Function", "apply", "applyAndRelease"));
 
     private final String givenAwayBy;
+
+    @SuppressWarnings("ImmutableEnumChecker") // Never modified.
     private final List<Mutation> mutations;
 
     Broken(String givenAwayBy, Mutation... mutations) {

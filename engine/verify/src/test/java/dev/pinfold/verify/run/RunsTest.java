@@ -36,6 +36,7 @@ class RunsTest {
   }
 
   @Test
+  @SuppressWarnings("ThreadPriorityCheck") // Yielding varies the interleaving of the threads.
   void nothingRunsBesideOneThatIsAlone() {
     AtomicInteger running = new AtomicInteger();
     AtomicInteger besideOneAlone = new AtomicInteger();

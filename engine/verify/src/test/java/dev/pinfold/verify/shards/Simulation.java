@@ -1,5 +1,7 @@
 package dev.pinfold.verify.shards;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.pinfold.documents.lock.rules.Granule;
 import dev.pinfold.documents.lock.rules.LockMode;
 import dev.pinfold.documents.lock.rules.LockPlan;
@@ -425,9 +427,9 @@ final class Simulation {
 
   private static String document(LockRequest request) {
     return switch (request) {
-      case LockRequest.ReadPath(int _, byte[] id, List<PathStep> _) -> new String(id);
-      case LockRequest.WritePath(int _, byte[] id, List<PathStep> _) -> new String(id);
-      case LockRequest.WriteDocument(int _, byte[] id) -> new String(id);
+      case LockRequest.ReadPath(int _, byte[] id, List<PathStep> _) -> new String(id, UTF_8);
+      case LockRequest.WritePath(int _, byte[] id, List<PathStep> _) -> new String(id, UTF_8);
+      case LockRequest.WriteDocument(int _, byte[] id) -> new String(id, UTF_8);
       case LockRequest.ReadColumn _, LockRequest.ReadCollection _, LockRequest.WriteCollection _ ->
           null;
     };

@@ -17,6 +17,7 @@ public record Owner(
   ///
   /// @deprecated Use the canonical constructor.
   @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // The annotations of Error Prone are not part of the API.
   public Owner(int number, String name, Quota quota, boolean suspended, Instant created) {
     this(number, name, quota, suspended, false, created);
   }

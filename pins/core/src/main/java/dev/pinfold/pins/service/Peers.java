@@ -197,6 +197,7 @@ public final class Peers {
   ///
   /// @deprecated Use [#heartbeat].
   @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // The annotations of Error Prone are not part of the API.
   public boolean tell(Peer told, String session) {
     return heartbeat(told, session);
   }

@@ -22,6 +22,7 @@ public record Token(
   ///
   /// @deprecated Use the canonical constructor.
   @Deprecated
+  @SuppressWarnings("InlineMeSuggester") // The annotations of Error Prone are not part of the API.
   public Token(
       String hash, String owner, String label, Instant created, @Nullable Instant expires) {
     this(hash, owner, label, null, created, expires);

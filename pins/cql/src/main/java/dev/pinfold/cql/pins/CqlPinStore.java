@@ -241,6 +241,7 @@ public final class CqlPinStore implements MovablePinStore {
   }
 
   @Override
+  @SuppressWarnings("deprecation") // Deprecated in PinStore only.
   public void install(List<PinImage> images) {
     List<Attempt> attempts = new ArrayList<>(images.size());
     for (PinImage image : images) {
@@ -255,6 +256,7 @@ public final class CqlPinStore implements MovablePinStore {
   }
 
   @Override
+  @SuppressWarnings("deprecation") // Deprecated in PinStore only.
   public void installOperations(List<PastOperation> past) {
     Rounds.checkSize(past.size(), "operations");
     for (int from = 0; from < past.size(); from += ROUND_MAX) {
@@ -269,6 +271,7 @@ public final class CqlPinStore implements MovablePinStore {
   }
 
   @Override
+  @SuppressWarnings("deprecation") // Deprecated in PinStore only.
   public OperationPage operations(Instant since, int max, @Nullable String token) {
     return operations.page(since, max, token);
   }
@@ -291,6 +294,7 @@ public final class CqlPinStore implements MovablePinStore {
   }
 
   @Override
+  @SuppressWarnings("deprecation") // Deprecated in PinStore only.
   public List<PinImage> images(List<Pin> pins, int most) {
     List<PrimaryRowReader.@Nullable Whole> all = truth.whole(pins);
     List<List<PinEvent>> told =
@@ -399,6 +403,7 @@ public final class CqlPinStore implements MovablePinStore {
   }
 
   @Override
+  @SuppressWarnings("deprecation") // Deprecated in PinStore only.
   public void awaitSettled() {
     long _ = scans.awaitMoment();
   }

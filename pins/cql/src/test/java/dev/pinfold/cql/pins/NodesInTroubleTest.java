@@ -32,6 +32,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -154,12 +155,17 @@ class NodesInTroubleTest {
     }
 
     @Override
-    public void close() throws Exception {
-      closing = true;
-      for (Future<?> client : clients) {
-        client.get();
+    public void close() throws ExecutionException {
+      try {
+        closing = true;
+        for (Future<?> client : clients) {
+          client.get();
+        }
+        threads.close();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new AssertionError("interrupted while closing", e);
       }
-      threads.close();
     }
   }
 

@@ -35,7 +35,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -87,13 +86,14 @@ class RestoreTest {
   ///
   /// @return how many were there before it began
   private static int fillAndSave() throws Exception {
-    AtomicInteger written = new AtomicInteger();
+    int written = 0;
     CompletableFuture<String> saved = new CompletableFuture<>();
     int before = 10 * BATCH;
     try (CqlPinStore store = open()) {
       while (!saved.isDone()) {
-        want(store, written.get());
-        if (written.addAndGet(BATCH) == before) {
+        want(store, written);
+        written += BATCH;
+        if (written == before) {
           Thread.startVirtualThread(
               () -> {
                 try {
@@ -138,7 +138,7 @@ class RestoreTest {
         Files.copy(file, table.resolve(file.getFileName()));
       }
       if (!files.isEmpty()) {
-        node.nodetool("refresh", KEYSPACE, table.getFileName().toString().split("-")[0]);
+        node.nodetool("refresh", KEYSPACE, table.getFileName().toString().split("-", -1)[0]);
       }
     }
   }

@@ -71,7 +71,7 @@ class RightsTest {
         List<Checked> found = worse(app);
         assertEquals(List.of("rights"), found.stream().map(Checked::subject).toList());
         assertEquals(Verdict.FAULT, found.getFirst().verdict());
-        for (String grant : found.getFirst().advice().split("; ")) {
+        for (String grant : found.getFirst().advice().split("; ", -1)) {
           session.execute(grant);
         }
       }

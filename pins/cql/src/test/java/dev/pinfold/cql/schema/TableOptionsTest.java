@@ -101,7 +101,7 @@ class TableOptionsTest {
         wrong.add("no column: " + column);
         continue;
       }
-      for (String part : matcher.group(2).split("[<>, ]+")) {
+      for (String part : matcher.group(2).split("[<>, ]+", 0)) {
         if (!types.contains(part) && !Set.of("frozen", "list", "set", "map").contains(part)) {
           wrong.add("no type: " + part);
         }

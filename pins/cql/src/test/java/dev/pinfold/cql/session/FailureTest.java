@@ -38,7 +38,9 @@ class FailureTest {
 
   private static final ConsistencyLevel SERIAL = DefaultConsistencyLevel.LOCAL_SERIAL;
   private static final ConsistencyLevel QUORUM = DefaultConsistencyLevel.LOCAL_QUORUM;
+
   /// Only its name is ever asked for, for messages.
+  @SuppressWarnings("ReferenceEquality") // Compares by identity on purpose.
   private static final Node NODE =
       (Node)
           Proxy.newProxyInstance(

@@ -60,13 +60,14 @@ class InFlightTest {
     for (int i = 0; i < many; i++) {
       InFlight.Place place = inFlight.enter();
       places.add(place);
-      place
-          .had()
-          .thenAccept(
-              had -> {
-                inFlight.leave();
-                served.countDown();
-              });
+      var _ =
+          place
+              .had()
+              .thenAccept(
+                  had -> {
+                    inFlight.leave();
+                    served.countDown();
+                  });
     }
     inFlight.leave();
     served.await();

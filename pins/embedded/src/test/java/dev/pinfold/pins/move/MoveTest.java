@@ -227,12 +227,17 @@ class MoveTest {
     }
 
     @Override
-    public void close() throws InterruptedException {
-      stopped.set(true);
-      for (Thread thread : threads) {
-        thread.join();
+    public void close() {
+      try {
+        stopped.set(true);
+        for (Thread thread : threads) {
+          thread.join();
+        }
+        assertEquals(List.of(), failures);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new AssertionError("interrupted while closing", e);
       }
-      assertEquals(List.of(), failures);
     }
   }
 
@@ -251,7 +256,7 @@ class MoveTest {
     int page = old.pins().changes(before, 1_000).changes().size();
     assertTrue(page >= 1_000 && page < half, () -> page + " changes");
     new Follower(old.pins(), fresh.pins(), before).catchUp();
-    assertEquals(2 * half, fresh.pins().pinCount());
+    assertEquals(2L * half, fresh.pins().pinCount());
     assertEquals(old.pins().pin(cid(half + 1)), fresh.pins().pin(cid(half + 1)));
   }
 

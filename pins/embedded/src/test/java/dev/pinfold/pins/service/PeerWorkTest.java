@@ -80,7 +80,7 @@ class PeerWorkTest {
     assertEquals(4, again.size());
     assertTrue(!again.contains(first.getFirst()));
     stage.tell(again.getFirst(), "a", Observation.PINNED);
-    stage.clock.advance(Duration.ofSeconds(120));
+    stage.clock.advance(Duration.ofMinutes(2));
     assertEquals(4, work(10).size());
   }
 

@@ -77,14 +77,12 @@ class StateTest {
 
   /// Some hundred random commands of several owners.
   private void live(Backend store, Random random, int commands) {
-    List<RequestId> made = new ArrayList<>();
     for (int i = 0; i < commands; i++) {
       clock.advance(Duration.ofMillis(1 + random.nextInt(5)));
       Cid cid = Samples.v1(random.nextInt(CIDS));
       switch (random.nextInt(5)) {
         case 0, 1, 2 -> {
           RequestId id = RequestId.of(clock.millis(), 1 + random.nextInt(3), i);
-          made.add(id);
           Command want =
               new Command.Want(
                   cid,

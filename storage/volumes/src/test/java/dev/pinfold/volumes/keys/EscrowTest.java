@@ -16,7 +16,8 @@ class EscrowTest {
   private static final DatasetName MAIN = new DatasetName("tank/pinfold/main");
   private static final char[] PASSPHRASE = "six words drawn by dice äö".toCharArray();
 
-  /// Made once by [#wrap] of this version, with a key of 32 times 7: what is in a safe today must
+  /// Made once by [Escrow#wrap] of this version, with a key of 32 times 7: what is in a safe today
+  /// must
   /// be of use in ten years.
   private static final String KEPT =
       """

@@ -65,8 +65,10 @@ class ClassifierTest {
         Classifier.classify(
             Host.HERE,
             1,
-            "cannot receive incremental stream: destination k/s has been modified\n"
-                + "since most recent snapshot\n"));
+"""
+cannot receive incremental stream: destination k/s has been modified
+since most recent snapshot
+"""));
   }
 
   @ParameterizedTest(name = "{0}")

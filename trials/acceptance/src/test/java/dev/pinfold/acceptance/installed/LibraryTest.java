@@ -20,6 +20,7 @@ class LibraryTest {
   private static final Pattern PROGRAM =
       Pattern.compile("```java\n(.*?)```\n\nIt prints\n\n```\n(.*?)```", Pattern.DOTALL);
 
+  @SuppressWarnings("InlineFormatString") // Too long to inline.
   private static final String PROJECT =
       """
       <project xmlns="http://maven.apache.org/POM/4.0.0">
@@ -85,6 +86,7 @@ class LibraryTest {
       """;
 
   /// Libraries of others come from what this build has; its own must come from the repository.
+  @SuppressWarnings("InlineFormatString") // Too long to inline.
   private static final String SETTINGS =
       """
       <settings>

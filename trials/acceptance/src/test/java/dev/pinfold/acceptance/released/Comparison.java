@@ -20,7 +20,7 @@ final class Comparison {
 
   private Comparison() {}
 
-  /// @return the lines that broke, with why
+  /// Returns the broken lines, each prefixed with `gone:` or `new:`.
   static List<String> broken(Set<String> released, Set<String> today) {
     List<String> broken = new ArrayList<>();
     for (String line : released) {

@@ -131,10 +131,15 @@ final class Served implements AutoCloseable {
 
   /// Stops it as an operator would.
   @Override
-  public void close() throws IOException, InterruptedException {
-    client.close();
-    process.destroy();
-    process.waitFor();
-    Files.delete(log);
+  public void close() throws IOException {
+    try {
+      client.close();
+      process.destroy();
+      process.waitFor();
+      Files.delete(log);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new AssertionError("interrupted while closing", e);
+    }
   }
 }

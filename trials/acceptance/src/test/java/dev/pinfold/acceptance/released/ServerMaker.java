@@ -67,7 +67,7 @@ final class ServerMaker {
       heartbeat.put("name", "Süd-" + i).put("session", "s" + i).put("agent_version", "0.1.0");
       heartbeat.putObject("tags").put("region", i == 0 ? "eu" : "us");
       ObjectNode ipfs = heartbeat.putObject("ipfs");
-      ipfs.put("up", true).put("peer_id", PEERS.get(i)).put("free_bytes", 1L << 40 + i);
+      ipfs.put("up", true).put("peer_id", PEERS.get(i)).put("free_bytes", 1L << (40 + i));
       ipfs.put("repo_bytes", 1 << 20);
       ipfs.putArray("addresses").add("/ip4/192.0.2." + i + "/tcp/4001/p2p/" + PEERS.get(i));
       admin("PUT", "/v1/peers/" + PEERS.get(i), heartbeat.toString());
@@ -94,11 +94,12 @@ final class ServerMaker {
       admin("PUT", "/v1/owners/alice/pins/" + cid(i), wish.toString());
     }
     // Several owners, and several requests of one, on the same CIDs.
-    String body = "{\"cid\":\"%s\",\"name\":\"写真 von %s %d\",\"meta\":{\"kind\":\"photo\"}}";
     for (int i = 0; i < 2 * PINS; i += 3) {
       for (Map.Entry<String, String> token : tokens.entrySet()) {
         String authorization = "Bearer " + token.getValue();
-        String pin = body.formatted(cid(i), token.getKey(), i);
+        String pin =
+            "{\"cid\":\"%s\",\"name\":\"写真 von %s %d\",\"meta\":{\"kind\":\"photo\"}}"
+                .formatted(cid(i), token.getKey(), i);
         server.ask("pinning", "POST", "/pins", pin, "Authorization", authorization);
       }
     }

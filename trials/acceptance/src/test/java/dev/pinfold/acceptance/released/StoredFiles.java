@@ -61,7 +61,7 @@ final class StoredFiles {
     this.work = work;
   }
 
-  /// @param arguments where the files go, and the library `libfaketimeMT.so.1`
+  /// Takes the output directory and the path of `libfaketimeMT.so.1`.
   public static void main(String[] arguments) throws Exception {
     Path work = Files.createTempDirectory("pinfold-stored");
     StoredFiles files = new StoredFiles(Path.of(arguments[0]), work);

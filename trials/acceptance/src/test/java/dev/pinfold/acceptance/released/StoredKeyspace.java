@@ -18,7 +18,7 @@ final class StoredKeyspace {
 
   private StoredKeyspace() {}
 
-  /// @param arguments where the files go
+  /// Takes the output directory.
   public static void main(String[] arguments) throws Exception {
     Path target = Path.of(arguments[0]);
     Path work = Files.createTempDirectory("pinfold-stored");

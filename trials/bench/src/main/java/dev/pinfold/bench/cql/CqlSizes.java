@@ -57,7 +57,7 @@ public final class CqlSizes {
     this.sizes = new TableSizes(ring.node(0), session, new HashMap<>());
   }
 
-  /// @param arguments how many pins, and the file to write
+  /// Takes the number of pins and the output file.
   public static void main(String[] arguments) throws IOException, InterruptedException {
     if (arguments.length != 2) {
       System.err.println("Usage: CqlSizes PINS FILE");

@@ -24,7 +24,7 @@ public final class LocksBenchmark {
     this.trial = plan.quick() ? new Trial(1, 0.5) : new Trial(3, 1);
   }
 
-  /// @param arguments see [Plan#USAGE]
+  /// Runs the benchmark; [Plan#USAGE] lists the arguments.
   public static void main(String[] arguments) throws Exception {
     if (List.of(arguments).contains("--help")) {
       System.out.println(Plan.USAGE);

@@ -1,5 +1,8 @@
 package dev.pinfold.bench.locks;
 
+import java.io.IOException;
+import java.sql.SQLException;
+
 /// A way to keep transactions apart. The documents of a workload are there already. Used by many
 /// threads, each as a client of its own.
 interface Scheme extends AutoCloseable {
@@ -25,5 +28,5 @@ interface Scheme extends AutoCloseable {
   }
 
   @Override
-  void close() throws Exception;
+  void close() throws IOException, SQLException;
 }

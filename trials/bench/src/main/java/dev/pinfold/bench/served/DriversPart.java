@@ -11,6 +11,7 @@ import dev.pinfold.documents.Database;
 import dev.pinfold.mongo.MongoServer;
 import dev.pinfold.systems.SystemProcess;
 import dev.pinfold.systems.Systems;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -67,7 +68,9 @@ record DriversPart(Plan plan, PinSets sets, Report report) {
     try (Database database = Database.open(sets.empty("documents"));
         MongoServer server =
             MongoServer.start(
-                database, MongoServer.Options.at(new InetSocketAddress("127.0.0.1", 0)));
+                database,
+                MongoServer.Options.at(
+                    new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0)));
         SystemProcess mongo = Systems.mongo(false);
         SystemProcess postgres = Systems.postgres(false);
         // A single MongoDB has no writes that can be sent again.

@@ -121,7 +121,7 @@ final class RawHttp implements AutoCloseable {
     int status = Integer.parseInt(line, 9, 12, 10);
     long length = -1;
     boolean chunked = false;
-    while (!(line = line()).isEmpty()) {
+    for (line = line(); !line.isEmpty(); line = line()) {
       String header = line.toLowerCase(Locale.ROOT);
       if (header.startsWith("content-length:")) {
         length = Long.parseLong(header.substring(15).strip());

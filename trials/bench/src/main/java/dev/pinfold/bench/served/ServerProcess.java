@@ -1,5 +1,7 @@
 package dev.pinfold.bench.served;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -155,7 +157,7 @@ final class ServerProcess implements AutoCloseable {
     } catch (IOException _) {
       // It has ended, and says why.
     }
-    String said = new String(process.getInputStream().readAllBytes());
+    String said = new String(process.getInputStream().readAllBytes(), UTF_8);
     int code = process.waitFor();
     RUNNING.remove(process);
     if (code != 0) {

@@ -85,7 +85,7 @@ public final class VolumesBenchmark {
     this.report = report;
   }
 
-  /// @param arguments see `--help`
+  /// Runs the benchmark; `--help` lists the arguments.
   public static void main(String[] arguments) {
     List<String> given = new ArrayList<>(Arrays.asList(arguments));
     if (given.contains("--help")) {

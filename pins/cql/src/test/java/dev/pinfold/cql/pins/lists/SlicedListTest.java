@@ -647,7 +647,7 @@ class SlicedListTest {
     agree(list, 0, Slice.SHIFTS[0]);
     int n = 0;
     for (; n < 40; n++) {
-      put(lists, request(list, time + n * 40, n));
+      put(lists, request(list, time + n * 40L, n));
     }
     idle();
     assertEquals(
