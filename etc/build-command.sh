@@ -1,15 +1,15 @@
-# Sourced by ./pinfold and etc/packages/build: how the command is built for who wants to use it.
+# Sourced by ./pinfold and etc/packages/build: builds the pinfold command without tests or test dependencies.
 #
-# build_command [ARGUMENTS]     builds $jar and the lib beside it; tells of each module; arguments go to Maven
+# build_command [ARGUMENTS]     builds $jar and its lib directory and reports progress; arguments are passed to Maven
 
 target=$root/app/cli/target
 jar=$target/pinfold.jar
 
-# The modules that the jar is made of; a change in verify or bench must not delay the command.
+# The modules of the product. A change to any other module does not trigger a rebuild.
 poms=("$root"/{base,engine/{documents,replication,shards,mongo},storage/*,pins/{model,core,embedded,cql},feeds/{core,search,analytics,databases,caches},app/*}/pom.xml)
 
-# Makes a line of each module that Maven comes to, and a few of what it downloads.
-tell_progress() {
+# Reduces Maven's output to one line per module and one line per 50 downloads.
+report_progress() {
   local line rest files=0
   while IFS= read -r line; do
     case "$line" in
@@ -20,7 +20,7 @@ tell_progress() {
         ;;
       *'Downloaded from '*)
         files=$((files + 1))
-        if [ $((files % 50)) = 0 ]; then say "         $files files of libraries are downloaded"; fi
+        if [ $((files % 50)) = 0 ]; then say "         downloaded $files dependency files"; fi
         ;;
     esac
   done
@@ -30,16 +30,16 @@ build_command() {
   local log=$target/build.log modules=("${poms[@]#"$root/"}")
   require_tools jdk maven
   mkdir -p "$target"
-  say 'building the command: once, and after a change of the sources'
-  # Standard output belongs to the command that follows. Threads: two modules at a time need each other least. The compiler
-  # of a build that takes seconds does not earn back what optimizing itself costs.
+  say 'building the command; this happens on first use and after the sources change'
+  # Standard output is reserved for the command. The module graph allows about two parallel builds. The build is too short
+  # to benefit from the optimizing JIT compiler.
   if ! (cd "$root" && MAVEN_OPTS="-XX:+UseSerialGC -XX:TieredStopAtLevel=1 ${MAVEN_OPTS:-}" \
     mvn -B -T 2 -Pproduct -Dstyle.color=never package -pl "$(IFS=, && echo "${modules[*]%/pom.xml}")" "$@" </dev/null 2>&1) |
-    tee "$log" | tell_progress >&2; then
+    tee "$log" | report_progress >&2; then
     grep -F '[ERROR]' "$log" | awk '!seen[$0]++' | head -n 12 >&2
-    say "the build failed; all that Maven said is in $log"
+    say "the build failed; Maven's full output is in $log"
     exit 1
   fi
-  # Maven leaves the jar alone if nothing in it changed.
+  # Maven does not rewrite an unchanged jar, which would then still look stale.
   touch "$jar"
 }

@@ -1,20 +1,20 @@
-# Sourced by ./pinfold, ./dev and .ci/run: what a build needs, and how a machine that lacks it gets it.
+# Sourced by ./pinfold, ./dev and .ci/run: finds the build tools and installs missing ones.
 #
-# require_tools jdk [maven]    returns when they are there, with JAVA_HOME set; or says in one line what to install, and exits
-# may_install                  whether packages may be installed: by root, with apt-get, and not with PINFOLD_INSTALL=no
-# install_package NAME...      installs the first of them that the machine's package sources have
+# require_tools jdk [maven]    sets JAVA_HOME if the tools are available; otherwise prints what to install and exits
+# may_install                  returns 0 if the user is root, apt-get exists and PINFOLD_INSTALL is not "no"
+# install_package NAME...      installs the first of the named packages that is available
 #
 # shellcheck source=etc/find-jdk.sh
 . "${BASH_SOURCE[0]%/*}/find-jdk.sh"
 # shellcheck source=etc/other-debian.sh
 . "${BASH_SOURCE[0]%/*}/other-debian.sh"
 
-# The release of Debian that has a JDK for those before it, and where it goes: find_jdk looks there.
+# The Debian release that provides the JDK for older releases, and the directory for that JDK, which find_jdk searches.
 readonly DEBIAN_WITH_JDK=trixie FOLDER_OF_JDK=/opt/java/openjdk-$REQUIRED_JAVA
 
 say() { printf 'pinfold: %s\n' "$*" >&2; }
 
-# Fills the array "missing" with those of the tools that are.
+# Fills the array "missing" with the named tools that are not installed.
 look_for() {
   local tool
   missing=()
@@ -39,18 +39,18 @@ require_tools() {
   look_for "$@"
   [ ${#missing[@]} != 0 ] || return 0
   if may_install; then
-    say "there is no $(names_of "${missing[@]}" | sed 's/^a //'): installing what is missing, which PINFOLD_INSTALL=no would leave to you"
+    say "installing $(names_of "${missing[@]}"); set PINFOLD_INSTALL=no to disable automatic installation"
     for tool in "${missing[@]}"; do "install_$tool" || true; done
     look_for "$@"
     [ ${#missing[@]} != 0 ] || return 0
   fi
-  say "this needs $(names_of "${missing[@]}"): install the packages openjdk-$REQUIRED_JAVA-jdk-headless (or temurin-$REQUIRED_JAVA-jdk) and maven, or have root run ${root:-.}/dev tools"
+  say "this command requires $(names_of "${missing[@]}"): install the packages openjdk-$REQUIRED_JAVA-jdk-headless (or temurin-$REQUIRED_JAVA-jdk) and maven, or run ${root:-.}/dev tools as root"
   exit 1
 }
 
 may_install() { [ "${PINFOLD_INSTALL:-}" != no ] && [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null; }
 
-# Runs a part of an installation, which is only of interest if it fails.
+# Runs a command and shows its output only if it fails.
 quietly() {
   local log status=0
   log=$(mktemp)
@@ -64,7 +64,7 @@ package_lists_are_new=false
 
 install_package() {
   local package
-  # Without them there may be packages all the same.
+  # If the update fails, the existing package lists may still suffice.
   $package_lists_are_new || quietly apt-get update -q || true
   package_lists_are_new=true
   for package in "$@"; do
@@ -83,12 +83,11 @@ install_jdk() {
   install_package "openjdk-$REQUIRED_JAVA-jdk-headless" "temurin-$REQUIRED_JAVA-jdk" && return 0
   [ -n "$(debian_mirror)" ] && [ ! -e "$FOLDER_OF_JDK" ] || return 1
   install_package patchelf || return 1
-  say "this release has no JDK $REQUIRED_JAVA: unpacking the one of Debian $DEBIAN_WITH_JDK into $FOLDER_OF_JDK"
+  say "this distribution has no JDK $REQUIRED_JAVA package; unpacking the JDK from Debian $DEBIAN_WITH_JDK into $FOLDER_OF_JDK"
   quietly unpack_jdk
 }
 
-# Unpacks a JDK that was linked with a newer C library than the machine's. So it comes with that, which no other program
-# sees.
+# Unpacks a JDK that requires a newer C library than the machine has, together with a private copy of that library.
 unpack_jdk() (
   set -e
   work=$(mktemp -d)
@@ -99,7 +98,7 @@ unpack_jdk() (
   for package in *.deb; do dpkg-deb -x "$package" root; done
   jdk=$(echo root/usr/lib/jvm/java-"$REQUIRED_JAVA"-openjdk-*)
 
-  # Its configuration is in /etc, where that of a package would be.
+  # Replace the symbolic links into /etc with the configuration files from the package.
   find "$jdk" -type l -lname "/etc/java-$REQUIRED_JAVA-openjdk/*" | while read -r link; do
     target=$(readlink "$link")
     rm "$link"

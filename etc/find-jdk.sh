@@ -1,8 +1,8 @@
-# Sourced by etc/build-tools.sh: one way to find a JDK, so that all scripts agree.
+# Sourced by etc/build-tools.sh: locates a JDK, so that all scripts use the same one.
 #
 # find_jdk     sets and exports JAVA_HOME to a JDK 25 or newer; without one, it returns 1 and changes nothing.
 # has_java_for_cassandra
-#              whether there is a Java that the nodes of tests run on (see testbeds/cassandra-ring/README.md).
+#              returns 0 if a Java version that can run Cassandra is installed (see testbeds/cassandra-ring/README.md).
 
 readonly REQUIRED_JAVA=25
 
@@ -13,7 +13,7 @@ java_feature_version() {
   sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$1/release"
 }
 
-# Fills the array "candidates" with the directories where a Java may be.
+# Fills the array "candidates" with the directories that may contain a Java installation.
 find_candidates() {
   local candidate java
   candidates=()

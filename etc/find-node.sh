@@ -1,6 +1,6 @@
 # Sourced by ./dev and .ci/run: locates Node.js for the tests that run clients from npm.
 #
-# has_node  returns 0 if there are Node.js 20 or newer and npm. NodeJs.java asks the same for the tests.
+# has_node  returns 0 if Node.js 20 or newer and npm are installed. NodeJs.java performs the same check in the tests.
 
 readonly REQUIRED_NODE=20
 

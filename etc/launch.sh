@@ -1,10 +1,10 @@
 # shellcheck shell=dash
-# Sourced by ./pinfold and by the installed command: how Java is started. Plain sh, as that is quicker than bash.
+# Sourced by ./pinfold and by the installed command: starts the JVM. Written in POSIX sh, which starts faster than bash.
 #
-# launch JAVA_HOME FOLDER [ARGUMENTS]     runs the pinfold.jar in the folder, in the place of the shell
-# archive_classes JAVA_HOME FOLDER [WORDS]  makes short commands quick: see there
+# launch JAVA_HOME FOLDER [ARGUMENTS]     replaces the shell with FOLDER/pinfold.jar
+# archive_classes JAVA_HOME FOLDER [WORDS]  creates a class data sharing (CDS) archive
 
-# Prints where the archive of a jar's classes is for that Java, or would be.
+# Prints the path of the CDS archive for the Java in $1 and the jar in $2.
 classes_of() {
   while IFS='"' read -r name value _; do
     [ "$name" != JAVA_VERSION= ] || version=$value
@@ -12,25 +12,25 @@ classes_of() {
   printf '%s/classes-%s.jsa' "$2" "$version"
 }
 
-# Most of the time of a short command is the loading of its classes. This stores them as Java has them in memory. Java
-# itself refuses the archive if a jar has changed. WORDS are a command whose classes are stored in the place of those of --help.
+# A short command spends most of its time loading classes, which a CDS archive avoids. The JVM rejects the archive if a jar
+# has changed. WORDS is a command whose classes are archived instead of those of --help.
 archive_classes() {
   archive=$(classes_of "$1" "$2")
   (
-    # Of two commands in a pipe one makes it, and the other does without.
+    # If two commands start together, one creates the archive and the other runs without it.
     if command -v flock >/dev/null && ! flock -n 9; then exit; fi
-    # What most commands load; nothing listens on port 0.
+    # These commands load the commonly used classes. Nothing listens on port 0.
     for words in 'pin ls --host http://127.0.0.1:0' 'plan --pins 1k --json' "${3:---help}"; do
       # shellcheck disable=SC2086
       "$1/bin/java" -Xshare:auto -XX:DumpLoadedClassList="$archive.list" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 \
         --enable-native-access=ALL-UNNAMED -jar "$2/pinfold.jar" $words
-      # picocli is compiled for Java 5: its classes can be stored as long as nothing that is resolved beforehand needs them.
+      # picocli is compiled for Java 5: its classes can be archived only if no pre-resolved entry refers to them.
       grep -v -e '^@cp' -e '^@lambda-proxy.*picocli' -e source: "$archive.list" | sed 's/ id: [0-9]*//' >>"$archive.names"
     done
     "$1/bin/java" -Xshare:dump -XX:SharedClassListFile="$archive.names" -XX:SharedArchiveFile="$archive.new" \
       -XX:+UseG1GC --enable-native-access=ALL-UNNAMED -cp "$2/pinfold.jar"
     rm -f "$archive.list" "$archive.names"
-    # An empty one is as good as none, and keeps the next command from trying again.
+    # The JVM ignores an empty archive, and its presence stops the next command from retrying.
     mv "$archive.new" "$archive" || : >"$archive"
   ) 9>"$2/.classes-lock" >/dev/null 2>&1 </dev/null
 }
@@ -39,8 +39,8 @@ launch() {
   java_home=$1 folder=$2 command=${3:-} tuned=
   shift 2
   archive=$(classes_of "$java_home" "$folder")
-  # From the last option to the first: of two that disagree Java takes the last, so the operator's come behind ours. They are
-  # words, so they are not quoted.
+  # Options are prepended. Of two conflicting options the JVM uses the last, so the operator's options override the defaults.
+  # The variable is unquoted because it contains several options.
   # shellcheck disable=SC2086
   set -- ${PINFOLD_JAVA_OPTS:-} -jar "$folder/pinfold.jar" "$@"
   less_inlining='-XX:FreqInlineSize=80 -XX:InlineSmallCode=1000 -XX:MaxInlineLevel=6'
@@ -58,13 +58,13 @@ launch() {
       tuned='-XX:+UseParallelGC -XX:ErgoHeapSizeLimit=3g'
       ;;
     import | export | restore | backup | migrate | events | db | zfs) set -- -XX:+UseSerialGC "$@" ;;
-    # What lives for a fraction of a second does not earn back what optimizing costs.
+    # Short commands do not benefit from the optimizing JIT compiler.
     *) set -- -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData "$@" ;;
   esac
   if [ -n "$tuned" ]; then
-    # Java knows this option on Linux only.
+    # This option exists on Linux only.
     if [ -d /sys/kernel/mm/transparent_hugepage ]; then set -- -XX:+UseTransparentHugePages "$@"; fi
-    # Java refuses two collectors, and a larger heap wants the one that Java chooses. A file of options may name either.
+    # Skip the tuning if the operator may have chosen a collector (the JVM rejects two) or a heap size, also in an options file.
     # shellcheck disable=SC2086
     case "${PINFOLD_JAVA_OPTS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-} ${_JAVA_OPTIONS:-}" in
       *-XX:+Use*GC* | *GCTimeRatio* | *-Xm* | *HeapSize* | *RAM* | *@* | *OptionsFile* | *Flags=*) ;;
@@ -73,17 +73,17 @@ launch() {
   fi
   if [ ! "$archive" -nt "$folder/pinfold.jar" ] && [ -w "$folder" ]; then
     case "$command" in
-      # Who starts a server waits for longer things.
+      # Class loading is a small part of the startup of a long-running process.
       serve | demo | agent) ;;
       *)
-        [ ! -t 2 ] || echo 'pinfold: preparing short commands, once' >&2
+        [ ! -t 2 ] || echo 'pinfold: creating a class archive to speed up later commands' >&2
         archive_classes "$java_home" "$folder" || true
         ;;
     esac
   fi
   if [ "$archive" -nt "$folder/pinfold.jar" ]; then set -- -XX:SharedArchiveFile="$archive" "$@"; fi
 
-  # Java reads arguments and names of files by the locale; cron, systemd and containers often have one without letters beyond ASCII.
+  # Java decodes arguments and file names with the locale's charset, which is often ASCII under cron, systemd and containers.
   case "$(locale charmap 2>/dev/null)" in
     *UTF-8* | *utf8*) ;;
     *) export LC_ALL=C.UTF-8 ;;
@@ -91,11 +91,11 @@ launch() {
   # Progress is shown on a terminal only, and Java cannot tell whether standard error is one.
   terminal=false
   if [ -t 2 ]; then terminal=true; fi
-  # Nor how wide it is.
+  # Java cannot determine the terminal's width either.
   if [ -t 1 ] && size=$(stty size <&1 2>/dev/null); then set -- -Dpinfold.columns="${size#* }" "$@"; fi
-  # Packages have native libraries unpacked.
+  # The packages ship their native libraries already extracted.
   if [ -d "$folder/native" ]; then set -- -Djava.library.path="$folder/native" "$@"; fi
-  # Warnings of Java must not reach a pipe. Netty, below the driver for Cassandra, reaches memory in a way that Java warns of.
+  # JVM warnings must not reach standard output. Netty, which the Cassandra driver uses, needs sun.misc.Unsafe.
   exec "$java_home/bin/java" -Dpinfold.stderr.terminal=$terminal --enable-native-access=ALL-UNNAMED \
     --sun-misc-unsafe-memory-access=allow -Xlog:disable -Xlog:all=error,aot*=off,cds*=off:stderr "$@"
 }

@@ -1,10 +1,9 @@
-# Sourced by what takes packages from another release of Debian than the machine's, or for another processor, without a word
-# to its package manager.
+# Sourced by scripts that download Debian packages for another release or architecture without changing the state of the
+# system's package manager.
 #
-# debian_mirror    prints the mirror that the machine's packages come from, or nothing if it is none of Debian
+# debian_mirror    prints the machine's Debian mirror, or nothing if it has none
 # use_debian FOLDER RELEASE [ARCHITECTURE]
-#                  from then on, and in the calling shell only, apt-get and apt-cache know the packages of that release, and
-#                  keep what they know in the folder
+#                  points apt-get and apt-cache, in the calling shell only, at that release, with their state in FOLDER
 
 sources_of_packages() {
   cat /etc/apt/sources.list /etc/apt/sources.list.d/*.list /etc/apt/sources.list.d/*.sources 2>/dev/null |

@@ -1,25 +1,25 @@
-# Sourced by ./dev: the parts of the tests that not every build runs. A part is a tag of JUnit; docs/design/testing.md says what each
-# of them guards.
+# Sourced by ./dev: runs the long tests, which are divided into parts. Each part is a JUnit tag; docs/design/testing.md
+# describes them.
 #
-# run_parts [--resume] PART...  runs them one after the other, goes on behind one that fails, and prints how each ended
-# parts_since REVISION          prints those that the changes since then can have touched
+# run_parts [--resume] PART...  runs the parts in order, continues after a failure, and prints the results
+# parts_since REVISION          prints the parts that the changes since REVISION can affect
 
-# All that run tests but the one for guests with ZFS, which modules without such tests do not have.
+# All JUnit engines except the ZFS guest engine, which exists only in modules with ZFS tests.
 readonly OTHER_ENGINES=junit-jupiter,jqwik,archunit
 
 readonly PARTS=(lengths contracts nodes members shards kills imports daemons backups feeds drivers console models histories packages zfs long)
 
-# What the sources are, uncommitted changes included: a part that passed on the same need not run again.
+# Prints a hash of the sources, including uncommitted changes. --resume skips parts that passed with the same hash.
 source_id() {
   (cd "$root" && { git rev-parse 'HEAD^{tree}'; git diff HEAD; git ls-files -o --exclude-standard -z | xargs -0 -r sha1sum; } |
     sha1sum | cut -d' ' -f1)
 }
 
-# Runs a part; further arguments go to Maven.
+# Runs a part; further arguments are passed to Maven.
 run_part() {
   local part=$1
   shift
-  # Long tests earn back what the optimizing compiler costs; lint and format are the quick tests' business.
+  # Long tests benefit from the optimizing JIT compiler. The quick checks cover lint and format.
   local common=(-Pfast -Dtests.compiler= -Dsurefire.failIfNoSpecifiedTests=false)
   case "$part" in
     zfs)
@@ -45,7 +45,7 @@ run_parts() {
   fi
   for part in "$@"; do
     [[ " ${PARTS[*]} " = *" $part "* ]] || {
-      echo "./dev: there is no part \"$part\"; there are: ${PARTS[*]}" >&2
+      echo "./dev: unknown part \"$part\"; the parts are: ${PARTS[*]}" >&2
       return 2
     }
   done
@@ -54,11 +54,11 @@ run_parts() {
   id=$(source_id)
   for part in "$@"; do
     if $resume && [ "$(cat "$passed/$part" 2>/dev/null)" = "$id" ]; then
-      results+=("$part passed before")
+      results+=("$part skipped, passed earlier")
       continue
     fi
     begun=$SECONDS
-    echo "./dev: $part" >&2
+    echo "./dev: running part $part" >&2
     if run_part "$part"; then
       echo "$id" >"$passed/$part"
       results+=("$part passed, $((SECONDS - begun)) s")
@@ -72,13 +72,13 @@ run_parts() {
   return $failed
 }
 
-# The modules in the order of the build: each after those it needs.
+# Prints the modules in build order, dependencies first.
 modules() { sed -n 's|.*<module>\(.*\)</module>.*|\1|p' "$root/pom.xml"; }
 
-# The artefacts of Pinfold that a module's description names: its own first, then those it needs.
+# Prints the Pinfold artifacts in a module's pom.xml: its own first, then its dependencies.
 artefacts() { sed -n '/<\/parent>/,$ s|.*<artifactId>\(pinfold-[^<]*\)</artifactId>.*|\1|p' "$root/$1/pom.xml"; }
 
-# Prints the modules that are named, and all that need them.
+# Prints the named modules and all modules that depend on them.
 with_dependents() {
   local module artefact affected=' ' named=" $* "
   for module in $(modules); do
@@ -101,14 +101,14 @@ parts_since() {
     module=$(modules | while read -r m; do [[ $file = "$m"/* ]] && echo "$m"; done | tail -n 1)
     case "$file" in
       docs/* | *.md) ;;
-      # The build itself, scripts and examples: all modules.
+      # A file outside every module (build files, scripts, examples) affects all modules.
       *) changed+=" ${module:-$(modules | tr '\n' ' ')}" ;;
     esac
   done < <(cd "$root" && git diff --name-only "$1" -- && git ls-files -o --exclude-standard)
   # shellcheck disable=SC2086
   touched=" $(with_dependents $changed | tr '\n' ' ') "
   for part in "${PARTS[@]}"; do
-    # Tests in main code are contracts, which the modules that need it run.
+    # Tagged tests in main code are contract tests, which run in the dependent modules.
     local tests
     # shellcheck disable=SC2046
     tests=$({

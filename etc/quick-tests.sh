@@ -1,8 +1,25 @@
-# Sourced by ./dev: what every build runs.
+# Sourced by ./dev: the checks that run on every change.
 #
-# build_all                 compiles and packs all modules, and downloads what their tests need
-# lint [OPTION OF JAVA]     lint and format, after build_all
-# quick_tests [ARGUMENTS]   both, and the quick tests; arguments go to Maven
+# build_all                 compiles and packages all modules, and downloads their test dependencies
+# lint [JVM OPTIONS]        runs lint and checks the format; requires build_all
+# quick_tests [ARGUMENTS]   starts ./pinfold, then runs both of the above and the quick tests; arguments are passed to Maven
+
+# Builds and starts ./pinfold as a user does. The product build has its own Maven profile and module list, so the test build
+# does not cover it. Removing the jar forces that build, even if the test build has run before.
+check_launcher() (
+  echo './dev: building and starting ./pinfold' >&2
+  rm -rf "$root"/app/cli/target/{pinfold.jar,lib}
+  unset "${!PINFOLD_@}"
+  directory=$(mktemp -d)
+  trap 'rm -rf "$directory"' EXIT
+  cd "$directory"
+  any=127.0.0.1:0
+  if ! "$root/pinfold" demo --exit --cluster-listen $any --pinning-listen $any --admin-listen $any </dev/null >output 2>&1; then
+    cat output >&2
+    echo './dev: FAILED: ./pinfold did not build or start' >&2
+    exit 1
+  fi
+)
 
 build_all() {
   echo './dev: compiling' >&2
@@ -16,10 +33,10 @@ lint() {
     maven -q spotless:check
 }
 
-# Tests of what is compiled.
+# Runs tests on modules that are already compiled.
 run_tests() { maven -Pfast -Denforcer.skip -Dmaven.compiler.useIncrementalCompilation=false "$@"; }
 
-# The tests start the command more than a hundred times, and most of a start is the loading of classes.
+# Creates a CDS archive for the server. The tests start it more than a hundred times, and class loading dominates startup.
 archive_server() (
   unset "${!PINFOLD_@}"
   cd "$root/app/cli/target"
@@ -28,20 +45,21 @@ archive_server() (
   rm -rf pinfold-demo
 )
 
-# Maven tests a module after those that it needs, and the modules above Cassandra are one long chain that often waits. So they
-# begin at once, and the other modules and lint take the processors that they leave idle.
+# Maven tests a module after its dependencies, and the modules that depend on Cassandra form one long chain that often waits
+# for I/O. That chain starts first; the other modules and lint run at lower priority and use the idle processor time.
 quick_tests() {
   local others job jobs=() status=0
-  build_all
-  # A change can be wrong for files that have not changed.
+  check_launcher || return
+  build_all || return
+  # Lint every file, because a change can cause findings in unchanged files.
   rm -f "$root"/{*,*/*}/target/lint-{main,test}
   others=$(cd "$root" && modules | sed 's|$|/pom.xml|' | xargs grep -L '<skipTests>false' | paste -sd,)
-  # Each in a process group of its own, so that an interrupt ends all of it.
+  # Give each job its own process group, so that an interrupt can stop all of its processes.
   set -m
   if [ $# -gt 0 ]; then
     run_tests -T 3 verify "$@" </dev/null &
   else
-    # First, so that the lanes do not download the runner of tests at the same time.
+    # Run one test first, so that the parallel jobs do not download the test runner concurrently.
     run_tests test -pl base -Dtest=ProblemTest </dev/null
     archive_server &
     jobs+=($!)
@@ -50,7 +68,7 @@ quick_tests() {
     NICENESS=5 run_tests -T 2 test -pl "$others" </dev/null &
   fi
   jobs+=($!)
-  NICENESS=5 lint -Dlint.quick=true -XX:TieredStopAtLevel=1 </dev/null &
+  NICENESS=5 lint -XX:TieredStopAtLevel=1 </dev/null &
   jobs+=($!)
   set +m
   trap 'kill -- "${jobs[@]/#/-}" 2>/dev/null' INT TERM
@@ -59,9 +77,9 @@ quick_tests() {
   done
   trap - INT TERM
   if [ $status = 0 ]; then
-    echo './dev: tests, lint and format have passed' >&2
+    echo './dev: tests, lint and format passed' >&2
   else
-    echo './dev: FAILED: look for "ERROR", "error:" and "warning:" above' >&2
+    echo './dev: FAILED: search for "ERROR", "error:" and "warning:" in the output above' >&2
   fi
   return $status
 }

@@ -1,4 +1,4 @@
-# Varnish in front of an API of Pinfold: docs/operations/caching.md. It needs varnish-modules.
+# Varnish configuration for caching a Pinfold API; see docs/operations/caching.md. It requires varnish-modules.
 vcl 4.1;
 
 import xkey;
@@ -10,13 +10,13 @@ backend pinfold {
 
 sub vcl_recv {
   if (req.method == "POST" && req.url == "/purge") {
-    # What http-cache.purge-secret-file has.
+    # Must equal the contents of http-cache.purge-secret-file.
     if (req.http.Fastly-Key != "CHOOSE-A-KEY") {
       return (synth(403));
     }
     return (synth(200, "Purged " + xkey.purge(req.http.Surrogate-Key)));
   }
-  # By itself Varnish keeps nothing that was asked for with credentials.
+  # By default, Varnish does not cache requests that carry credentials.
   if (req.method == "GET" && !req.http.Cookie) {
     return (hash);
   }

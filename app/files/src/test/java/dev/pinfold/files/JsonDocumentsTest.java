@@ -162,13 +162,12 @@ class JsonDocumentsTest {
   }
 
   @Test
-  "InputStreamSlowMultibyteRead") // The stream fails after a few bytes.
+  @SuppressWarnings("InputStreamSlowMultibyteRead") // The stream always fails.
   void tellsThatTheInputCannotBeRead() {
     JsonDocuments documents =
         of(
             new InputStream() {
               @Override
-              @SuppressWarnings(
               public int read() throws IOException {
                 throw new IOException("broken");
               }
