@@ -76,7 +76,7 @@ class LostNodesTest {
     int lost = leader(two.getLast());
     try (Connections connections = new Connections("test", null, () -> map.header().cluster())) {
       connections.discover(nodes.address(0)).forEach(map::apply);
-      new Router(map, connections, Duration.ofMinutes(1)).insistOn(null);
+      new Router(map, connections, Duration.ofMinutes(1)).amendWithRetry(null);
       List<String> ids =
           two.stream()
               .map(
