@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Reports rejected and conflicting import entries to a file or, if there is none, to standard
-/// error. On a terminal only the first few are shown.
+/// Reports rejected and conflicting import entries to the `--refused` file or to standard error. On
+/// a terminal only the first few are shown.
 ///
 /// Not thread-safe.
 final class ImportReport {
