@@ -12,7 +12,7 @@
 
   <artifactId>pinfold-agent</artifactId>
   <name>Pinfold agent</name>
-  <description>Drives an IPFS daemon for its peer: takes work, pins and unpins, acknowledges.</description>
+  <description>Executes the pins and unpins assigned to a peer on its IPFS daemon.</description>
 
   <dependencies>
     <dependency>

@@ -2,11 +2,11 @@ package dev.pinfold.agent;
 
 import org.jspecify.annotations.Nullable;
 
-/// What became of a work item.
+/// The reported state of a work item.
 ///
 /// @param epoch the epoch of the work item
-/// @param error the reason for [State#FAILED], or the progress for [State#PINNING]; else null
-/// @param sizeBytes bytes of what is pinned, links included; null if it is not known
+/// @param error the reason for [State#FAILED], or the progress for [State#PINNING]; otherwise null
+/// @param sizeBytes the size of the pinned DAG, including linked blocks; null if unknown
 public record Acknowledgement(
     String cid, long epoch, State state, @Nullable String error, @Nullable Long sizeBytes) {
 
@@ -14,18 +14,18 @@ public record Acknowledgement(
     return new Acknowledgement(item.cid(), item.epoch(), state, error, null);
   }
 
-  /// Where the work stands.
+  /// The state of the work.
   public enum State {
-    /// Has begun; repeated while it lasts, which prolongs the lease.
+    /// The pin is in progress. Repeating this state extends the lease.
     PINNING,
     PINNED,
-    /// The pin or unpin has failed; the server decides whether and when it is tried again.
+    /// The pin or unpin failed. The server decides whether and when to retry it.
     FAILED,
-    /// Has begun; repeated while it lasts, which prolongs the lease.
+    /// The unpin is in progress. Repeating this state extends the lease.
     UNPINNING,
     UNPINNED;
 
-    /// Whether the work is over.
+    /// Returns whether this is a final state.
     public boolean ended() {
       return switch (this) {
         case PINNING, UNPINNING -> false;
@@ -34,23 +34,23 @@ public record Acknowledgement(
     }
   }
 
-  /// What the peer should do now about a CID whose acknowledgement came too late.
+  /// The action that the peer should take for a CID after a stale acknowledgement.
   public enum Now {
     NOTHING,
     PIN,
     UNPIN
   }
 
-  /// What the server says to an acknowledgement.
+  /// The server's response to an acknowledgement.
   public sealed interface Answer {
-    /// The state is recorded, or had been.
+    /// The state was recorded, now or earlier.
     record Accepted(String cid) implements Answer {}
 
-    /// The epoch is not the current one, so nothing is recorded. What to do now is in the peer's
-    /// queue as well, so that ignoring it only delays it.
+    /// The epoch is out of date, so nothing was recorded. The required action is also in the peer's
+    /// queue, so ignoring this response only delays it.
     ///
     /// @param epoch the current epoch of the CID at this peer
-    /// @param recursive how to pin, if that is to be done
+    /// @param recursive whether to pin recursively, if the action is a pin
     record Stale(String cid, Now now, long epoch, boolean recursive) implements Answer {}
   }
 }

@@ -5,8 +5,8 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.List;
 
-/// Sends acknowledgements in batches, again and again while the server is away, and does what the
-/// server says to those that came too late.
+/// Sends acknowledgements in batches and retries while the server is unavailable. Queues the action
+/// that the server returns for a stale acknowledgement.
 final class Acknowledger {
 
   private static final Logger LOG = System.getLogger(Acknowledger.class.getName());
@@ -15,9 +15,9 @@ final class Acknowledger {
   private final Coordinator coordinator;
   private final WorkTable table;
   private final Outbox outbox;
-  private final Intake intake;
+  private final WorkFetcher fetcher;
   private final Backoff backoff;
-  private final ServerLine server;
+  private final ServerOutageLog server;
   private final Counter.Board counters;
   private final int batch;
 
@@ -26,15 +26,15 @@ final class Acknowledger {
       Coordinator coordinator,
       WorkTable table,
       Outbox outbox,
-      Intake intake,
+      WorkFetcher fetcher,
       Backoff backoff,
-      ServerLine server,
+      ServerOutageLog server,
       Counter.Board counters) {
     this.options = options;
     this.coordinator = coordinator;
     this.table = table;
     this.outbox = outbox;
-    this.intake = intake;
+    this.fetcher = fetcher;
     this.backoff = backoff;
     this.server = server;
     this.counters = counters;
@@ -52,7 +52,7 @@ final class Acknowledger {
       List<Acknowledgement> taken = outbox.take(alone > 0 ? 1 : batch);
       try {
         List<Acknowledgement.Answer> answers = coordinator.acknowledge(options.peer(), taken);
-        server.answered(ServerLine.Call.ACKS);
+        server.answered(ServerOutageLog.Call.ACKS);
         backoff.succeeded();
         outbox.done();
         counters.add(Counter.ACKNOWLEDGED, taken.size());
@@ -60,24 +60,27 @@ final class Acknowledger {
         alone = Math.max(0, alone - 1);
       } catch (RuntimeException e) {
         if (!refused(e)) {
-          server.failed(ServerLine.Call.ACKS, e);
+          server.failed(ServerOutageLog.Call.ACKS, e);
           outbox.putBack();
           Thread.sleep(backoff.failed());
         } else if (taken.size() > 1) {
-          // One of them is bad: found by sending each alone.
+          // One entry is invalid. Sending them individually identifies it.
           outbox.putBack();
           alone = taken.size();
         } else {
           outbox.done();
           counters.count(Counter.DROPPED);
-          LOG.log(Level.WARNING, "acknowledgement refused, dropped: " + taken.getFirst(), e);
+          LOG.log(
+              Level.WARNING,
+              "dropping an acknowledgement that the server rejected: " + taken.getFirst(),
+              e);
           alone = Math.max(0, alone - 1);
         }
       }
     }
   }
 
-  /// Whether the same request would be refused again.
+  /// Returns whether the server would reject the same request again.
   private static boolean refused(RuntimeException failure) {
     if (!(failure instanceof ProblemException problem)) {
       return false;
@@ -91,7 +94,7 @@ final class Acknowledger {
   /// The table's own item has the origins, owner and priority, which a stale response lacks.
   private void offerUnlessKnown(WorkItem item) {
     if (!table.has(item.cid(), item.epoch())) {
-      intake.offer(item);
+      fetcher.offer(item);
     }
   }
 
@@ -102,7 +105,7 @@ final class Acknowledger {
         counters.count(Counter.STALE);
         switch (stale.now()) {
           case NOTHING -> {}
-          case UNPIN -> intake.offer(WorkItem.unpin(stale.cid(), stale.epoch()));
+          case UNPIN -> fetcher.offer(WorkItem.unpin(stale.cid(), stale.epoch()));
           case PIN ->
               offerUnlessKnown(
                   new WorkItem(

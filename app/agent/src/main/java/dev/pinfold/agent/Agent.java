@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// work, because the server hands an item out again until its result is acknowledged.
 ///
 /// ```text
-/// server → Intake → WorkTable → Worker → Outbox → Acknowledger → server
-///                       ↑          ↓        ↑
-///                  Supervisor   SizeMeter ──┘
+/// server → WorkFetcher → WorkTable → Worker → Outbox → Acknowledger → server
+///                            ↑          ↓        ↑
+///                       Supervisor   SizeMeter ──┘
 /// ```
 public final class Agent implements AutoCloseable {
 
@@ -50,10 +50,10 @@ public final class Agent implements AutoCloseable {
   private final Counter.Board counters = new Counter.Board();
   private final WorkTable table;
   private final Outbox outbox;
-  private final DaemonWatch watch;
-  private final Collector collector;
+  private final DaemonMonitor watch;
+  private final GarbageCollector collector;
   private final Heartbeats heartbeats;
-  private final Intake intake;
+  private final WorkFetcher fetcher;
   private final Acknowledger acknowledger;
   private final Worker worker;
   private final Supervisor supervisor;
@@ -93,12 +93,12 @@ public final class Agent implements AutoCloseable {
     this.random = new SplittableRandom(random.nextLong());
     this.session = new AtomicLong(random.nextLong());
     AgentOptions.Times times = options.times();
-    ServerLine server = new ServerLine(counters);
+    ServerOutageLog server = new ServerOutageLog(counters);
     OriginDialer dialer = new OriginDialer(daemon, options.limits().origins());
     this.table = new WorkTable(options.limits(), this::execute);
     this.outbox = new Outbox(options.limits().acknowledgements());
     this.canaries = new Canaries(daemon);
-    this.collector = new Collector(daemon, this::daemonChanged);
+    this.collector = new GarbageCollector(daemon, this::daemonChanged);
     this.heartbeats =
         new Heartbeats(
             coordinator,
@@ -109,14 +109,14 @@ public final class Agent implements AutoCloseable {
             server,
             clock);
     this.watch =
-        new DaemonWatch(
+        new DaemonMonitor(
             daemon, times, backoff(random), counters, this::daemonChanged, this::daemonRestarted);
-    this.intake =
-        new Intake(
+    this.fetcher =
+        new WorkFetcher(
             options, coordinator, table, outbox, heartbeats, backoff(random), server, counters);
     this.acknowledger =
         new Acknowledger(
-            options, coordinator, table, outbox, intake, backoff(random), server, counters);
+            options, coordinator, table, outbox, fetcher, backoff(random), server, counters);
     this.sizes = new SizeMeter(options, daemon, coordinator, outbox, watch);
     this.worker = new Worker(daemon, dialer, table, outbox, watch, sizes, canaries, counters);
     this.supervisor = new Supervisor(times, daemon, table, outbox, dialer);
@@ -148,7 +148,7 @@ public final class Agent implements AutoCloseable {
     producers.add(thread("swarm", swarm::run));
     producers.add(thread("verifier", this::verifyRepeatedly));
     producers.add(thread("canaries", verifier::watchCanaries));
-    producers.add(thread("intake", this::takeWork));
+    producers.add(thread("fetcher", this::takeWork));
     producers.add(thread("pin-sizes", sizes::run));
   }
 
@@ -289,7 +289,7 @@ public final class Agent implements AutoCloseable {
     if (!verifier.awaitFirst(VERIFY_FIRST)) {
       LOG.log(Level.INFO, "taking work while the first verification is still running");
     }
-    intake.run();
+    fetcher.run();
   }
 
   private void verifyRepeatedly() throws InterruptedException {

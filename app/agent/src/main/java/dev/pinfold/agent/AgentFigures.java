@@ -3,13 +3,13 @@ package dev.pinfold.agent;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// What an agent has done since its start, and what it is at.
+/// A snapshot of an agent's state and metrics.
 ///
-/// @param daemonUp whether the daemon answered last time
-/// @param inFlight what it is busy with
-/// @param counts what it has done
-/// @param lastHeartbeat when the server last heard of it; null if never
-/// @param lastVerification when the last verification ended; null if none has
+/// @param daemonUp whether the last call reached the daemon
+/// @param inFlight the work in progress
+/// @param counts the totals since the agent started
+/// @param lastHeartbeat the time of the last successful heartbeat, or null
+/// @param lastVerification the time at which the last verification finished, or null
 public record AgentFigures(
     boolean daemonUp,
     Heartbeat.InFlight inFlight,
@@ -17,19 +17,19 @@ public record AgentFigures(
     @Nullable Instant lastHeartbeat,
     @Nullable Instant lastVerification) {
 
-  /// Numbers that only grow.
+  /// Counters that only increase.
   ///
-  /// @param received work items
-  /// @param known work items that it had already
-  /// @param cancelled pins that were given up as something else is wanted by now
-  /// @param acknowledged states that the server has heard
-  /// @param stale acknowledgements that came too late
-  /// @param dropped acknowledgements that there was no room for, or that the server refused
-  /// @param serverFailures calls to the server that failed
-  /// @param daemonOutages how often the daemon went away
-  /// @param verifications that came to their end
-  /// @param missing pins that the daemon should hold and did not, queued by a verification
-  /// @param extra pins that the daemon should not hold and did, queued by a verification
+  /// @param received work items received
+  /// @param known duplicate work items
+  /// @param cancelled pins that were cancelled because a later item superseded them
+  /// @param acknowledged acknowledgements delivered to the server
+  /// @param stale acknowledgements with an outdated epoch
+  /// @param dropped acknowledgements that did not fit in the outbox or that the server rejected
+  /// @param serverFailures failed calls to the server
+  /// @param daemonOutages outages of the daemon
+  /// @param verifications completed verifications
+  /// @param missing missing pins that a verification found and queued
+  /// @param extra unwanted pins that a verification found and queued for removal
   public record Counts(
       long received,
       long known,

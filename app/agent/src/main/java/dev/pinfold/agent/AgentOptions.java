@@ -3,11 +3,11 @@ package dev.pinfold.agent;
 import java.time.Duration;
 import java.util.Map;
 
-/// Who an agent is, and within which bounds it works.
+/// The identity, limits and timing of an agent.
 ///
-/// @param peer id of its peer at the server
-/// @param name of the peer, for people
-/// @param tags of the peer, for allocation
+/// @param peer the id under which the server knows the peer
+/// @param name the peer's display name
+/// @param tags the peer's allocation tags
 public record AgentOptions(
     String peer,
     String name,
@@ -20,33 +20,33 @@ public record AgentOptions(
     tags = Map.copyOf(tags);
   }
 
-  /// An agent with the usual bounds.
+  /// Returns the default options for a peer.
   public static AgentOptions of(String peer) {
     return new AgentOptions(peer, peer, "pinfold", Map.of(), Limits.DEFAULT, Times.DEFAULT);
   }
 
-  /// The same with other limits.
+  /// Returns a copy with different limits.
   public AgentOptions with(Limits other) {
     return new AgentOptions(peer, name, agentVersion, tags, other, times);
   }
 
-  /// The same with other times.
+  /// Returns a copy with different timing.
   public AgentOptions with(Times other) {
     return new AgentOptions(peer, name, agentVersion, tags, limits, other);
   }
 
-  /// How much there may be at once.
+  /// Limits on concurrency and memory.
   ///
-  /// @param pins that run
-  /// @param unpins that run
-  /// @param queuedItems that wait for their turn
-  /// @param acknowledgements that wait for the server; beyond it they are dropped, and the server
-  ///     hands the work out again
-  /// @param batch acknowledgements or differences in a request
-  /// @param page placements in an answer
-  /// @param comparedPins pins that a verification keeps in memory, at most 24 bytes each; of more
-  ///     pins it takes several passes
-  /// @param origins peers of an item that are connected to
+  /// @param pins concurrent transfers; twelve times as many root-block searches may run beside them
+  /// @param unpins concurrent unpins
+  /// @param queuedItems items waiting for a slot
+  /// @param acknowledgements unsent acknowledgements; further ones are dropped, and the server
+  ///     hands their work out again
+  /// @param batch acknowledgements or differences per request
+  /// @param page placements per response
+  /// @param comparedPins pins that a verification keeps in memory, at up to 24 bytes each; larger
+  ///     pin sets need several passes
+  /// @param origins origin peers dialled per item
   public record Limits(
       int pins,
       int unpins,
@@ -63,27 +63,29 @@ public record AgentOptions(
 
     public Limits {
       if (pins < 1 || unpins < 1 || queuedItems < 1 || acknowledgements < 2) {
-        throw new IllegalArgumentException("An agent needs room for one pin and one unpin");
+        throw new IllegalArgumentException(
+            "The pin, unpin and queue limits must be at least 1, and the acknowledgement limit at least 2");
       }
       if (batch < 1 || batch > 1_000 || page < 1 || page > 1_000) {
-        throw new IllegalArgumentException("A request carries 1 to 1,000 lines");
+        throw new IllegalArgumentException("The batch and page sizes must be between 1 and 1,000");
       }
       if (comparedPins < 1 || origins < 0) {
-        throw new IllegalArgumentException("A verification compares at least one pin");
+        throw new IllegalArgumentException(
+            "comparedPins must be at least 1, and origins must not be negative");
       }
     }
   }
 
-  /// How long and how often.
+  /// Intervals and timeouts.
   ///
-  /// @param workWait how long the server may wait for work before it answers that there is none
-  /// @param gather how long acknowledgements wait for others to go with
-  /// @param repeat between two signs that work still runs
-  /// @param probe between two looks whether the daemon lives
-  /// @param verify between two verifications
-  /// @param close how long running work may take to end when the agent closes
-  /// @param pauseMin before the first repetition of what failed
-  /// @param pauseMax to which pauses grow
+  /// @param workWait the long-poll timeout of a request for work
+  /// @param gather how long acknowledgements are delayed to form a batch
+  /// @param repeat the interval between progress reports for running work
+  /// @param probe the interval between health checks of the daemon
+  /// @param verify the interval between verifications
+  /// @param close the grace period for running work when the agent closes
+  /// @param pauseMin the backoff before the first retry
+  /// @param pauseMax the maximum backoff
   public record Times(
       Duration workWait,
       Duration gather,

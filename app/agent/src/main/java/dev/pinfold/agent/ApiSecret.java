@@ -6,7 +6,7 @@ import dev.pinfold.base.ProblemException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
-/// An `AuthSecret` of Kubo's `API.Authorizations`.
+/// Converts an `AuthSecret` from Kubo's `API.Authorizations` into an HTTP header.
 public final class ApiSecret {
 
   private static final String BASIC = "basic:";
@@ -14,10 +14,10 @@ public final class ApiSecret {
 
   private ApiSecret() {}
 
-  /// The value of the header `Authorization` that Kubo makes of the secret.
+  /// Returns the `Authorization` header value that Kubo expects for a secret.
   ///
-  /// @param secret `bearer:TOKEN`, `basic:USER:PASSWORD`, `basic:BASE64`, or a token alone
-  /// @throws ProblemException `invalid_authorization`, without the secret
+  /// @param secret `bearer:TOKEN`, `basic:USER:PASSWORD`, `basic:BASE64`, or a bare token
+  /// @throws ProblemException `invalid_authorization`; the message does not contain the secret
   public static String header(String secret) {
     boolean plain = !secret.isBlank() && secret.chars().noneMatch(c -> c < ' ' || c == 0x7f);
     if (plain && secret.startsWith(BASIC)) {
@@ -37,7 +37,7 @@ public final class ApiSecret {
         Problem.of(
             Kind.INVALID,
             "invalid_authorization",
-            "The authorization is none that Kubo knows: write it as the AuthSecret in its"
-                + " API.Authorizations, bearer:TOKEN or basic:USER:PASSWORD, in one line."));
+            "The IPFS authorization has an invalid format. Use the AuthSecret from Kubo's"
+                + " API.Authorizations on a single line: bearer:TOKEN or basic:USER:PASSWORD."));
   }
 }

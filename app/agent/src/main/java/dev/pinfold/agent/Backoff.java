@@ -3,8 +3,8 @@ package dev.pinfold.agent;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
-/// Pauses that double with each failure in a row, half of each by chance, so that many agents do
-/// not come back at once. Used by one thread.
+/// Exponential backoff. Half of each delay is random, so that agents do not all retry at once. Not
+/// thread-safe.
 final class Backoff {
 
   private static final int DOUBLINGS_MAX = 20;
@@ -24,7 +24,7 @@ final class Backoff {
     failures = 0;
   }
 
-  /// Counts a failure and tells how long to wait.
+  /// Records a failure and returns the delay before the next attempt.
   Duration failed() {
     long nanos = min.toNanos() << Math.min(failures, DOUBLINGS_MAX);
     failures++;
@@ -32,7 +32,7 @@ final class Backoff {
     return Duration.ofNanos(bound / 2 + random.nextLong(bound / 2 + 1));
   }
 
-  /// Roughly this long: a tenth more or less, by chance.
+  /// Returns the duration with up to 10% of jitter in either direction.
   Duration around(Duration span) {
     long tenth = span.toNanos() / 10;
     return span.plusNanos(random.nextLong(-tenth, tenth + 1));

@@ -2,11 +2,11 @@ package dev.pinfold.agent;
 
 import java.math.BigInteger;
 
-/// Brings the CIDs that daemons print into canonical text: version 0 in base58 without a prefix,
-/// version 1 in base32.
+/// Converts the CIDs that daemons print to canonical form: base58 without a prefix for version 0,
+/// and base32 for version 1.
 ///
-/// Kubo prints them so by itself. The daemon of js-ipfs prints version 1 in base58; asked for
-/// base32 it fails on each CID of version 0, in the middle of a stream.
+/// Kubo already prints this form. The js-ipfs daemon prints version 1 in base58. If it is asked for
+/// base32, it fails in mid-stream on the first version 0 CID.
 final class CidText {
 
   private static final String BASE58 = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz";
@@ -17,7 +17,7 @@ final class CidText {
 
   private CidText() {}
 
-  /// The canonical text, or the text itself if it is not in base58 with its prefix.
+  /// Returns the canonical form. A string that is not prefixed base58 is returned unchanged.
   static String canonical(String text) {
     if (!text.startsWith("z") || text.length() > CHARS_MAX) {
       return text;
@@ -33,7 +33,7 @@ final class CidText {
       }
       number = number.multiply(RADIX).add(BigInteger.valueOf(digit));
     }
-    // A CID begins with its version, 1, so that its number has no leading zeros to keep.
+    // The first byte is the version, 1, so there are no leading zero bytes to preserve.
     return "b" + base32(number.toByteArray());
   }
 

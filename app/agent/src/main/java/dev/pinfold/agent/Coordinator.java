@@ -4,18 +4,17 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What the agent needs of the Pinfold server. Safe for use by several threads.
+/// The agent's view of the Pinfold server. Implementations are thread-safe.
 ///
-/// Every call may fail with a `ProblemException`; a caller may repeat any of them, since each can
-/// be carried out twice with the result of once.
+/// Every call may fail with a `ProblemException`. All calls are idempotent and may be retried.
 public interface Coordinator {
 
-  /// Tells that the peer lives and what it has. A session that the server has not seen makes
-  /// everything that was handed to an earlier session of the peer, and was not finished, due again.
+  /// Reports that the peer is alive, with its state. When the server sees a new session, it
+  /// requeues all unfinished work that it leased to earlier sessions of the peer.
   Heartbeat.Answer heartbeat(Heartbeat heartbeat);
 
-  /// Work for the peer, at most `max` items, most urgent first. Waits up to `wait` if there is
-  /// none. What is handed out is leased, not removed: it comes again unless it is acknowledged.
+  /// Leases up to `max` work items, most urgent first, and waits up to `wait` if there are none. An
+  /// item is handed out again unless it is acknowledged.
   List<WorkItem> work(String peer, int max, Duration wait);
 
   /// Like [#work(String, int, Duration)], but shares the work fairly if the server supports that.
@@ -25,15 +24,15 @@ public interface Coordinator {
     return work(peer, max, wait);
   }
 
-  /// Tells what became of work. There is one answer for each acknowledgement, in their order.
+  /// Reports the state of work items. Returns one response per acknowledgement, in order.
   List<Acknowledgement.Answer> acknowledge(String peer, List<Acknowledgement> acknowledgements);
 
-  /// A page of the peer's placements, in an order that does not change while it is read.
+  /// Returns a page of the peer's placements, in a stable order.
   ///
-  /// @param after the token of the page before, or null for the first page
+  /// @param after the cursor from the previous page, or null for the first page
   Placement.Page placements(String peer, @Nullable String after, int max);
 
-  /// Tells where the daemon differs from the placements. There is one answer for each difference,
-  /// in their order.
+  /// Reports differences between the daemon and the placements. Returns one response per
+  /// difference, in order.
   List<Drift.Answer> drift(String peer, List<Drift> drift);
 }

@@ -4,7 +4,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
-/// The numbers of [AgentFigures.Counts]. Safe for use by several threads.
+/// The counters behind [AgentFigures.Counts].
 enum Counter {
   RECEIVED,
   KNOWN,
@@ -21,7 +21,7 @@ enum Counter {
   MISSING,
   EXTRA;
 
-  /// A set of counters that begin at zero.
+  /// A thread-safe set of counters that start at zero.
   static final class Board {
 
     private final Map<Counter, LongAdder> sums = new EnumMap<>(Counter.class);

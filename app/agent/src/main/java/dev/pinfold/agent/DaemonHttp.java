@@ -30,14 +30,14 @@ import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.jspecify.annotations.Nullable;
 
-/// The HTTP connections to an IPFS daemon: over TCP, TLS or a Unix socket, never through a proxy.
-/// Safe for use by several threads; an interrupt ends a call.
+/// The HTTP client for an IPFS daemon, over TCP, TLS or a Unix socket. It never uses a proxy.
+/// Thread-safe; an interrupt cancels a call.
 final class DaemonHttp implements AutoCloseable {
 
-  /// What a Unix socket's address begins with, as in Kubo's `Addresses.API`.
+  /// The prefix of a Unix socket address, as in Kubo's `Addresses.API`.
   private static final String UNIX = "/unix/";
 
-  /// Each pin that runs takes a connection, and none may have to wait for another.
+  /// Each running pin occupies a connection, and must never wait for one.
   private static final int CONNECTIONS_MAX = 10_000;
 
   /// A batch of CIDs is sent in the request line.
@@ -45,12 +45,12 @@ final class DaemonHttp implements AutoCloseable {
 
   private static final int THREADS_MAX = 8;
 
-  /// What is read of an upload at once.
+  /// The buffer size for uploads.
   private static final int PIECE_BYTES = 1 << 14;
 
   private static final Duration IDLE = Duration.ofSeconds(30);
 
-  /// A body to send.
+  /// A request body.
   record Upload(String contentType, InputStream body) {}
 
   private final String base;
@@ -58,8 +58,8 @@ final class DaemonHttp implements AutoCloseable {
   private final @Nullable String authorization;
   private final HttpClient client;
 
-  /// @param api an `http` or `https` URL, or `/unix/` and the path of a socket
-  /// @param authorization value of that header
+  /// @param api an `http` or `https` URL, or `/unix/` followed by a socket path
+  /// @param authorization the value of the `Authorization` header
   DaemonHttp(URI api, @Nullable String authorization, Duration connect) {
     String address = api.toString().replaceAll("/+$", "");
     if (address.startsWith(UNIX)) {
@@ -73,10 +73,10 @@ final class DaemonHttp implements AutoCloseable {
     this.client = client(connect);
     try {
       client.start();
-      // What is packed stays so: some of it is for others.
+      // Compressed responses are not decoded, because some are forwarded to clients.
       client.getContentDecoderFactories().clear();
     } catch (Exception e) {
-      throw new IllegalStateException("the HTTP client does not start", e);
+      throw new IllegalStateException("cannot start the HTTP client", e);
     }
   }
 
@@ -93,7 +93,7 @@ final class DaemonHttp implements AutoCloseable {
     try {
       tls.setSslContext(SSLContext.getDefault());
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("the JVM has no TLS", e);
+      throw new IllegalStateException("the JVM does not support TLS", e);
     }
     client.setSslContextFactory(tls);
     client.setConnectTimeout(connect.toMillis());
@@ -107,14 +107,14 @@ final class DaemonHttp implements AutoCloseable {
     return client;
   }
 
-  /// Sends a request and waits for the head of its answer.
+  /// Sends a request and waits for the response headers.
   ///
-  /// A repeatable one whose connection ends before the answer begins is sent once more, since the
-  /// daemon may just have closed a kept connection.
+  /// An idempotent request is retried once if its connection closes before the response starts,
+  /// because the daemon may just have closed an idle connection.
   ///
   /// @throws HttpTimeoutException if the deadline passes
-  /// @throws InterruptedIOException if the thread is interrupted; its flag stays set
-  DaemonAnswer send(RpcCall call, @Nullable Upload upload, Deadline deadline) throws IOException {
+  /// @throws InterruptedIOException if the thread is interrupted; the interrupt flag stays set
+  DaemonResponse send(RpcCall call, @Nullable Upload upload, Deadline deadline) throws IOException {
     try {
       return sendOnce(call, upload, deadline);
     } catch (ConnectException | HttpTimeoutException | InterruptedIOException e) {
@@ -132,7 +132,7 @@ final class DaemonHttp implements AutoCloseable {
     }
   }
 
-  private DaemonAnswer sendOnce(RpcCall call, @Nullable Upload upload, Deadline deadline)
+  private DaemonResponse sendOnce(RpcCall call, @Nullable Upload upload, Deadline deadline)
       throws IOException {
     Request request = request(HttpMethod.POST.asString(), call.path());
     String secret = authorization;
@@ -145,12 +145,12 @@ final class DaemonHttp implements AutoCloseable {
     return send(request, deadline, () -> false);
   }
 
-  /// Sends a request of somebody else as it is. Each time that the deadline passes before the
-  /// answer begins, it is put off if the answer is still wanted.
+  /// Forwards a client's request unchanged. While waiting for the response, the deadline is
+  /// extended for as long as the client is still waiting.
   ///
-  /// @throws HttpTimeoutException if it is not
-  /// @throws InterruptedIOException if the thread is interrupted; its flag stays set
-  DaemonAnswer pass(
+  /// @throws HttpTimeoutException if the deadline passes and the client is no longer waiting
+  /// @throws InterruptedIOException if the thread is interrupted; the interrupt flag stays set
+  DaemonResponse pass(
       String method,
       String target,
       List<KuboPassage.Field> fields,
@@ -175,12 +175,12 @@ final class DaemonHttp implements AutoCloseable {
     return transport == null ? request : request.transport(transport);
   }
 
-  private DaemonAnswer send(Request request, Deadline deadline, BooleanSupplier wanted)
+  private DaemonResponse send(Request request, Deadline deadline, BooleanSupplier wanted)
       throws IOException {
     boolean uploads = request.getBody() != null;
-    DaemonAnswer answer = new DaemonAnswer(request, deadline, uploads);
+    DaemonResponse answer = new DaemonResponse(request, deadline, uploads);
     if (uploads) {
-      // Sending blocks while the body is read; what the daemon answers meanwhile is read here.
+      // Sending blocks on the request body, so this thread stays free to read the response.
       Thread.ofVirtual().name("pinfold-ipfs-upload").start(() -> request.send(answer));
     } else {
       request.send(answer);
@@ -190,7 +190,7 @@ final class DaemonHttp implements AutoCloseable {
       return answer;
     } catch (TimeoutException e) {
       answer.close();
-      throw (IOException) new HttpTimeoutException("no answer in time").initCause(e);
+      throw (IOException) new HttpTimeoutException("timed out waiting for a response").initCause(e);
     } catch (InterruptedException e) {
       answer.close();
       Thread.currentThread().interrupt();
@@ -200,7 +200,7 @@ final class DaemonHttp implements AutoCloseable {
     }
   }
 
-  /// A body that is read while it is sent.
+  /// A streaming request body.
   private final class Content extends InputStreamRequestContent {
 
     private final long length;
@@ -223,7 +223,7 @@ final class DaemonHttp implements AutoCloseable {
   private static IOException failure(@Nullable Throwable cause) {
     return switch (cause) {
       case SocketTimeoutException timeout -> {
-        IOException late = new ConnectException("no connection in time");
+        IOException late = new ConnectException("connection timed out");
         late.initCause(timeout);
         yield late;
       }
@@ -237,7 +237,7 @@ final class DaemonHttp implements AutoCloseable {
     try {
       client.stop();
     } catch (Exception e) {
-      throw new IllegalStateException("the HTTP client does not stop", e);
+      throw new IllegalStateException("cannot stop the HTTP client", e);
     }
   }
 }

@@ -6,28 +6,28 @@ import java.util.Map;
 /// The codes of the problems that [KuboClient] throws.
 public final class DaemonProblem {
 
-  /// No connection to the daemon, or it broke: nothing is known about what was asked for.
+  /// The connection to the daemon failed. The outcome of the call is unknown.
   public static final String UNREACHABLE = "daemon_unreachable";
 
-  /// The daemon refused or failed; the detail `said` has its words.
+  /// The daemon returned an error. The detail `said` contains its message.
   public static final String FAILED = "daemon_failed";
 
-  /// The daemon did not answer, or a pin made no progress, in time.
+  /// The daemon did not respond in time, or a pin stalled.
   public static final String TIMEOUT = "daemon_timeout";
 
-  /// The daemon wants another authorization; the detail `next` tells what to do.
+  /// The daemon denied access. The detail `next` explains how to authorize.
   public static final String FORBIDDEN = "daemon_forbidden";
 
-  /// What lets an agent or a server in at a daemon with `API.Authorizations`.
-  static final String LET_IN =
-      "name a file with an AuthSecret of the daemon's API.Authorizations, whose AllowedPaths have"
-          + " /api/v0, with --ipfs-authorization-file at the agent or"
-          + " ipfs.add-authorization-file at the server";
+  /// Instructions for accessing a daemon that has `API.Authorizations`.
+  static final String ACCESS_HELP =
+      "put an AuthSecret from the daemon's API.Authorizations in a file, and pass that file with"
+          + " --ipfs-authorization-file (agent) or ipfs.add-authorization-file (server); its"
+          + " AllowedPaths must include /api/v0";
 
-  /// The CID has no pin of its own.
+  /// The CID is not pinned directly or recursively.
   public static final String NOT_PINNED = "not_pinned";
 
-  /// The daemon is of a kind or version that has no such command.
+  /// This daemon implementation or version does not support the command.
   public static final String NO_SUCH_COMMAND = "daemon_lacks_command";
 
   private DaemonProblem() {}
@@ -38,13 +38,13 @@ public final class DaemonProblem {
     return said.contains("not found") || said.contains("could not find");
   }
 
-  /// Whether a failure has this code.
+  /// Returns whether a failure has the given code.
   static boolean is(ProblemException failure, String code) {
     return failure.problem().code().equals(code);
   }
 
-  /// What a person who looks at a failed pin or an absent daemon wants to read, in one line: the
-  /// daemon's own words if there are any, and what can be done.
+  /// Returns a one-line description of a failure for users: the daemon's own message if there is
+  /// one, or instructions if access was denied.
   public static String text(ProblemException failure) {
     Map<String, Object> details = failure.problem().details();
     Object said = details.get("said");
@@ -52,7 +52,7 @@ public final class DaemonProblem {
     Object next = details.get("next");
     String text;
     if (next != null) {
-      text = failure.problem().message() + " To be let in, " + next + ".";
+      text = failure.problem().message() + " To get access, " + next + ".";
     } else if (said != null && !said.toString().isBlank()) {
       text = said.toString();
     } else {

@@ -2,11 +2,11 @@ package dev.pinfold.agent;
 
 import java.time.Duration;
 
-/// When to give up waiting. It can be put off by its whole span again, so that one type serves both
-/// a bound on a whole call and a bound on the time without progress.
+/// A deadline that can be reset. It serves both as the timeout of a whole call and as an idle
+/// timeout.
 ///
-/// Measured with the monotonic clock of the JVM, since a change of the wall clock must not end a
-/// call. Safe for use by several threads.
+/// It uses the JVM's monotonic clock, so a change of the wall clock cannot cancel a call.
+/// Thread-safe.
 final class Deadline {
 
   private final long spanNanos;
@@ -21,12 +21,12 @@ final class Deadline {
     return new Deadline(span.toNanos());
   }
 
-  /// Begins the span again, as something has happened.
-  void putOff() {
+  /// Restarts the timeout after progress.
+  void extend() {
     atNanos = System.nanoTime() + spanNanos;
   }
 
-  /// What is left; 0 when it has passed.
+  /// Returns the remaining time, or 0 if the deadline has passed.
   long remainingNanos() {
     return Math.max(0, atNanos - System.nanoTime());
   }

@@ -1,22 +1,21 @@
 package dev.pinfold.agent;
 
-/// A difference between the daemon and the placements.
+/// A difference between the daemon's pins and the placements.
 ///
-/// @param held whether the daemon holds a pin of the CID: true for one that has no placement or a
-///     failed one, false for a pinned placement that the daemon does not hold
+/// @param held true if the daemon has a pin whose placement is missing or failed; false if the
+///     daemon lacks a pin whose placement is pinned
 public record Drift(String cid, boolean held) {
 
-  /// What the server does about it.
+  /// The action that the server took.
   public enum Action {
-    /// There is work for the CID in the queue now: a pin of what is missing, an unpin of what is
-    /// too much.
+    /// The server queued a pin for a missing CID, or an unpin for an unwanted one.
     QUEUED,
-    /// The placement now says what the daemon holds, or has changed since the page was read.
+    /// The placement now matches the daemon, or has changed since the page was read.
     SETTLED,
-    /// The pin is none of the server's: it stays.
+    /// The server does not manage this pin and leaves it in place.
     IGNORED
   }
 
-  /// What the server says to a difference.
+  /// The server's response to a reported difference.
   public record Answer(String cid, Action action) {}
 }

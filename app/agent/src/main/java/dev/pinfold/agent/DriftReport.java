@@ -3,7 +3,7 @@ package dev.pinfold.agent;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Sends differences to the server in batches. Used by one thread.
+/// Sends differences to the server in batches. Not thread-safe.
 final class DriftReport {
 
   private final String peer;
@@ -27,7 +27,7 @@ final class DriftReport {
     }
   }
 
-  /// Sends what is gathered.
+  /// Sends the buffered differences.
   void send() {
     if (gathered.isEmpty()) {
       return;
@@ -55,12 +55,12 @@ final class DriftReport {
     return adopted;
   }
 
-  /// Pins that the daemon lacked, and that are now queued.
+  /// Returns the number of missing pins that were queued.
   long missing() {
     return missing;
   }
 
-  /// Pins that the daemon should not have, and whose removal is now queued.
+  /// Returns the number of unwanted pins that were queued for removal.
   long extra() {
     return extra;
   }

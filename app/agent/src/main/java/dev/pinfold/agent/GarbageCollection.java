@@ -3,12 +3,13 @@ package dev.pinfold.agent;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A garbage collection that the server asked for.
+/// The progress of a garbage collection that the server requested.
 ///
-/// @param id the server's name for it
-/// @param removed how many blocks are gone so far
-/// @param freed the CIDs of the first of them, once it has ended, and until the server has heard
-/// @param error why it failed; null unless the state is [State#FAILED]
+/// @param id the id that the server assigned
+/// @param removed the number of blocks removed so far
+/// @param freed the first removed CIDs; set from the end of the collection until the server has
+///     received them
+/// @param error the reason for [State#FAILED]; otherwise null
 public record GarbageCollection(
     String id, State state, long removed, List<String> freed, @Nullable String error) {
 
@@ -16,7 +17,7 @@ public record GarbageCollection(
     freed = List.copyOf(freed);
   }
 
-  /// Where it stands.
+  /// The state of a collection.
   public enum State {
     RUNNING,
     DONE,

@@ -5,14 +5,13 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// That an agent lives, and what its IPFS peer has.
+/// An agent's periodic report of its liveness and its daemon's state.
 ///
-/// @param peer id of the peer at the server
-/// @param name of the peer, for people
-/// @param session made up at the start of the agent, so that the server notices a restart
-/// @param tags for allocation, for example `region` → `eu`
-/// @param collection the garbage collection that runs or was the last to run since the agent's
-///     start; null if there was none
+/// @param peer the id under which the server knows the peer
+/// @param name the peer's display name
+/// @param session generated when the agent starts, so that the server can detect a restart
+/// @param tags allocation tags, for example `region` → `eu`
+/// @param collection the running or most recent garbage collection since the agent started, or null
 /// @param swarm null for a peer that uses protocol version 1
 public record Heartbeat(
     String peer,
@@ -29,12 +28,12 @@ public record Heartbeat(
     tags = Map.copyOf(tags);
   }
 
-  /// The IPFS daemon. While it is down, the other values are the last that are known.
+  /// The state of the IPFS daemon. While it is down, the other fields keep their last known values.
   ///
-  /// @param error why it is down; null if it is up
-  /// @param ipfsPeerId empty if the daemon has never answered; likewise `version`
-  /// @param freeBytes what the repository may still grow by, or -1 if that is not known
-  /// @param repoBytes size of the repository, or -1 if it is not known
+  /// @param error the reason for the outage; null if the daemon is up
+  /// @param ipfsPeerId empty, like `version`, if the daemon has never responded
+  /// @param freeBytes the free space in the repository, or -1 if unknown
+  /// @param repoBytes the size of the repository, or -1 if unknown
   public record Daemon(
       boolean up,
       @Nullable String error,
@@ -49,16 +48,16 @@ public record Heartbeat(
     }
   }
 
-  /// How many CIDs the agent is busy with.
+  /// The number of CIDs in each phase of the agent's work.
   ///
-  /// @param unacknowledged outcomes that the server has not heard of
+  /// @param unacknowledged results not yet delivered to the server
   public record InFlight(int queued, int pinning, int unpinning, int unacknowledged) {}
 
-  /// What the server says to a heartbeat.
+  /// The server's response to a heartbeat.
   ///
-  /// @param interval until the next heartbeat
-  /// @param collection id of a garbage collection that the daemon shall do; null if there is none
-  /// @param restore id of the last restore of the server's store; null if there was none
+  /// @param interval the time until the next heartbeat
+  /// @param collection the id of a garbage collection to run, or null
+  /// @param restore the id of the last restore of the server's store, or null
   /// @param neighbors the daemons to connect to; null if the list has not changed
   /// @param verify whether to verify all pins now
   /// @param checks pins to check at the daemon now, and whether each must be recursive

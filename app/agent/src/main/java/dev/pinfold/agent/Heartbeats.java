@@ -11,14 +11,14 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Tells the server at the intervals that it names, and whenever the daemon goes or comes, that the
-/// peer lives.
+/// Sends heartbeats at the interval that the server requests, and immediately when the daemon goes
+/// up or down.
 final class Heartbeats {
 
   private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
   private static final Duration INTERVAL_MAX = Duration.ofHours(1);
 
-  /// Until the server has named one.
+  /// The interval before the first response from the server.
   private static final Duration INTERVAL_FIRST = Duration.ofSeconds(10);
 
   private final Coordinator coordinator;
@@ -26,7 +26,7 @@ final class Heartbeats {
   private final Consumer<Heartbeat.Answer> onAnswer;
   private final Runnable onRestore;
   private final Backoff backoff;
-  private final ServerLine server;
+  private final ServerOutageLog server;
   private final Clock clock;
   private final Signal now = new Signal();
   private final CountDownLatch known = new CountDownLatch(1);
@@ -34,14 +34,14 @@ final class Heartbeats {
   private @Nullable String restore;
 
   /// @param onAnswer receives each response
-  /// @param onRestore runs when the store of the server was restored since its last answer
+  /// @param onRestore runs when the server's store has been restored since the previous response
   Heartbeats(
       Coordinator coordinator,
       Supplier<Heartbeat> current,
       Consumer<Heartbeat.Answer> onAnswer,
       Runnable onRestore,
       Backoff backoff,
-      ServerLine server,
+      ServerOutageLog server,
       Clock clock) {
     this.coordinator = coordinator;
     this.current = current;
@@ -63,30 +63,30 @@ final class Heartbeats {
         restore = answer.restore();
         last = clock.instant();
         known.countDown();
-        server.answered(ServerLine.Call.HEARTBEAT);
+        server.answered(ServerOutageLog.Call.HEARTBEAT);
         backoff.succeeded();
         onAnswer.accept(answer);
         interval = clamp(answer.interval());
         now.await(backoff.around(interval));
       } catch (RuntimeException e) {
-        server.failed(ServerLine.Call.HEARTBEAT, e);
-        // A server that is back waits for three intervals, and then takes the peer for down.
+        server.failed(ServerOutageLog.Call.HEARTBEAT, e);
+        // The backoff is capped: a restarted server marks the peer as down after three intervals.
         now.await(Collections.min(List.of(backoff.failed(), backoff.around(interval))));
       }
     }
   }
 
-  /// Does not wait for the interval to end.
+  /// Sends the next heartbeat immediately.
   void hurry() {
     now.raise();
   }
 
-  /// Waits until the server knows the peer and this session of its agent.
+  /// Waits until the server has accepted a heartbeat from this session.
   void awaitKnown() throws InterruptedException {
     known.await();
   }
 
-  /// When the server last answered; null if it never has.
+  /// Returns the time of the last successful heartbeat, or null.
   @Nullable Instant last() {
     return last;
   }

@@ -26,12 +26,12 @@ import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// The server, reached over its admin API as `PROTOCOL.md` says. Safe for use by several threads;
-/// an interrupt ends a call.
+/// A [Coordinator] that calls the server's admin API as described in `PROTOCOL.md`. Thread-safe; an
+/// interrupt cancels a call.
 ///
-/// Problems: `server_unreachable` and `server_timeout`, `server_refused` for a request that can
-/// never succeed, `server_failed` for any other error, `server_answer_invalid` for an answer that
-/// is not as agreed.
+/// Calls fail with `server_unreachable`, `server_timeout`, `server_refused` for a request that can
+/// never succeed, `server_failed` for any other error response, or `server_answer_invalid` for a
+/// response that violates the protocol.
 public final class HttpCoordinator implements Coordinator, AutoCloseable {
 
   private static final int LINE_BYTES_MAX = 1 << 16;
@@ -46,34 +46,35 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
     T read(JsonNode line) throws IOException;
   }
 
-  private final Servers servers;
+  private final ServerFailover servers;
   private final @Nullable String token;
   private final Duration timeout;
 
   /// Older servers reject the `per_group` parameter.
   private volatile boolean fairQueues;
 
-  /// @param base of the admin API, for example `https://pins.example.org/admin`
-  /// @param token for `Authorization: Bearer`, if the server asks for one
-  /// @param timeout of a call, in addition to the time that the server was asked to wait
+  /// @param base the URL of the admin API, for example `https://pins.example.org/admin`
+  /// @param token the bearer token, if the server requires one
+  /// @param timeout the timeout of a call, in addition to any long-poll time
   public HttpCoordinator(URI base, @Nullable String token, Duration timeout) {
     this(base, token, timeout, null);
   }
 
-  /// Likewise, for a server with an authority of its own.
+  /// Creates a client for a server whose certificate is signed by a private CA.
   ///
-  /// @param tls whom to trust; null for those that Java trusts
+  /// @param tls the TLS context; null to use the JVM's trust store
   public HttpCoordinator(
       URI base, @Nullable String token, Duration timeout, @Nullable SSLContext tls) {
     this(List.of(base), token, timeout, tls);
   }
 
-  /// Likewise, for several servers of one store: one is asked until it is not ready.
+  /// Creates a client for several servers that share a store. It fails over when the current server
+  /// is not ready.
   public HttpCoordinator(
       List<URI> bases, @Nullable String token, Duration timeout, @Nullable SSLContext tls) {
     this.token = token;
     this.timeout = timeout;
-    this.servers = new Servers(bases, () -> new HttpLine(timeout, tls));
+    this.servers = new ServerFailover(bases, () -> new ServerHttp(timeout, tls));
   }
 
   @Override
@@ -136,11 +137,11 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
         return new Placement.Page(placements, Wire.optionalText(line, "next"));
       }
       if (placements.size() == max) {
-        throw new JsonLines.BadAnswerException("more placements than asked for");
+        throw new JsonLines.BadAnswerException("the response has more placements than requested");
       }
       placements.add(Wire.placement(line));
     }
-    throw new JsonLines.BadAnswerException("the answer ends before its last line");
+    throw new JsonLines.BadAnswerException("the response is truncated");
   }
 
   @Override
@@ -166,7 +167,7 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
     List<T> items = new ArrayList<>();
     for (JsonNode line = lines.next(); line != null; line = lines.next()) {
       if (items.size() == max) {
-        throw new JsonLines.BadAnswerException("more lines than asked for");
+        throw new JsonLines.BadAnswerException("the response has more lines than expected");
       }
       items.add(reader.read(line));
     }
@@ -177,13 +178,13 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
       throws IOException {
     List<T> answers = lines(body, count, reader);
     if (answers.size() < count) {
-      throw new JsonLines.BadAnswerException("fewer answers than lines were sent");
+      throw new JsonLines.BadAnswerException("the response has fewer lines than the request");
     }
     return answers;
   }
 
   private HttpRequest.Builder request(String peer, String rest, @Nullable String type) {
-    // A space is encoded as in a form, which a path does not know.
+    // URLEncoder encodes a space as "+", which is not a space in a path.
     String name = URLEncoder.encode(peer, StandardCharsets.UTF_8).replace("+", "%20");
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(servers.base() + "/v1/peers/" + name + rest));
@@ -210,19 +211,23 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
       }
     } catch (HttpTimeoutException e) {
       throw problem(
-          request, Kind.UNAVAILABLE, "server_timeout", "The server did not answer in time.", e);
+          request, Kind.UNAVAILABLE, "server_timeout", "The server did not respond in time.", e);
     } catch (InterruptedIOException e) {
-      throw problem(request, Kind.CANCELLED, "server_call_cancelled", "The call was given up.", e);
+      throw problem(request, Kind.CANCELLED, "server_call_cancelled", "The call was cancelled.", e);
     } catch (JsonLines.BadAnswerException e) {
       throw problem(
           request,
           Kind.UNAVAILABLE,
           "server_answer_invalid",
-          "The server's answer is not as agreed.",
+          "The server sent an invalid response.",
           e);
     } catch (IOException e) {
       throw problem(
-          request, Kind.UNAVAILABLE, "server_unreachable", "The server does not answer.", e);
+          request,
+          Kind.UNAVAILABLE,
+          "server_unreachable",
+          "The connection to the server failed.",
+          e);
     }
   }
 
@@ -242,7 +247,7 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
         Problem.of(
                 kind,
                 never ? "server_refused" : "server_failed",
-                never ? "The server refuses the request." : "The server could not do it.")
+                never ? "The server rejected the request." : "The server returned an error.")
             .with("request", request.method() + " " + request.uri().getPath())
             .with("status", status)
             .with("said", said(body.readNBytes(ERROR_BYTES_MAX)));
@@ -267,7 +272,8 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
     return new ProblemException(problem, cause);
   }
 
-  /// Why there was no answer: Java names its own classes, and says nothing where nobody listens.
+  /// Describes a connection failure. The JDK's messages contain class names, or are empty when a
+  /// connection is refused.
   private static String words(IOException cause) {
     TlsFailure tls = TlsFailure.of(cause);
     if (tls != null) {
@@ -275,12 +281,12 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
     }
     return switch (cause) {
       case ConnectException refused when refused.getCause() instanceof UnresolvedAddressException ->
-          "there is no host of that name";
-      case ConnectException _ -> "nothing listens there";
-      // The JDK has no type for it.
+          "unknown host";
+      case ConnectException _ -> "connection refused";
+      // The JDK has no exception type for a response that is not HTTP.
       default ->
           String.valueOf(cause.getMessage()).contains("status line")
-              ? "what answers does not speak HTTP; if it speaks TLS, its address begins with"
+              ? "the response is not HTTP; if the server uses TLS, start its address with"
                   + " https://"
               : String.valueOf(cause.getMessage());
     };

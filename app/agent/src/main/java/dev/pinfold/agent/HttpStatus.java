@@ -1,6 +1,6 @@
 package dev.pinfold.agent;
 
-/// The HTTP status codes that make a difference here.
+/// The HTTP status codes that the agent distinguishes.
 final class HttpStatus {
 
   static final int OK = 200;

@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// A peer without IPFS, for demonstrations and tests: it pins and unpins whatever the server hands
-/// it, at once or after a delay, and fails as often as it is told to. It holds nothing.
+/// A simulated peer for demos and tests. It acknowledges every pin and unpin, immediately or after
+/// a delay, and fails at a configurable rate. It uses no IPFS daemon and stores nothing.
 public final class InstantPeer implements AutoCloseable {
 
   private static final Logger LOG = System.getLogger(InstantPeer.class.getName());
@@ -22,14 +22,14 @@ public final class InstantPeer implements AutoCloseable {
   private static final long FREE_BYTES = 1L << 40;
   private static final int ATTEMPTS_MAX = 10;
 
-  /// How it behaves.
+  /// The settings of the simulation.
   ///
-  /// @param delay between taking work and acknowledging it
-  /// @param failureRate share of pins that fail, from 0 to 1
-  /// @param batch items that it takes at once, at most 1,000
+  /// @param delay the time between receiving work and acknowledging it
+  /// @param failureRate the fraction of pins that fail, from 0 to 1
+  /// @param batch the number of items per request, at most 1,000
   public record Behaviour(Duration delay, double failureRate, int batch) {
 
-    /// Pins everything at once.
+    /// Pins everything immediately.
     public static final Behaviour PROMPT = new Behaviour(Duration.ZERO, 0, 500);
 
     public Behaviour {
@@ -38,12 +38,12 @@ public final class InstantPeer implements AutoCloseable {
           || batch > 1_000
           || delay.isNegative()) {
         throw new IllegalArgumentException(
-            "A failure rate is from 0 to 1, a batch of 1 to 1,000 items, a delay not negative");
+            "The failure rate must be 0 to 1, the batch size 1 to 1,000, and the delay not negative");
       }
     }
   }
 
-  /// What it has done.
+  /// The peer's counters.
   public record Figures(long pinned, long unpinned, long failed, long stale) {}
 
   private final String peer;
@@ -64,7 +64,8 @@ public final class InstantPeer implements AutoCloseable {
   private Duration firstPause = Duration.ZERO;
   private final Thread work;
 
-  /// The garbage collection that the server asked for last, done at once. Only the heartbeats' own.
+  /// The last requested garbage collection, which completes immediately. Used only by the heartbeat
+  /// thread.
   private @Nullable GarbageCollection collection;
 
   private InstantPeer(
@@ -86,10 +87,10 @@ public final class InstantPeer implements AutoCloseable {
     this.work = Thread.ofVirtual().name(name + "-work").unstarted(this::work);
   }
 
-  /// A peer that begins to work. If the server answers, it knows the peer when this returns.
+  /// Starts a peer. If the server is reachable, the peer is registered when this method returns.
   ///
-  /// @param peer its id, also as an IPFS peer
-  /// @param name for people
+  /// @param peer the peer id, also used as the IPFS peer id
+  /// @param name the display name
   public static InstantPeer start(
       String peer,
       String name,
@@ -102,7 +103,7 @@ public final class InstantPeer implements AutoCloseable {
     return instant;
   }
 
-  /// What it has done since its start.
+  /// Returns the totals since the peer started.
   public Figures figures() {
     return new Figures(pinned.sum(), unpinned.sum(), failed.sum(), stale.sum());
   }
@@ -118,7 +119,7 @@ public final class InstantPeer implements AutoCloseable {
     }
   }
 
-  /// Returns how long to wait for the next.
+  /// Sends a heartbeat and returns the delay before the next one.
   private Duration beatOnce() {
     try {
       Heartbeat.Answer answer = coordinator.heartbeat(heartbeat());
@@ -128,7 +129,7 @@ public final class InstantPeer implements AutoCloseable {
         collection = new GarbageCollection(asked, GarbageCollection.State.DONE, 0, List.of(), null);
       }
       if (work.getState() == Thread.State.NEW) {
-        // Only now: the server does not know the peer before.
+        // Work can be requested only after a heartbeat has registered the peer.
         work.start();
       }
       return asked == null ? answer.interval() : Duration.ZERO;
@@ -199,7 +200,7 @@ public final class InstantPeer implements AutoCloseable {
         }
       }
     }
-    // What the answers to these say is in the queue as well: it is not followed further.
+    // The responses are ignored, because any further action is also in the peer's queue.
     if (!obeyed.isEmpty()) {
       acknowledge(obeyed.stream().map(this::outcome).toList());
     }
@@ -230,7 +231,7 @@ public final class InstantPeer implements AutoCloseable {
     };
   }
 
-  /// Gives up after some attempts: the server hands the work out again.
+  /// Retries a few times. If all attempts fail, the server hands the work out again.
   private List<Acknowledgement.Answer> acknowledge(List<Acknowledgement> acknowledgements)
       throws InterruptedException {
     for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
@@ -249,12 +250,12 @@ public final class InstantPeer implements AutoCloseable {
     if (!Thread.currentThread().isInterrupted()) {
       LOG.log(
           Level.INFO,
-          "server fails, will be asked again: call=" + call + " " + LogText.line(failure));
+          "server call failed and will be retried: call=" + call + " " + LogText.line(failure));
     }
     return backoff.failed();
   }
 
-  /// Ends it; what it has taken and not acknowledged comes again.
+  /// Stops the peer. The server hands out its unacknowledged items again.
   @Override
   public void close() {
     heartbeats.interrupt();

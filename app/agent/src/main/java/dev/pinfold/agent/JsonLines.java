@@ -8,10 +8,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
-/// Reads JSON objects, one a line, each of bounded length.
+/// Reads newline-delimited JSON objects, with a limit on the line length.
 final class JsonLines {
 
-  /// The other side sent what it should not: repeating the request would not help.
+  /// The response violates the protocol. Retrying the request would not help.
   static final class BadAnswerException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -36,7 +36,7 @@ final class JsonLines {
     this.lineBytesMax = lineBytesMax;
   }
 
-  /// The next object, or null at the end. The last line need not be ended.
+  /// Returns the next object, or null at the end. The final newline is optional.
   @Nullable JsonNode next() throws IOException {
     while (readLine()) {
       if (!blank()) {
@@ -46,11 +46,11 @@ final class JsonLines {
     return blank() ? null : parse(line, length);
   }
 
-  /// A whole body as one object.
+  /// Parses a whole body as one object.
   static JsonNode object(InputStream in, int bytesMax) throws IOException {
     byte[] bytes = in.readNBytes(bytesMax + 1);
     if (bytes.length > bytesMax) {
-      throw new BadAnswerException("an answer of more than " + bytesMax + " bytes");
+      throw new BadAnswerException("the response exceeds " + bytesMax + " bytes");
     }
     return parse(bytes, bytes.length);
   }
@@ -74,7 +74,8 @@ final class JsonLines {
     return node;
   }
 
-  /// Fills the line; false at the end of the input, when it holds what was left.
+  /// Reads a line into the buffer. At the end of the input, returns false with the remaining bytes
+  /// in the buffer.
   private boolean readLine() throws IOException {
     length = 0;
     while (true) {
@@ -100,7 +101,7 @@ final class JsonLines {
 
   private void append(int count) throws BadAnswerException {
     if (length + count > lineBytesMax) {
-      throw new BadAnswerException("a line of more than " + lineBytesMax + " bytes");
+      throw new BadAnswerException("a response line exceeds " + lineBytesMax + " bytes");
     }
     if (length + count > line.length) {
       byte[] longer = new byte[Math.min(lineBytesMax, Math.max(2 * line.length, length + count))];

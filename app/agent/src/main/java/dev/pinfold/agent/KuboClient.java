@@ -18,11 +18,11 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Drives an IPFS daemon over the Kubo RPC API: Kubo, and what speaks like it. Safe for use by
-/// several threads; an interrupt ends a call.
+/// A client for the RPC API of Kubo and compatible IPFS daemons. Thread-safe; an interrupt cancels
+/// a call.
 ///
-/// All methods throw a `ProblemException` with a code of [DaemonProblem]. CIDs are in canonical
-/// text, whatever the daemon prints.
+/// All methods throw a `ProblemException` with a code from [DaemonProblem]. Returned CIDs are in
+/// canonical form, regardless of how the daemon prints them.
 public final class KuboClient implements AutoCloseable {
 
   private static final BigInteger LONG_MAX = BigInteger.valueOf(Long.MAX_VALUE);
@@ -30,25 +30,25 @@ public final class KuboClient implements AutoCloseable {
   private static final Duration LOCAL_TIMEOUT_PER_CID = Duration.ofMillis(30);
   private static final int SWARM_BYTES_MAX = 16 << 20;
 
-  /// Who the daemon is.
+  /// The daemon's identity.
   ///
   /// @param agentVersion for example `kubo/0.43.1`
   public record Id(String peerId, List<String> addresses, String agentVersion) {}
 
-  /// How large the repository is, and how large it may become.
+  /// The current and maximum size of the repository.
   public record RepoStat(long repoBytes, long storageBytesMax) {}
 
   /// How a CID is pinned.
   public enum PinKind {
-    /// With all that it links to.
+    /// Pinned together with all linked blocks.
     RECURSIVE,
-    /// Alone.
+    /// Pinned without its links.
     DIRECT,
-    /// Through a recursive pin of something that links to it.
+    /// Reachable from another CID's recursive pin.
     INDIRECT
   }
 
-  /// A pin of the daemon.
+  /// A pin in the daemon's pin set.
   public record HeldPin(String cid, PinKind kind) {}
 
   private final KuboRpc rpc;
@@ -59,13 +59,13 @@ public final class KuboClient implements AutoCloseable {
     this(api, null, timeouts);
   }
 
-  /// @param authorization value of that header, for a daemon that asks for it; [ApiSecret] makes it
+  /// @param authorization the `Authorization` header, if the daemon requires one; see [ApiSecret]
   public KuboClient(URI api, @Nullable String authorization, KuboTimeouts timeouts) {
     this.rpc = new KuboRpc(api, authorization, timeouts);
     this.timeouts = timeouts;
   }
 
-  /// Who the daemon is. The cheapest sign that it lives.
+  /// Returns the daemon's identity. This is also the cheapest health check.
   public Id id() {
     JsonNode answer = rpc.object(RpcCall.of("id"), Deadline.in(timeouts.quick()));
     List<String> addresses = new ArrayList<>();
@@ -74,26 +74,26 @@ public final class KuboClient implements AutoCloseable {
         answer.path("ID").asText(), List.copyOf(addresses), answer.path("AgentVersion").asText());
   }
 
-  /// The version of the daemon's software.
+  /// Returns the daemon's software version.
   public String version() {
     return rpc.object(RpcCall.of("version"), Deadline.in(timeouts.quick()))
         .path("Version")
         .asText();
   }
 
-  /// How large the repository is.
+  /// Returns the size of the repository.
   public RepoStat repoStat() {
     JsonNode answer = call(RpcCall.of("repo/stat").with("size-only", "true"));
     return new RepoStat(number(answer.path("RepoSize")), number(answer.path("StorageMax")));
   }
 
-  /// Pins a CID, and fetches what is missing. Fails with `daemon_timeout` when nothing new has come
+  /// Pins a CID and fetches its missing blocks. Fails with `daemon_timeout` if there is no progress
   /// for [KuboTimeouts#pinStall()].
   ///
-  /// Kubo takes the pin of what is pinned away, walks all of it, and pins it again: ask
-  /// [#holds(String, boolean)] first.
+  /// If the CID is already pinned, Kubo removes the pin, traverses the whole DAG and pins it again.
+  /// Call [#holds(String, boolean)] first to avoid that.
   ///
-  /// @param progress gets the number of dag nodes that are there, each time that it has grown
+  /// @param progress receives the number of DAG nodes fetched, each time it increases
   public void pinAdd(String cid, boolean recursive, Consumer<Long> progress) {
     RpcCall call =
         RpcCall.once("pin/add")
@@ -110,10 +110,10 @@ public final class KuboClient implements AutoCloseable {
         line -> {
           pinned[0] |= line.has("Pins");
           long now = number(line.path("Progress"));
-          // Kubo repeats the number while nothing comes.
+          // Kubo repeats the same count while the transfer is stalled.
           if (now > nodes[0]) {
             nodes[0] = now;
-            deadline.putOff();
+            deadline.extend();
             progress.accept(now);
           }
         });
@@ -123,8 +123,8 @@ public final class KuboClient implements AutoCloseable {
     }
   }
 
-  /// Pins a CID that shares content with one that is pinned, without walking what they share. The
-  /// other pin stays. A daemon without this command pins as [#pinAdd(String, boolean, Consumer)].
+  /// Pins a CID without traversing the blocks that it shares with an existing pin, which is kept.
+  /// Falls back to [#pinAdd(String, boolean, Consumer)] if the daemon lacks `pin/update`.
   public void pinUpdate(String from, String to) {
     RpcCall call = RpcCall.once("pin/update").arg(from).arg(to).with("unpin", "false");
     try {
@@ -151,8 +151,8 @@ public final class KuboClient implements AutoCloseable {
     }
   }
 
-  /// Hands over all pins of a kind, as the daemon sends them: in constant memory, in no order, not
-  /// as of one moment. Fails with `daemon_failed` where the daemon breaks its list off.
+  /// Streams all pins of a kind in constant memory. The list is unordered and is not a snapshot.
+  /// Fails with `daemon_failed` if the daemon aborts the list.
   public void pinLs(PinKind kind, Consumer<HeldPin> consumer) {
     RpcCall call = RpcCall.of("pin/ls").with("stream", "true").with("type", word(kind));
     Deadline deadline = Deadline.in(timeouts.call());
@@ -161,11 +161,11 @@ public final class KuboClient implements AutoCloseable {
         deadline,
         line -> {
           consumer.accept(new HeldPin(CidText.canonical(line.path("Cid").asText()), kind));
-          deadline.putOff();
+          deadline.extend();
         });
   }
 
-  /// How a CID is pinned; empty if it is not.
+  /// Returns how a CID is pinned, or empty if it is not pinned.
   public Optional<PinKind> pinLs(String cid) {
     JsonNode keys;
     try {
@@ -178,7 +178,7 @@ public final class KuboClient implements AutoCloseable {
     }
     for (JsonNode key : keys) {
       String type = key.path("Type").asText();
-      // Kubo says through what: "indirect through Qm...".
+      // Kubo appends the parent pin: "indirect through Qm...".
       PinKind kind =
           type.startsWith("indirect")
               ? PinKind.INDIRECT
@@ -188,8 +188,8 @@ public final class KuboClient implements AutoCloseable {
     return Optional.empty();
   }
 
-  /// Whether a CID is pinned in this way. Unlike [#pinLs(String)] it never looks through the
-  /// content of other pins.
+  /// Returns whether a CID has a pin of the given kind. Unlike [#pinLs(String)], this never
+  /// traverses the content of other pins.
   ///
   /// @param kind recursive or direct
   public boolean holds(String cid, PinKind kind) {
@@ -204,8 +204,7 @@ public final class KuboClient implements AutoCloseable {
     }
   }
 
-  /// Whether a CID is pinned as it should be: a recursive pin holds what a direct one would, and
-  /// more.
+  /// Returns whether a CID is pinned as requested. A recursive pin also satisfies a direct one.
   public boolean holds(String cid, boolean recursive) {
     return holds(cid, PinKind.RECURSIVE) || (!recursive && holds(cid, PinKind.DIRECT));
   }
@@ -236,8 +235,8 @@ public final class KuboClient implements AutoCloseable {
     return new KuboContent(rpc, timeouts);
   }
 
-  /// Removes all blocks that no pin covers, and hands over their CIDs as they go. What could not be
-  /// removed fails the call, after the rest is done.
+  /// Removes all unpinned blocks and streams their CIDs. If some blocks cannot be removed, the call
+  /// removes the rest and then fails.
   public void repoGc(Consumer<String> removed) {
     RpcCall call = RpcCall.of("repo/gc").with("stream-errors", "true");
     List<String> errors = new ArrayList<>(1);
@@ -254,7 +253,7 @@ public final class KuboClient implements AutoCloseable {
             }
           });
     } catch (ProblemException e) {
-      // Behind single errors Kubo says only that there were some.
+      // After the individual errors, Kubo sends a summary error that adds no information.
       if (errors.isEmpty() || !DaemonProblem.is(e, DaemonProblem.FAILED)) {
         throw e;
       }
@@ -348,7 +347,7 @@ public final class KuboClient implements AutoCloseable {
     return DaemonProblem.is(failure, DaemonProblem.NOT_PINNED);
   }
 
-  /// A number, or a text that is one; beyond the range of a long, the greatest long.
+  /// Parses a number or a numeric string. Values too large for a long become [Long#MAX_VALUE].
   private static long number(JsonNode node) {
     if (node.isIntegralNumber()) {
       return node.bigIntegerValue().min(LONG_MAX).longValue();

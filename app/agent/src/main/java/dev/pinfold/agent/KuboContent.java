@@ -65,7 +65,7 @@ public final class KuboContent {
           new DaemonHttp.Upload(contentType, upload),
           deadline,
           line -> {
-            deadline.putOff();
+            deadline.extend();
             lines.accept(line.toString().getBytes(StandardCharsets.UTF_8));
           });
     } catch (ProblemException e) {

@@ -83,12 +83,12 @@ public final class KuboPassage implements AutoCloseable {
   /// A response whose body has not been read yet. Not thread-safe.
   public final class Answer implements AutoCloseable {
 
-    private final DaemonAnswer answer;
+    private final DaemonResponse answer;
     private final Deadline deadline;
     private final BooleanSupplier wanted;
     private String streamError = "";
 
-    private Answer(DaemonAnswer answer, Deadline deadline, BooleanSupplier wanted) {
+    private Answer(DaemonResponse answer, Deadline deadline, BooleanSupplier wanted) {
       this.answer = answer;
       this.deadline = deadline;
       this.wanted = wanted;
@@ -109,14 +109,14 @@ public final class KuboPassage implements AutoCloseable {
     /// @throws ProblemException if the connection fails or the call is cancelled
     public int read(byte[] into) {
       while (true) {
-        deadline.putOff();
+        deadline.extend();
         try {
           return answer.body().read(into, 0, into.length);
         } catch (HttpTimeoutException e) {
           if (!wanted.getAsBoolean()) {
             throw failed(e);
           }
-        } catch (DaemonAnswer.StreamErrorException e) {
+        } catch (DaemonResponse.StreamErrorException e) {
           streamError = String.valueOf(e.getMessage());
           return -1;
         } catch (IOException e) {

@@ -77,7 +77,7 @@ final class KuboRpc implements AutoCloseable {
 
   private <T> T send(
       RpcCall call, DaemonHttp.@Nullable Upload upload, Deadline deadline, Reader<T> reader) {
-    try (DaemonAnswer answer = http.send(call, upload, deadline)) {
+    try (DaemonResponse answer = http.send(call, upload, deadline)) {
       if (answer.status() != HttpStatus.OK) {
         throw failed(call, answer.status(), message(answer.body()));
       }
@@ -88,7 +88,7 @@ final class KuboRpc implements AutoCloseable {
       throw new ProblemException(
           problem(call, Kind.CANCELLED, "daemon_call_cancelled", "The IPFS call was cancelled."),
           e);
-    } catch (DaemonAnswer.StreamErrorException e) {
+    } catch (DaemonResponse.StreamErrorException e) {
       throw failed(call, HttpStatus.SERVER_ERROR, String.valueOf(e.getMessage()));
     } catch (JsonLines.BadAnswerException e) {
       throw new ProblemException(daemonFailed(call, Kind.UNAVAILABLE, e.getMessage()), e);
@@ -135,7 +135,7 @@ final class KuboRpc implements AutoCloseable {
       return new ProblemException(
           problem(call, Kind.INVALID, DaemonProblem.FORBIDDEN, "The IPFS daemon denied access.")
               .with("said", message)
-              .with("next", DaemonProblem.LET_IN));
+              .with("next", DaemonProblem.ACCESS_HELP));
     }
     if (lower.contains("not pinned")) {
       return new ProblemException(

@@ -2,17 +2,17 @@ package dev.pinfold.agent;
 
 import java.time.Duration;
 
-/// How long the calls to an IPFS daemon may take.
+/// Timeouts for calls to an IPFS daemon.
 ///
-/// @param connect until a connection stands
-/// @param quick of calls that need neither disk nor network: `id`, `version`, `swarm/connect`
-/// @param pinStall of `pin/add` and `pin/update` without progress: fetching may take as long as it
-///     comes forward
-/// @param pin of `pin/add` as a whole, told to the daemon, so that it ends what nobody waits for
-/// @param unpin of `pin/rm`
-/// @param collect of `repo/gc` as a whole: it marks all that is pinned before it says anything
-/// @param call of all others; of those that stream, without an item; of an upload, while no byte of
-///     it is taken and nothing is answered
+/// @param connect for establishing a connection
+/// @param quick for the lightweight calls `id`, `version` and `swarm/connect`
+/// @param pinStall the idle timeout of `pin/add` and `pin/update`; progress resets it
+/// @param pin the total timeout of `pin/add`. It is sent to the daemon, so that the daemon cancels
+///     abandoned calls.
+/// @param unpin for `pin/rm`
+/// @param collect the total timeout of `repo/gc`, which sends nothing until it has marked all
+///     pinned blocks
+/// @param call for all other calls; an idle timeout for streams and uploads
 public record KuboTimeouts(
     Duration connect,
     Duration quick,
@@ -22,8 +22,8 @@ public record KuboTimeouts(
     Duration collect,
     Duration call) {
 
-  /// IPFS Cluster's times, but for an unpin, to which it gives three hours: only versions of Kubo
-  /// that are long gone counted references then.
+  /// IPFS Cluster's timeouts, except for unpins. It allows those three hours, which only obsolete
+  /// Kubo versions needed for reference counting.
   public static final KuboTimeouts DEFAULT =
       new KuboTimeouts(
           Duration.ofSeconds(5),
@@ -34,12 +34,12 @@ public record KuboTimeouts(
           Duration.ofHours(24),
           Duration.ofMinutes(5));
 
-  /// The same, with another time without progress of a pin.
+  /// Returns a copy with a different `pinStall` timeout.
   public KuboTimeouts withPinStall(Duration stall) {
     return new KuboTimeouts(connect, quick, stall, pin, unpin, collect, call);
   }
 
-  /// The same, with another time of a call that has none of its own.
+  /// Returns a copy with a different `call` timeout.
   public KuboTimeouts withCall(Duration other) {
     return new KuboTimeouts(connect, quick, pinStall, pin, unpin, collect, other);
   }

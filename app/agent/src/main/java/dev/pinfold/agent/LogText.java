@@ -2,7 +2,7 @@ package dev.pinfold.agent;
 
 import java.util.regex.Pattern;
 
-/// Texts of others as a part of one line.
+/// Formats text from other systems for use within a single log line.
 final class LogText {
 
   private static final Pattern CONTROLS = Pattern.compile("\\p{Cntrl}+");

@@ -7,10 +7,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// Which addresses of those who have the content are worth a connection.
+/// Selects the origin addresses that are worth dialling.
 ///
-/// Clients send all addresses of their machine, those of its loopback and local networks first.
-/// What is reachable only from that machine would lead to this one here, and is never dialled.
+/// Clients send all addresses of their machine, with loopback and local networks first. An address
+/// that is valid only on the client's machine would point to this machine instead, so it is never
+/// dialled.
 final class Origins {
 
   private enum Reach {
@@ -27,10 +28,10 @@ final class Origins {
 
   private Origins() {}
 
-  /// The addresses to dial, by peer, in their order: the public ones, or the private ones of a peer
-  /// that has no public one.
+  /// Returns the addresses to dial, grouped by peer and in their original order. A peer's private
+  /// addresses are used only if it has no public one.
   ///
-  /// @param peersMax how many peers are taken
+  /// @param peersMax the maximum number of peers to return
   static List<List<String>> byPeer(List<String> origins, int peersMax) {
     Map<String, Map<Reach, List<String>>> peers = new LinkedHashMap<>();
     for (String origin : origins) {
@@ -49,7 +50,7 @@ final class Origins {
         .toList();
   }
 
-  /// The id that the address ends with; behind a relay's it is the peer's own.
+  /// Returns the last peer id in the address. For a relay address, that is the target peer.
   private static String peer(String origin) {
     int at = Math.max(origin.lastIndexOf("/p2p/"), origin.lastIndexOf("/ipfs/"));
     return at < 0 ? origin : origin.substring(origin.indexOf('/', at + 1) + 1);
@@ -57,7 +58,7 @@ final class Origins {
 
   private static Reach reach(String origin) {
     String[] parts = origin.split("/", -1);
-    // The address begins with a slash: "", the protocol, its value.
+    // The address starts with a slash, so the parts are "", the protocol and its value.
     int at = parts.length > 4 && parts[1].equals("ip6zone") ? 3 : 1;
     if (parts.length < at + 2) {
       return Reach.NONE;

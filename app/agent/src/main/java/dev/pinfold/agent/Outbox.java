@@ -9,11 +9,11 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Acknowledgements that the server has not heard of: the latest of each CID, oldest first, a
-/// bounded number. Safe for use by several threads; one takes.
+/// A bounded FIFO queue of undelivered acknowledgements that keeps only the latest for each CID.
+/// Thread-safe, with a single consumer.
 ///
-/// Losing one is harmless, as the server hands the work out again. So when it is full, new ones are
-/// dropped, and when it is half full, those that only tell of a beginning.
+/// Losing an entry is harmless, because the server hands the work out again. New progress reports
+/// are dropped when the queue is half full, and all new entries when it is full.
 final class Outbox {
 
   private final int capacity;
@@ -30,7 +30,7 @@ final class Outbox {
     this.capacity = capacity;
   }
 
-  /// Puts one in; returns false if it was dropped for lack of room.
+  /// Adds an entry. Returns false if it was dropped because the queue is too full.
   boolean add(Acknowledgement acknowledgement) {
     lock.lock();
     try {
@@ -51,14 +51,15 @@ final class Outbox {
     }
   }
 
-  /// Whether the other one says more: it is of a later epoch, or of the same and has ended.
+  /// Returns whether the other entry supersedes this one: it has a later epoch, or the same epoch
+  /// and a final state.
   private static boolean outdated(Acknowledgement one, @Nullable Acknowledgement other) {
     return other != null
         && (other.epoch() > one.epoch()
             || (other.epoch() == one.epoch() && other.state().ended() && !one.state().ended()));
   }
 
-  /// Whether the server is still to hear that this item, or a later one of its CID, has ended.
+  /// Returns whether a final result for this item, or a later item of its CID, is undelivered.
   boolean tellsEndOf(WorkItem item) {
     lock.lock();
     try {
@@ -107,7 +108,7 @@ final class Outbox {
     }
   }
 
-  /// The server has heard what was taken.
+  /// Discards the taken entries after the server has received them.
   void done() {
     lock.lock();
     try {
@@ -118,8 +119,7 @@ final class Outbox {
     }
   }
 
-  /// The server has not heard what was taken: it comes first again, unless there is something
-  /// newer to say.
+  /// Returns the taken entries to the front of the queue, unless they have been superseded.
   void putBack() {
     lock.lock();
     try {
@@ -144,7 +144,7 @@ final class Outbox {
     }
   }
 
-  /// Waits until the server has heard everything; returns false if the time was over first.
+  /// Waits until all entries are delivered. Returns false on timeout.
   boolean awaitEmpty(Duration time) throws InterruptedException {
     long nanos = time.toNanos();
     lock.lock();

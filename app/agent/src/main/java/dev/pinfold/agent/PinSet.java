@@ -5,11 +5,11 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/// A set of CIDs that knows them by 16-byte hashes, and can mark them: at most 24 bytes of memory
-/// for each. Of each it knows whether it is there with all that it links to. Used by one thread.
+/// A compact set of CIDs, stored as 16-byte hashes in at most 24 bytes each. Each entry records
+/// whether the pin is recursive and whether it has been marked. Not thread-safe.
 ///
-/// It may hold only a slice of all CIDs, chosen by hash, so that more CIDs than there is memory for
-/// can be gone through slice by slice. The hash is salted: nobody can choose CIDs that collide.
+/// A set may cover only one hash slice of all CIDs, so that a pin set too large for memory can be
+/// processed slice by slice. The hash is salted to prevent deliberate collisions.
 final class PinSet {
 
   /*
@@ -40,12 +40,12 @@ final class PinSet {
   private long first;
   private long second;
 
-  /// @param salt the same for all slices that are to make up the whole
-  /// @param slices a power of two
-  /// @param slice which of them this set holds
+  /// @param salt must be the same for all slices of one pin set
+  /// @param slices the number of slices, a power of two
+  /// @param slice the index of the slice that this set covers
   PinSet(long salt, int slices, int slice) {
     if (Integer.bitCount(slices) != 1 || slice < 0 || slice >= slices) {
-      throw new IllegalArgumentException("There is no slice " + slice + " of " + slices);
+      throw new IllegalArgumentException("Invalid slice " + slice + " of " + slices);
     }
     try {
       digest = MessageDigest.getInstance("SHA-256");
@@ -66,9 +66,9 @@ final class PinSet {
     return mine();
   }
 
-  /// Adds a CID; one of another slice is left out.
+  /// Adds a CID, unless it belongs to another slice.
   ///
-  /// @param whole whether with all that it links to; of two entries of a CID, that says so counts
+  /// @param whole whether the pin is recursive; if a CID is added twice, recursive wins
   void add(String cid, boolean whole) {
     hash(cid);
     if (!mine()) {
@@ -84,9 +84,9 @@ final class PinSet {
     }
   }
 
-  /// Marks a CID; returns false if it is not in the set.
+  /// Marks a CID. Returns false if it is not in the set.
   ///
-  /// @param whole whether it counts only with all that it links to
+  /// @param whole whether only a recursive entry matches
   boolean mark(String cid, boolean whole) {
     int at = find(cid);
     if (at < 0) {
@@ -122,7 +122,7 @@ final class PinSet {
     return size - marked;
   }
 
-  /// The memory of the entries.
+  /// Returns the memory used by the entries.
   long bytes() {
     long bytes = 0;
     for (long[] table : tables) {
@@ -139,16 +139,16 @@ final class PinSet {
   }
 
   private boolean mine() {
-    // Not the bits that choose table and place. Slice 3 of 4 is made of slices 6 and 7 of 8.
+    // Uses other bits than the table and the position. Slice 3 of 4 equals slices 6 and 7 of 8.
     return (int) (((first & LOW_HALF) * slices) >>> Integer.SIZE) == slice;
   }
 
-  /// By the highest byte.
+  /// Selects a table by the highest byte of the hash.
   private int table() {
     return (int) (first >>> (Long.SIZE - Byte.SIZE));
   }
 
-  /// Where the entry is, or a negative number.
+  /// Returns the entry's position, or a negative number if it is absent.
   private int find(String cid) {
     hash(cid);
     if (!mine()) {
@@ -183,7 +183,7 @@ final class PinSet {
     return (one & ~FLAGS) == (other & ~FLAGS);
   }
 
-  /// Spreads what the choice of table and slice leaves over of the hash.
+  /// Computes the first probe position from the hash bits that vary within a table and slice.
   private static int start(long[] entries, long first) {
     return 2 * (int) Math.unsignedMultiplyHigh(first << Byte.SIZE, entries.length / 2);
   }

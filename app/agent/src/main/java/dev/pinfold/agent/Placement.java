@@ -3,17 +3,18 @@ package dev.pinfold.agent;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What the server thinks of one CID at this peer.
+/// The server's record of one CID at this peer.
 ///
-/// @param recursive whether it is wanted with all that it links to
-/// @param measureEpoch the epoch with which to report the size, if the server lacks it; else null
+/// @param recursive whether a recursive pin is required
+/// @param measureEpoch the epoch with which to report the size, if the server lacks it; otherwise
+///     null
 public record Placement(String cid, Status status, boolean recursive, @Nullable Long measureEpoch) {
 
   public Placement(String cid, Status status, boolean recursive) {
     this(cid, status, recursive, null);
   }
 
-  /// The state of a placement. Only [#PINNED] says that the daemon holds the CID.
+  /// The state of a placement. Only [#PINNED] means that the daemon has the pin.
   public enum Status {
     QUEUED,
     PINNING,
@@ -23,9 +24,9 @@ public record Placement(String cid, Status status, boolean recursive, @Nullable 
     UNPINNING
   }
 
-  /// Placements in the server's order.
+  /// A page of placements, in the server's order.
   ///
-  /// @param next where the next page begins, or null after the last
+  /// @param next the cursor for the next page, or null on the last page
   public record Page(List<Placement> placements, @Nullable String next) {
 
     public Page {

@@ -5,23 +5,23 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/// A command of the Kubo RPC API and its arguments.
+/// A Kubo RPC command and its arguments.
 ///
 /// @param command for example `pin/add`
-/// @param query encoded, empty or with its question mark
-/// @param repeatable whether carrying it out twice is as good as once
+/// @param query the encoded query including its question mark, or an empty string
+/// @param repeatable whether the call is idempotent
 record RpcCall(String command, String query, boolean repeatable) {
 
   static RpcCall of(String command) {
     return new RpcCall(command, "", true);
   }
 
-  /// A call that must not be sent again before its effect was looked at.
+  /// Creates a call that must not be retried automatically.
   static RpcCall once(String command) {
     return new RpcCall(command, "", false);
   }
 
-  /// The same with a query that is encoded already.
+  /// Returns a copy with an already encoded query.
   RpcCall query(String encoded) {
     return new RpcCall(command, encoded.isEmpty() ? "" : "?" + encoded, repeatable);
   }

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-/// Ends a wait early. Safe for use by several threads; one waits.
+/// Wakes a waiting thread early. Thread-safe, with a single waiter.
 final class Signal {
 
   private final Semaphore raised = new Semaphore(0);
@@ -18,7 +18,7 @@ final class Signal {
     raised.drainPermits();
   }
 
-  /// Waits until it is raised, or was since the last wait, or the time is over.
+  /// Waits for a signal or the timeout. Returns immediately if signalled since the last wait.
   void await(Duration time) throws InterruptedException {
     if (raised.tryAcquire(time.toNanos(), TimeUnit.NANOSECONDS)) {
       raised.drainPermits();

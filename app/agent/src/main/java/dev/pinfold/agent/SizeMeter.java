@@ -39,7 +39,7 @@ final class SizeMeter {
   private final KuboClient daemon;
   private final Coordinator coordinator;
   private final Outbox outbox;
-  private final DaemonWatch watch;
+  private final DaemonMonitor watch;
   private final BlockingQueue<Unsized> queue = new LinkedBlockingQueue<>(QUEUE_MAX);
   private final AtomicBoolean scanNeeded = new AtomicBoolean();
   private final Seldom throttle = new Seldom();
@@ -49,7 +49,7 @@ final class SizeMeter {
       KuboClient daemon,
       Coordinator coordinator,
       Outbox outbox,
-      DaemonWatch watch) {
+      DaemonMonitor watch) {
     this.options = options;
     this.daemon = daemon;
     this.coordinator = coordinator;

@@ -16,7 +16,7 @@ final class SwarmConnector {
   private static final Logger LOG = System.getLogger(SwarmConnector.class.getName());
 
   private final KuboClient daemon;
-  private final DaemonWatch watch;
+  private final DaemonMonitor watch;
   private final Duration interval;
   private final Runnable onChange;
   private final Signal checkNow = new Signal();
@@ -26,7 +26,7 @@ final class SwarmConnector {
   private volatile List<String> connected = List.of();
 
   /// @param onChange runs when the set of connected neighbors has changed
-  SwarmConnector(KuboClient daemon, DaemonWatch watch, Duration interval, Runnable onChange) {
+  SwarmConnector(KuboClient daemon, DaemonMonitor watch, Duration interval, Runnable onChange) {
     this.daemon = daemon;
     this.watch = watch;
     this.interval = interval;

@@ -17,19 +17,19 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// The body of an answer, read as it comes, until a deadline passes or the reader is interrupted.
-/// The HTTP clients' own time-outs end with the head of the answer, or cannot be put off.
+/// A streaming response body whose reads fail when a deadline passes or the reader is interrupted.
+/// The HTTP clients' own timeouts either cover only the headers or cannot be extended.
 ///
-/// One piece is asked for at a time, so a slow reader slows the sender and memory stays constant.
-/// Read by one thread.
+/// Chunks are requested one at a time, so a slow reader applies backpressure and memory use is
+/// constant. Only one thread may read.
 final class TimedBody extends InputStream implements BodySubscriber<TimedBody> {
 
-  /// The other side went away in the middle of its answer.
+  /// The connection was lost in the middle of the response.
   static final class CutOffException extends IOException {
     private static final long serialVersionUID = 1L;
 
     CutOffException(Throwable cause) {
-      super("the answer was cut off: " + cause.getMessage(), cause);
+      super("the response was truncated: " + cause.getMessage(), cause);
     }
   }
 
@@ -43,7 +43,7 @@ final class TimedBody extends InputStream implements BodySubscriber<TimedBody> {
 
   private final Deadline deadline;
 
-  /// One piece that was asked for, and what ends the body.
+  /// Has capacity for one requested chunk and the end-of-body signal.
   private final BlockingQueue<Signal> signals = new ArrayBlockingQueue<>(2);
 
   private final Queue<ByteBuffer> buffers = new ArrayDeque<>();
@@ -100,7 +100,7 @@ final class TimedBody extends InputStream implements BodySubscriber<TimedBody> {
     return count;
   }
 
-  /// The next buffer with something in it, or null at the end.
+  /// Returns the next non-empty buffer, or null at the end.
   private @Nullable ByteBuffer buffer() throws IOException {
     while (true) {
       ByteBuffer first = buffers.peek();
@@ -120,7 +120,7 @@ final class TimedBody extends InputStream implements BodySubscriber<TimedBody> {
   private void await() throws IOException {
     Signal signal;
     try {
-      // Others may put the deadline off in the meantime.
+      // Another thread may extend the deadline during the wait.
       do {
         signal = signals.poll(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
       } while (signal == null && !deadline.passed());
@@ -129,7 +129,7 @@ final class TimedBody extends InputStream implements BodySubscriber<TimedBody> {
       throw (IOException) new InterruptedIOException("interrupted while reading").initCause(e);
     }
     switch (signal) {
-      case null -> throw new HttpTimeoutException("nothing came in time");
+      case null -> throw new HttpTimeoutException("timed out reading the response");
       case Signal.Piece(List<ByteBuffer> piece) -> {
         buffers.addAll(piece);
         Flow.Subscription subscribed = subscription;
@@ -139,7 +139,7 @@ final class TimedBody extends InputStream implements BodySubscriber<TimedBody> {
       }
       case Signal.Failed(Throwable cause) -> {
         ended = true;
-        if (cause instanceof DaemonAnswer.StreamErrorException told) {
+        if (cause instanceof DaemonResponse.StreamErrorException told) {
           throw told;
         }
         throw new CutOffException(cause);
@@ -148,7 +148,7 @@ final class TimedBody extends InputStream implements BodySubscriber<TimedBody> {
     }
   }
 
-  /// Drops the rest of the answer, if there is any.
+  /// Discards the rest of the response.
   @Override
   public void close() {
     Flow.Subscription subscribed = subscription;

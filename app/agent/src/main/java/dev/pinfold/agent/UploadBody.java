@@ -31,7 +31,7 @@ final class UploadBody extends InputStream {
     if (ended) {
       throw new IOException("the upload has ended");
     }
-    deadline.putOff();
+    deadline.extend();
     try {
       return body.read(bytes, offset, length);
     } catch (IOException e) {

@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
-/// Compares what the daemon holds with what the server thinks that it holds, and reports the
-/// differences. Used by one thread.
+/// One comparison of the daemon's pins with the server's placements. Reports the differences to the
+/// server. Not thread-safe.
 final class Verification {
 
   /*
@@ -30,10 +30,10 @@ final class Verification {
    * 4. CIDs that the agent is busy with are left alone: their acknowledgements tell the server.
    */
 
-  /// What a verification saw.
+  /// The totals of a verification.
   ///
   /// @param adopted pins that the daemon already had when they were assigned
-  /// @param passes how many slices were gone through
+  /// @param passes the number of slices processed
   record Result(long held, long placements, long missing, long extra, long adopted, int passes) {}
 
   private static final Logger LOG = System.getLogger(Verification.class.getName());
@@ -79,7 +79,7 @@ final class Verification {
     while (slice < slices) {
       PinSet pins = new PinSet(salt, slices, slice);
       if (!fill(pins) && slices < SLICES_MAX) {
-        // A slice is made of two of the finer ones: what is done stays done.
+        // Each slice splits into two, so completed slices need not be repeated.
         slices *= 2;
         slice *= 2;
         continue;
@@ -91,7 +91,7 @@ final class Verification {
     return new Result(held, placements, missing, extra, adopted, slices);
   }
 
-  /// Ends a stream that has more than there is memory for.
+  /// Aborts a pin list that does not fit in memory.
   private static final class FullException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -119,8 +119,8 @@ final class Verification {
     }
   }
 
-  /// Streams the daemon's pins. One that cannot be read ends Kubo's list: what is behind it counts
-  /// as not listed, and is asked for singly.
+  /// Streams the daemon's pins. Kubo aborts the list at an unreadable pin. The remaining pins then
+  /// count as unlisted and are checked individually.
   private void list(PinKind kind, Consumer<KuboClient.HeldPin> consumer) {
     try {
       daemon.pinLs(kind, consumer);
@@ -128,7 +128,7 @@ final class Verification {
       if (!DaemonProblem.is(e, DaemonProblem.FAILED)) {
         throw e;
       }
-      LOG.log(Level.WARNING, "the daemon's list of pins breaks off: " + DaemonProblem.text(e));
+      LOG.log(Level.WARNING, "the daemon's pin list ended with an error: " + DaemonProblem.text(e));
     }
   }
 
@@ -165,8 +165,8 @@ final class Verification {
         }
       }
       case PINNING, UNPIN_QUEUED, UNPINNING -> pins.mark(cid, false);
-      // Left unmarked: if it is held in spite of that, the server wants to know. After an import
-      // that settles in minutes what pinning one by one would take hours for.
+      // Left unmarked, so that it is reported if the daemon has the pin. After an import, this
+      // settles in minutes a queue that would take hours to pin individually.
       case QUEUED, FAILED -> {}
     }
   }

@@ -19,9 +19,9 @@ final class Verifier {
   private final AgentOptions options;
   private final KuboClient daemon;
   private final Coordinator coordinator;
-  private final DaemonWatch watch;
+  private final DaemonMonitor watch;
   private final Canaries canaries;
-  private final ServerLine server;
+  private final ServerOutageLog server;
   private final Backoff backoff;
   private final Signal requested = new Signal();
   private final CountDownLatch first = new CountDownLatch(1);
@@ -30,9 +30,9 @@ final class Verifier {
       AgentOptions options,
       KuboClient daemon,
       Coordinator coordinator,
-      DaemonWatch watch,
+      DaemonMonitor watch,
       Canaries canaries,
-      ServerLine server,
+      ServerOutageLog server,
       Backoff backoff) {
     this.options = options;
     this.daemon = daemon;
@@ -60,7 +60,7 @@ final class Verifier {
         watch.awaitUp();
         requested.clear();
         verification.run();
-        server.answered(ServerLine.Call.VERIFICATION);
+        server.answered(ServerOutageLog.Call.VERIFICATION);
         backoff.succeeded();
         first.countDown();
         requested.await(backoff.around(options.times().verify()));
@@ -116,7 +116,7 @@ final class Verifier {
     if (!(failure instanceof ProblemException problem)) {
       LOG.log(Level.ERROR, "internal error during verification", failure);
     } else if (problem.problem().code().startsWith("server_")) {
-      server.failed(ServerLine.Call.VERIFICATION, problem);
+      server.failed(ServerOutageLog.Call.VERIFICATION, problem);
     } else if (DaemonProblem.is(problem, DaemonProblem.UNREACHABLE)) {
       watch.lost(problem);
     } else {

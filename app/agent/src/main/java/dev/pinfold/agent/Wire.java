@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The JSON objects of `PROTOCOL.md`.
+/// Encodes and decodes the JSON objects of `PROTOCOL.md`.
 final class Wire {
 
   private Wire() {}

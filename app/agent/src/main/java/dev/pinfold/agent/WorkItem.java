@@ -4,14 +4,14 @@ import dev.pinfold.model.Priority;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Something to do for one CID.
+/// A pin or unpin that the server has assigned to the peer.
 ///
-/// @param cid in canonical text
-/// @param recursive whether the pin covers what the CID links to; without meaning for an unpin
-/// @param epoch number of this assignment of the CID to the peer; a later one has a greater epoch
-/// @param attempts how often this was tried before
+/// @param cid the CID in canonical form
+/// @param recursive whether to pin linked blocks too; ignored for an unpin
+/// @param epoch increases each time the CID is assigned to the peer
+/// @param attempts the number of earlier attempts
 /// @param origins addresses of IPFS peers that have the content
-/// @param updateFrom a CID that the peer holds and that shares content with this one
+/// @param updateFrom a CID that the peer has pinned and that shares content with this one
 /// @param owner identifies the owner, for fair scheduling
 public record WorkItem(
     String cid,
@@ -36,7 +36,7 @@ public record WorkItem(
     this(cid, action, recursive, epoch, attempts, origins, updateFrom, 0, Priority.NORMAL);
   }
 
-  /// What is to be done.
+  /// The operation to perform.
   public enum Action {
     PIN,
     UNPIN

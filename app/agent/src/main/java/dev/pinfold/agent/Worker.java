@@ -20,7 +20,7 @@ final class Worker {
   private final OriginDialer dialer;
   private final WorkTable table;
   private final Outbox outbox;
-  private final DaemonWatch watch;
+  private final DaemonMonitor watch;
   private final SizeMeter sizes;
   private final Canaries canaries;
   private final Counter.Board counters;
@@ -31,7 +31,7 @@ final class Worker {
       OriginDialer dialer,
       WorkTable table,
       Outbox outbox,
-      DaemonWatch watch,
+      DaemonMonitor watch,
       SizeMeter sizes,
       Canaries canaries,
       Counter.Board counters) {

@@ -1,9 +1,8 @@
-/// The process beside an IPFS daemon: it takes work for its peer from the Pinfold server, drives
-/// the daemon over the Kubo RPC API, and acknowledges.
+/// The agent, a process that runs next to an IPFS daemon. It fetches its peer's work from the
+/// Pinfold server, executes it through the Kubo RPC API, and acknowledges the results.
 ///
-/// This package does not know how pins are stored, nor who wants them, and it keeps nothing on
-/// disk: the server's queue is the only truth about what is to be done, the daemon's pin set the
-/// only truth about what is held.
+/// The agent stores nothing on disk and knows nothing about the server's storage. The server's
+/// queue is the source of truth for pending work, and the daemon's pin set for what is pinned.
 @NullMarked
 package dev.pinfold.agent;
 

@@ -142,7 +142,7 @@ final class AgentFaultsTest extends AgentFixture {
 
   @Test
   void outageIsReportedWithTheLastKnownSizes() {
-    try (LogLines log = new LogLines(DaemonWatch.class)) {
+    try (LogLines log = new LogLines(DaemonMonitor.class)) {
       Agent agent = agent();
       Await.until(
           "the sizes are known",
@@ -160,7 +160,7 @@ final class AgentFaultsTest extends AgentFixture {
       Await.until("three lines are logged", () -> log.texts().size() == 3);
       String up = "daemon is up: version=" + daemon.id().agentVersion();
       assertEquals(
-          List.of(up, "daemon is down, no work is taken: the daemon is shutting down", up),
+          List.of(up, "daemon is down; work is paused: the daemon is shutting down", up),
           log.texts());
       assertFalse(log.hasTraces());
     }

@@ -258,7 +258,7 @@ final class AgentTest extends AgentFixture {
 
   @Test
   void serverOutageIsLoggedOnceAtItsStartAndOnceAtItsEnd() {
-    try (LogLines log = new LogLines(ServerLine.class)) {
+    try (LogLines log = new LogLines(ServerOutageLog.class)) {
       Agent agent = idleAgent();
       server.away(true);
       Await.until("many calls fail", () -> agent.figures().counts().serverFailures() > 8);
@@ -268,8 +268,8 @@ final class AgentTest extends AgentFixture {
       Await.until("both lines are logged", () -> log.texts().size() >= 2);
       assertEquals(
           List.of(
-              "server fails, will be asked again: server_unreachable: The server is away.",
-              "server answers again"),
+              "server call failed and will be retried: server_unreachable: The server is away.",
+              "server calls succeed again"),
           log.texts());
       assertFalse(log.hasTraces());
     }

@@ -86,9 +86,9 @@ final class CoordinatorTlsTest {
     assertEquals(
         "its certificate is for other names than this one", cause("https://localhost", trusting));
     assertEquals(
-        "what answers does not speak HTTP; if it speaks TLS, its address begins with https://",
+        "the response is not HTTP; if the server uses TLS, start its address with https://",
         cause("http://127.0.0.1", trusting));
     server.stop(0);
-    assertEquals("nothing listens there", cause("https://127.0.0.1", trusting));
+    assertEquals("connection refused", cause("https://127.0.0.1", trusting));
   }
 }

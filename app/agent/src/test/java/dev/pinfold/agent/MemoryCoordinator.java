@@ -225,7 +225,7 @@ final class MemoryCoordinator implements Coordinator {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ProblemException(
-          Problem.of(Problem.Kind.CANCELLED, "server_call_cancelled", "The call was given up."));
+          Problem.of(Problem.Kind.CANCELLED, "server_call_cancelled", "The call was cancelled."));
     } finally {
       lock.unlock();
     }

@@ -22,9 +22,10 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// The peers in the cluster's terms: identity, health, free space.
+/// The IPFS Cluster REST routes for peer identity, health, metrics and garbage collection.
 ///
-/// A cluster peer is an agent here. Agents join by their heartbeats, so no peer can be added.
+/// Each agent appears as a cluster peer. Agents register through their heartbeats, so peers cannot
+/// be added through this API.
 final class ClusterPeers {
 
   private static final String JSON = "application/json";
@@ -76,7 +77,7 @@ final class ClusterPeers {
     return peers.all().stream().filter(peers::isAlive).toList();
   }
 
-  /// The error of a peer that does not answer.
+  /// Returns the error message for an unresponsive peer.
   static String silent(Peer peer) {
     return "the peer has not been heard of since " + peer.seen();
   }
@@ -120,7 +121,7 @@ final class ClusterPeers {
         .endObject();
   }
 
-  /// All peers, or the server itself while there are none: clients expect one.
+  /// Lists all peers. If there are none, lists the server itself, because clients expect a peer.
   void list(Exchange exchange) {
     exchange.stream(
         JSON,
@@ -155,7 +156,8 @@ final class ClusterPeers {
       throw Failure.of(
               500,
               "peers_join_by_themselves",
-              "peers join by themselves: start \"pinfold agent\" beside the IPFS daemon of " + id)
+              "peers register automatically: start \"pinfold agent\" next to the IPFS daemon of "
+                  + id)
           .raise();
     }
     exchange.json(Json.document(json -> id(peer, json)));
@@ -300,10 +302,10 @@ final class ClusterPeers {
     return Math.addExact(Math.multiplyExact(time.getEpochSecond(), 1_000_000_000L), time.getNano());
   }
 
-  // ---- garbage
+  // ---- garbage collection
 
-  /// With `local=true` at the server's own daemon alone, else everywhere. The answer is one object
-  /// that grows with each peer that has ended, which may take hours.
+  /// Collects garbage on all peers, or with `local=true` only on the server's own daemon. The
+  /// response is one JSON object, streamed as each peer finishes, which can take hours.
   void collectGarbage(Exchange exchange) {
     boolean local = exchange.query().first("local", "").equals("true");
     exchange.waits();

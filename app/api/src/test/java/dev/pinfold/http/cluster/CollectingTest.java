@@ -113,7 +113,7 @@ class CollectingTest {
     cluster.daemon.answers().thenFails("daemon_failed");
     JsonObject peers = collect("");
     assertTrue(error(peers, "silent").contains("has not been heard of"));
-    assertTrue(error(peers, "old").contains("does not collect garbage"));
+    assertTrue(error(peers, "old").contains("does not support garbage collection"));
     assertTrue(error(peers, "id").contains("no space left"));
   }
 

@@ -30,19 +30,18 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// `pinfold agent`.
+/// `pinfold agent`: runs the agent for one IPFS daemon until the process is stopped.
 @Command(
     name = "agent",
-    description =
-        "Runs beside an IPFS daemon: takes work for its peer from the server, and does it.",
+    description = "Runs next to an IPFS daemon and executes the pins and unpins assigned to it.",
     footer = {
       "",
       "Examples:",
       "  pinfold agent --server http://10.0.0.1:9096 --token-file token",
       "  pinfold agent --peer 12D3KooW... --tag region=eu",
-      "With --peer it takes the place of the IPFS Cluster peer of that id: pins that were imported",
-      "with it among their allocations become its own. Without it, the peer is the daemon's own id.",
-      "Server, daemon and agent may be restarted in any order; nothing is lost."
+      "With --peer, the agent replaces the IPFS Cluster peer with that id and takes over the",
+      "imported pins allocated to it. Otherwise, it uses the daemon's peer id.",
+      "The server, daemon and agent can be restarted in any order without losing work."
     })
 public final class AgentCommand implements Callable<Integer> {
 
@@ -52,7 +51,7 @@ public final class AgentCommand implements Callable<Integer> {
   private static final Duration CALL = Duration.ofSeconds(30);
   private static final Duration RETRY = Duration.ofSeconds(2);
 
-  /// For pins that run when it ends. Less than the process has to end.
+  /// The grace period for running pins at shutdown. Shorter than the process's shutdown timeout.
   private static final Duration CLOSE = Duration.ofSeconds(7);
 
   private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -63,7 +62,10 @@ public final class AgentCommand implements Callable<Integer> {
       names = "--server",
       paramLabel = "ADDRESS",
       defaultValue = "${env:PINFOLD_ADMIN:-http://127.0.0.1:9096}",
-      description = "Pinfold's own API, or several with commas (default http://127.0.0.1:9096).")
+      description = {
+        "The admin API's address; separate several with commas",
+        "(default http://127.0.0.1:9096)."
+      })
   String server = "http://127.0.0.1:9096";
 
   @Option(
@@ -72,7 +74,7 @@ public final class AgentCommand implements Callable<Integer> {
       defaultValue = "http://127.0.0.1:5001",
       description = {
         "The daemon's RPC API (default http://127.0.0.1:5001),",
-        "or its Unix socket, as /unix/run/ipfs.sock."
+        "or its Unix socket, such as /unix/run/ipfs.sock."
       })
   String ipfs = "http://127.0.0.1:5001";
 
@@ -80,63 +82,69 @@ public final class AgentCommand implements Callable<Integer> {
       names = "--ipfs-authorization-file",
       paramLabel = "FILE",
       description = {
-        "A file with an AuthSecret of the daemon's API.Authorizations:",
+        "A file containing an AuthSecret from the daemon's API.Authorizations:",
         "bearer:TOKEN or basic:USER:PASSWORD."
       })
   @Nullable Path ipfsAuthorizationFile;
 
-  @Option(names = "--peer", paramLabel = "ID", description = "The peer (default: the daemon's id).")
+  @Option(
+      names = "--peer",
+      paramLabel = "ID",
+      description = "The peer id (default: the daemon's peer id).")
   @Nullable String peer;
 
-  @Option(names = "--name", paramLabel = "NAME", description = "Its name for people.")
+  @Option(names = "--name", paramLabel = "NAME", description = "The peer's display name.")
   @Nullable String name;
 
   @Option(
       names = "--tag",
       paramLabel = "KEY=VALUE",
-      description = "A tag for allocation; may be given several times.")
+      description = "An allocation tag. Can be repeated.")
   Map<String, String> tags = Map.of();
 
   @Option(
       names = "--pins",
       paramLabel = "N",
       defaultValue = "10",
-      description = "How many pins run at once (default 10).")
+      description = {
+        "Concurrent transfers (default 10). Twelve times as many root-block",
+        "searches run alongside them. Local content waits for neither."
+      })
   int pins;
 
   @Option(
       names = "--stall",
       paramLabel = "SECONDS",
       defaultValue = "120",
-      description = "Give a pin up that makes no progress for so long (default 120).")
+      description = "Fail a search or transfer after this long without progress (default 120).")
   long stallSeconds;
 
   @Option(
       names = "--verify",
       paramLabel = "SECONDS",
       defaultValue = "3600",
-      description = "How often to compare with what the daemon holds (default 3600).")
+      description = "Interval between full checks of the daemon's pins (default 3600).")
   long verifySeconds;
 
   @Option(
       names = "--token-file",
       paramLabel = "FILE",
       defaultValue = "${env:PINFOLD_TOKEN_FILE}",
-      description = "A file with a token for Pinfold's own API, with the right to pin.")
+      description = "A file containing an admin API token with permission to pin.")
   @Nullable Path tokenFile;
 
   @Option(
       names = "--ca",
       paramLabel = "FILE",
       defaultValue = "${env:PINFOLD_CA}",
-      description = "The certificates of authorities to trust, as PEM (default: Java's).")
+      description = "CA certificates to trust, in PEM format (default: the JVM's trust store).")
   @Nullable Path authorities;
 
   @Override
   public Integer call() throws InterruptedException {
     ServiceLife life = new ServiceLife();
     life.begin(common.interruption(), PATIENCE);
-    // It runs for months: that a daemon or the server is back is news as well as that it went.
+    // A long-running process should log recoveries as well as outages.
     Logs.apply(LogConfig.DEFAULT);
     KuboTimeouts timeouts = KuboTimeouts.DEFAULT.withPinStall(Duration.ofSeconds(stallSeconds));
     Address daemon =
@@ -151,7 +159,7 @@ public final class AgentCommand implements Callable<Integer> {
       secret = "basic:" + daemon.credentials();
     }
     if (coordinating.stream().anyMatch(one -> one.credentials() != null)) {
-      common.output().note("the server takes no passwords as in --server: name --token-file");
+      common.output().note("ignoring the password in --server; use --token-file to authenticate");
     }
     String authorization = secret == null ? null : ApiSecret.header(secret);
     try (KuboClient kubo = new KuboClient(daemon.uri(), authorization, timeouts);
@@ -161,7 +169,7 @@ public final class AgentCommand implements Callable<Integer> {
                 TokenFile.read(tokenFile),
                 CALL,
                 tls)) {
-      // Also while the daemon is not: who starts both at once must not wait for either.
+      // Report readiness before the daemon is up, so that a service manager can start both at once.
       life.ready();
       String id = peer == null ? daemonId(kubo, daemon) : peer;
       if (id == null) {
@@ -208,14 +216,14 @@ public final class AgentCommand implements Callable<Integer> {
                         .map(Address::toString)
                         .collect(Collectors.joining(",")));
         while (!common.interruption().await(LOOK)) {
-          // Until somebody wants it to end.
+          // Runs until the process is asked to stop.
         }
       }
     }
     return ExitCode.DONE.number();
   }
 
-  /// Waits for the daemon; null if somebody wants the agent to end.
+  /// Waits for the daemon and returns its peer id, or null if the process is asked to stop.
   private @Nullable String daemonId(KuboClient kubo, Address daemon) throws InterruptedException {
     String told = "";
     while (true) {
@@ -226,7 +234,8 @@ public final class AgentCommand implements Callable<Integer> {
         if (!reason.equals(told)) {
           common
               .output()
-              .note("waiting for the IPFS daemon at " + daemon + " (or name --peer): " + reason);
+              .note(
+                  "waiting for the IPFS daemon at " + daemon + " to report its peer id: " + reason);
           told = reason;
         }
         if (common.interruption().await(RETRY)) {

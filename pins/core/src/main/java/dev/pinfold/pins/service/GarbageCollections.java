@@ -23,57 +23,57 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
-/// Garbage collections that IPFS peers are asked for, until their agents have told how they went.
+/// Tracks the garbage collections requested from IPFS peers until their agents report a result.
 ///
-/// Each is a record from when it is asked for, since the agent may talk to another server than the
-/// client does. A record ends by itself, whatever becomes of agent, client and server.
+/// Each request is stored as a registry record, because the agent and the client may use different
+/// servers. Records expire automatically, even if the agent, client or server fails.
 ///
-/// Safe for use by many threads.
+/// Thread-safe.
 public final class GarbageCollections {
 
-  /// As long as IPFS Cluster gives a daemon.
+  /// The timeout of a collection, the same as in IPFS Cluster.
   public static final Duration LONGEST = Duration.ofHours(24);
 
-  /// How long an outcome is kept for those who wait for it.
+  /// How long a result stays available to waiting clients.
   private static final Duration OUTCOME_KEPT = Duration.ofMinutes(10);
 
-  /// How often the records of other servers are read.
+  /// The interval at which records written by other servers are polled.
   private static final Duration LOOK_EVERY = Duration.ofSeconds(5);
 
-  /// Records of servers come along when pins move to another store.
+  /// Records of this kind are included in a migration to another store.
   private static final String KIND = "server";
 
   private static final String ASKED = "gc ";
   private static final String FREED = "gc-freed ";
   private static final int PAGE = 500;
 
-  /// In how many heartbeats an agent may ignore that it was asked. It may be busy with its start.
+  /// The number of heartbeats in which an agent may ignore a request, for example during startup.
   private static final int IGNORED_MAX = 3;
 
   private static final JsonMapper JSON = new JsonMapper();
 
-  /// How a collection ended.
+  /// The result of a collection.
   ///
-  /// @param removed how many blocks are gone
-  /// @param freed the CIDs of some of them
-  /// @param error why it failed; empty if it did not
+  /// @param removed the number of blocks removed
+  /// @param freed the CIDs of some of those blocks
+  /// @param error the reason for a failure; empty on success
   public record Outcome(long removed, List<String> freed, String error) {
     public Outcome {
       freed = List.copyOf(freed);
     }
 
-    /// A failure that no daemon told of.
+    /// Creates a failure that the server detected itself.
     public static Outcome failed(String error) {
       return new Outcome(0, List.of(), error);
     }
   }
 
-  /// What an agent says of the last collection that it began.
+  /// An agent's report on its most recent collection.
   ///
-  /// @param outcome null while it runs
+  /// @param outcome null while the collection is running
   public record Told(String id, @Nullable Outcome outcome) {}
 
-  /// @param at when it was asked for, or has ended
+  /// @param at the time of the request, or of the result once there is one
   private record Asked(String peer, String id, Instant at, @Nullable Outcome outcome) {
 
     private String key() {
@@ -88,10 +88,10 @@ public final class GarbageCollections {
   private final Registry registry;
   private final Clock clock;
 
-  /// What the registry has, as last read, by peer and id. Written under the lock.
+  /// The cached registry records, by peer and id. Written under the lock.
   private final ConcurrentSkipListMap<String, Asked> known = new ConcurrentSkipListMap<>();
 
-  /// How many heartbeats each peer has ignored the wish in.
+  /// For each peer, the number of heartbeats that ignored the request.
   private final Map<String, Integer> ignored = new ConcurrentHashMap<>();
 
   private final ReentrantLock lock = new ReentrantLock();
@@ -108,7 +108,7 @@ public final class GarbageCollections {
 
   // ---- clients
 
-  /// Asks a peer to collect its garbage, if it is not asked already.
+  /// Requests a garbage collection from a peer, unless one is already pending.
   ///
   /// @return the collection's id, for [#outcome]
   public String ask(String peer) {
@@ -131,12 +131,12 @@ public final class GarbageCollections {
     }
   }
 
-  /// How a collection ended, or null if it has not.
+  /// Returns the result of a collection, or null if it has not finished.
   public @Nullable Outcome outcome(String peer, String id) {
     look();
     Asked asked = known.get(peer + " " + id);
     if (asked == null) {
-      return Outcome.failed("it has not ended within " + LONGEST.toHours() + " hours");
+      return Outcome.failed("garbage collection timed out after " + LONGEST.toHours() + " hours");
     }
     Outcome outcome = asked.outcome();
     return outcome == null
@@ -144,7 +144,7 @@ public final class GarbageCollections {
         : new Outcome(outcome.removed(), freed(asked.key()), outcome.error());
   }
 
-  /// How many have ended at this server, for [#await].
+  /// Returns the number of collections that have finished at this server, for [#await].
   public long ends() {
     lock.lock();
     try {
@@ -154,7 +154,7 @@ public final class GarbageCollections {
     }
   }
 
-  /// Waits until more than so many have ended at this server, or for this long.
+  /// Waits until [#ends()] exceeds `seen`, or until the timeout.
   public void await(long seen, Duration longest) throws InterruptedException {
     lock.lockInterruptibly();
     try {
@@ -169,9 +169,9 @@ public final class GarbageCollections {
 
   // ---- agents
 
-  /// Records what an agent tells with its heartbeat.
+  /// Records the report in an agent's heartbeat.
   ///
-  /// @return the id of the collection that its peer is to do, or null
+  /// @return the id of the collection that the peer should run, or null
   public @Nullable String heartbeat(String peer, @Nullable Told told) {
     look();
     Asked open = open(peer);
@@ -189,7 +189,7 @@ public final class GarbageCollections {
     boolean busy = told != null && outcome == null;
     if (!busy && ignored.merge(peer, 1, Integer::sum) > IGNORED_MAX) {
       ignored.remove(peer);
-      end(open, Outcome.failed("the peer's agent is of a version that does not collect garbage"));
+      end(open, Outcome.failed("the peer's agent does not support garbage collection; upgrade it"));
       return null;
     }
     return open.id();
@@ -214,7 +214,7 @@ public final class GarbageCollections {
   // ---- records
 
   private @Nullable Asked open(String peer) {
-    // No id of a peer has a space, or anything before it.
+    // Peer ids contain no spaces or control characters, so this range covers exactly one peer.
     for (Asked asked : known.subMap(peer + " ", peer + "!").values()) {
       if (asked.outcome() == null) {
         return asked;
@@ -233,7 +233,7 @@ public final class GarbageCollections {
     known.put(asked.key(), asked);
   }
 
-  /// Reads the records if that is due and nobody else does, and removes those that are over.
+  /// Reloads the records and removes expired ones, if that is due and no other thread is doing it.
   private void look() {
     Instant now = clock.instant();
     if (now.isBefore(looked.plus(LOOK_EVERY)) || !lock.tryLock()) {

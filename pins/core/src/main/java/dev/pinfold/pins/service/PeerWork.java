@@ -18,15 +18,15 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// Serves the agents: hands out work for their peers, and records the results.
+/// Serves the agents: leases work to their peers and records the results.
 ///
-/// Safe for use by many threads.
+/// Thread-safe.
 public final class PeerWork {
 
   /// The most items handed out at once.
   public static final int WORK_MAX = 1_000;
 
-  /// How many pins are read at a time: each may have much metadata.
+  /// The number of pins read at a time. It is small because each pin may have a lot of metadata.
   private static final int PAGE = 100;
 
   private static final Duration WAIT_MAX = Duration.ofSeconds(60);
@@ -67,15 +67,15 @@ public final class PeerWork {
     this.clock = clock;
   }
 
-  /// Whether the store was restored, and unpins are held back.
+  /// Returns the marker that suspends unpins after a restore.
   public RestoreMark restoreMark() {
     return mark;
   }
 
   /// Records a heartbeat.
   ///
-  /// @param session identifies the start of the agent
-  /// @return the interval of heartbeats
+  /// @param session changes each time the agent starts
+  /// @return the heartbeat interval
   /// @throws ProblemException see [Peers#heartbeat(Peer, String)]
   public Duration heartbeat(Peer told, String session) {
     if (peers.heartbeat(told, session)) {
@@ -93,7 +93,7 @@ public final class PeerWork {
     return peers.checks().take(peer);
   }
 
-  /// Forgets what is handed out, as it would seem to be for long after a clock that was ahead.
+  /// Drops all leases. After the clock is set back, they would otherwise last too long.
   void clockSetBack() {
     leases.clear();
   }
@@ -169,13 +169,13 @@ public final class PeerWork {
     return true;
   }
 
-  /// Has all agents that wait look again: in another store, work may come without waking them.
+  /// Wakes all waiting agents, because the new store may receive work without notifying them.
   public void storeSwitched() {
     queues.values().forEach(FairQueue::rereadHead);
     service.arrivals().arriveForAll();
   }
 
-  /// Answers all agents that wait, as the server ends.
+  /// Completes all waiting requests when the server shuts down.
   public void end() {
     service.arrivals().end();
   }
@@ -193,9 +193,9 @@ public final class PeerWork {
     return leases.take(peer, turn, candidates, max, now);
   }
 
-  /// Records reports of peers.
+  /// Records acknowledgements from peers.
   ///
-  /// @return an outcome for each, in their order
+  /// @return one outcome per acknowledgement, in order
   public List<Outcome> acknowledge(List<Command.Acknowledge> told) {
     Instant now = clock.instant();
     Set<String> roomy = new HashSet<>();
@@ -223,22 +223,23 @@ public final class PeerWork {
     return mark.holdsUnpins() ? outcomes.stream().map(PeerWork::withoutUnpin).toList() : outcomes;
   }
 
-  /// An agent does at once what the answer to a stale report says; epoch 0 says nothing.
+  /// Removes an unpin from a stale outcome, which the agent would execute immediately. Epoch 0
+  /// means no action.
   private static Outcome withoutUnpin(Outcome outcome) {
     return outcome instanceof Outcome.Stale(PinIntent now, _) && now == PinIntent.RELEASED
         ? new Outcome.Stale(now, 0)
         : outcome;
   }
 
-  /// Pins with a placement on a peer, in the order of the store, without their metadata.
+  /// Returns the pins placed on a peer, in store order and without their metadata.
   ///
-  /// @param after the last pin of the page before; null to begin
-  /// @return at most `max` pins, and where to continue
+  /// @param after the last pin of the previous page, or null for the first page
+  /// @return at most `max` pins, and a cursor
   public Held placements(String peer, @Nullable Cid after, int max) {
     List<Pin> found = new ArrayList<>();
     Cid last = after;
     int looked = 0;
-    // A call may look at more pins than it returns, but not at all of them.
+    // Limits the number of pins scanned in one call.
     while (found.size() < max && looked < 100 * max) {
       List<Pin> page = service.store().page(last, Math.min(PAGE, max));
       for (Pin pin : page) {
@@ -258,15 +259,15 @@ public final class PeerWork {
     return new Held(found, last);
   }
 
-  /// Some placements of a peer.
+  /// A page of a peer's placements.
   ///
-  /// @param next the pin to continue after; null at the end
+  /// @param next the pin to continue after, or null on the last page
   public record Held(List<Pin> pins, @Nullable Cid next) {}
 
-  /// Records checks of what a peer holds. A confirmation is no event: after an import there are as
-  /// many of these as pins.
+  /// Records the results of verifying a peer's pins. Confirmations create no events, because an
+  /// import produces one for every pin.
   ///
-  /// @return an outcome for each, in their order
+  /// @return one outcome per result, in order
   public List<Outcome> verify(List<Command.Verify> found) {
     List<Outcome> outcomes =
         service.apply(

@@ -2,10 +2,10 @@ package dev.pinfold.agent;
 
 import java.util.List;
 
-/// Asks the server for work whenever there is room for it and the daemon is up.
-final class Intake {
+/// Fetches work from the server whenever the [WorkTable] has capacity and the daemon is up.
+final class WorkFetcher {
 
-  /// What the protocol allows in one answer.
+  /// The protocol's limit on items per response.
   private static final int ITEMS_MAX = 1_000;
 
   private static final int PER_GROUP = 256;
@@ -17,17 +17,17 @@ final class Intake {
   private final Outbox outbox;
   private final Heartbeats heartbeats;
   private final Backoff backoff;
-  private final ServerLine server;
+  private final ServerOutageLog server;
   private final Counter.Board counters;
 
-  Intake(
+  WorkFetcher(
       AgentOptions options,
       Coordinator coordinator,
       WorkTable table,
       Outbox outbox,
       Heartbeats heartbeats,
       Backoff backoff,
-      ServerLine server,
+      ServerOutageLog server,
       Counter.Board counters) {
     this.options = options;
     this.coordinator = coordinator;
@@ -49,7 +49,7 @@ final class Intake {
                 Math.min(room, ITEMS_MAX),
                 perGroup(room),
                 options.times().workWait());
-        server.answered(ServerLine.Call.WORK);
+        server.answered(ServerOutageLog.Call.WORK);
         backoff.succeeded();
         if (items.isEmpty()) {
           // The server ends the request early when it has instructions for this peer.
@@ -59,14 +59,14 @@ final class Intake {
           Thread.sleep(options.times().pauseMin());
         }
       } catch (RuntimeException e) {
-        server.failed(ServerLine.Call.WORK, e);
+        server.failed(ServerOutageLog.Call.WORK, e);
         Thread.sleep(backoff.failed());
       }
       room = table.awaitRoom();
     }
   }
 
-  /// The limit shrinks as the queue fills, so that there is always room for one more owner.
+  /// The limit shrinks as the queue fills, so that another owner's items always fit.
   private int perGroup(int room) {
     int usual = Math.clamp(2L * options.limits().pins(), PER_GROUP, PER_GROUP_MAX);
     return Math.clamp(room / 4, 1, usual);
@@ -86,8 +86,8 @@ final class Intake {
     return taken;
   }
 
-  /// Queues an item; returns false if it is known, or if there is no room, in which case the server
-  /// hands it out again.
+  /// Queues an item. Returns false if it is a duplicate or the table is full, in which case the
+  /// server hands it out again.
   boolean offer(WorkItem item) {
     return !outbox.tellsEndOf(item) && table.offer(item);
   }

@@ -8,11 +8,11 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Remembers which calls the server fails, so that the log has a line when the first of them begins
-/// to fail and one when all are answered again. Safe for use by several threads.
-final class ServerLine {
+/// Tracks which kinds of server call are failing, and logs once when an outage starts and once when
+/// all calls succeed again. Thread-safe.
+final class ServerOutageLog {
 
-  /// What the agent asks the server for, over and over.
+  /// The kinds of call that the agent makes repeatedly.
   enum Call {
     HEARTBEAT,
     WORK,
@@ -20,7 +20,7 @@ final class ServerLine {
     VERIFICATION
   }
 
-  private static final Logger LOG = System.getLogger(ServerLine.class.getName());
+  private static final Logger LOG = System.getLogger(ServerOutageLog.class.getName());
 
   private final Counter.Board counters;
   private final ReentrantLock lock = new ReentrantLock();
@@ -28,7 +28,7 @@ final class ServerLine {
   @GuardedBy("lock")
   private final Set<Call> failing = EnumSet.noneOf(Call.class);
 
-  ServerLine(Counter.Board counters) {
+  ServerOutageLog(Counter.Board counters) {
     this.counters = counters;
   }
 
@@ -36,7 +36,7 @@ final class ServerLine {
     lock.lock();
     try {
       if (failing.remove(call) && failing.isEmpty()) {
-        LOG.log(Level.INFO, "server answers again");
+        LOG.log(Level.INFO, "server calls succeed again");
       }
     } finally {
       lock.unlock();
@@ -53,9 +53,9 @@ final class ServerLine {
       boolean first = failing.isEmpty();
       failing.add(call);
       if (first && failure instanceof ProblemException) {
-        LOG.log(Level.WARNING, "server fails, will be asked again: " + LogText.line(failure));
+        LOG.log(Level.WARNING, "server call failed and will be retried: " + LogText.line(failure));
       } else if (first) {
-        LOG.log(Level.ERROR, "a call to the server failed by a defect", failure);
+        LOG.log(Level.ERROR, "internal error in a call to the server", failure);
       }
     } finally {
       lock.unlock();

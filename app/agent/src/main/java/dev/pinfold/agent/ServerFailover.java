@@ -10,25 +10,25 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
-/// The servers that an agent may ask, of which one is in use. Where there are several, that one is
-/// asked each second whether it is ready: a machine that is gone closes no connection, and a wait
-/// for work would last its whole time.
+/// Selects one of the agent's servers and fails over between them. With several servers, the
+/// current one's readiness is checked every second. A machine that fails does not close its
+/// connections, so a long poll would otherwise block until its timeout.
 ///
-/// Safe for use by several threads.
-final class Servers implements AutoCloseable {
+/// Thread-safe.
+final class ServerFailover implements AutoCloseable {
 
-  private static final System.Logger LOG = System.getLogger(Servers.class.getName());
+  private static final System.Logger LOG = System.getLogger(ServerFailover.class.getName());
   private static final Duration EVERY = Duration.ofSeconds(1);
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
   private final List<String> bases;
-  private final Supplier<HttpLine> lines;
+  private final Supplier<ServerHttp> lines;
   private final Thread watch = Thread.ofVirtual().name("agent-servers").unstarted(this::watch);
   private volatile String base;
-  private volatile HttpLine line;
+  private volatile ServerHttp line;
   private boolean closed;
 
-  Servers(List<URI> bases, Supplier<HttpLine> lines) {
+  ServerFailover(List<URI> bases, Supplier<ServerHttp> lines) {
     this.bases = bases.stream().map(one -> one.toString().replaceAll("/+$", "")).toList();
     this.lines = lines;
     this.base = this.bases.getFirst();
@@ -38,12 +38,12 @@ final class Servers implements AutoCloseable {
     }
   }
 
-  /// The URL of the one in use.
+  /// Returns the URL of the current server.
   String base() {
     return base;
   }
 
-  /// Sends a request, as [HttpLine#send]. It fails when its server is given up.
+  /// Sends a request like [ServerHttp#send]. A failover aborts the request.
   HttpResponse<TimedBody> send(HttpRequest request, Deadline deadline) throws IOException {
     return line.send(request, deadline);
   }
@@ -77,8 +77,8 @@ final class Servers implements AutoCloseable {
 
   private synchronized void use(String other) {
     if (!closed) {
-      LOG.log(System.Logger.Level.INFO, "server " + base + " is not ready; asking " + other);
-      HttpLine old = line;
+      LOG.log(System.Logger.Level.INFO, "server " + base + " is not ready; switching to " + other);
+      ServerHttp old = line;
       base = other;
       line = lines.get();
       old.close();

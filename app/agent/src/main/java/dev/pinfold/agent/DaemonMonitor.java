@@ -11,22 +11,22 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
 
-/// Knows whether the IPFS daemon lives and what it has. It looks now and then; a call that fails
-/// elsewhere tells it at once, and then it looks more often.
+/// Tracks the health and state of the IPFS daemon by probing it periodically. Other classes report
+/// failed calls immediately, and probes are more frequent during an outage.
 ///
-/// The sizes of the repository are measured beside that: on a large one it takes minutes, and work
-/// does not wait for it.
-final class DaemonWatch {
+/// Repository sizes are measured separately, because that takes minutes on a large repository and
+/// must not delay work.
+final class DaemonMonitor {
 
-  private static final Logger LOG = System.getLogger(DaemonWatch.class.getName());
+  private static final Logger LOG = System.getLogger(DaemonMonitor.class.getName());
 
-  /// A measurement rests this many times as long as it took, so that it stays a small load.
+  /// The pause after a measurement, as a multiple of its duration. This keeps the load low.
   private static final int REST = 10;
 
   private static final int PROBES_PER_MEASUREMENT = 5;
 
   private static final Heartbeat.Daemon UNKNOWN =
-      new Heartbeat.Daemon(false, "not asked yet", "", List.of(), "", -1, -1);
+      new Heartbeat.Daemon(false, "not probed yet", "", List.of(), "", -1, -1);
 
   private final KuboClient daemon;
   private final AgentOptions.Times times;
@@ -44,7 +44,7 @@ final class DaemonWatch {
   /// @param onChange runs when the daemon's state, error or peer id changes, and when its
   ///     sizes become known
   /// @param onRestart runs when the daemon returns from an outage or has a new peer id
-  DaemonWatch(
+  DaemonMonitor(
       KuboClient daemon,
       AgentOptions.Times times,
       Backoff backoff,
@@ -63,7 +63,7 @@ final class DaemonWatch {
     return state;
   }
 
-  /// Looks until the thread is interrupted.
+  /// Probes the daemon until the thread is interrupted.
   void run() throws InterruptedException {
     while (true) {
       try {
@@ -90,7 +90,7 @@ final class DaemonWatch {
     }
   }
 
-  /// Measures the repository until the thread is interrupted. What is known stays while that fails.
+  /// Measures the repository until the thread is interrupted. A failure keeps the last known sizes.
   void measure() throws InterruptedException {
     boolean failing = false;
     while (true) {
@@ -113,7 +113,8 @@ final class DaemonWatch {
         if (!failing && !Thread.currentThread().isInterrupted()) {
           LOG.log(
               Level.WARNING,
-              "daemon does not tell its sizes, works without them: " + DaemonProblem.text(e));
+              "cannot read the daemon's repository size; continuing without it: "
+                  + DaemonProblem.text(e));
         }
         failing = true;
       }
@@ -135,7 +136,7 @@ final class DaemonWatch {
     }
   }
 
-  /// The daemon did not answer a call.
+  /// Marks the daemon as down after a call could not reach it.
   void lost(ProblemException failure) {
     set(
         last ->
@@ -168,12 +169,12 @@ final class DaemonWatch {
     } finally {
       lock.unlock();
     }
-    // It begins as down, so that the first failure is no change, but news.
+    // The initial state is "down". A first failure does not change it, but must still be logged.
     boolean begins = last.equals(UNKNOWN);
     if (now.up() && !last.up()) {
       LOG.log(Level.INFO, "daemon is up: version=" + now.version());
     } else if (!now.up() && (last.up() || begins)) {
-      LOG.log(Level.WARNING, "daemon is down, no work is taken: " + now.error());
+      LOG.log(Level.WARNING, "daemon is down; work is paused: " + now.error());
     }
     boolean replaced = !last.ipfsPeerId().equals(now.ipfsPeerId());
     if (now.up() && !last.ipfsPeerId().isEmpty() && (!last.up() || replaced)) {

@@ -11,14 +11,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// Lets the daemon collect its garbage when the server asks for it, once for each collection.
+/// Runs the daemon's garbage collection when the server requests it, once per collection id.
 ///
-/// Kubo holds back every pin and unpin for as long as it collects, which may be hours.
-final class Collector {
+/// Kubo blocks all pins and unpins during a collection, which can take hours.
+final class GarbageCollector {
 
-  private static final Logger LOG = System.getLogger(Collector.class.getName());
+  private static final Logger LOG = System.getLogger(GarbageCollector.class.getName());
 
-  /// How many CIDs the server is told: they have to fit into a heartbeat.
+  /// The maximum number of freed CIDs to report. They must fit in a heartbeat.
   static final int FREED_MAX = 1_000;
 
   private final KuboClient daemon;
@@ -28,16 +28,17 @@ final class Collector {
 
   private final AtomicReference<@Nullable GarbageCollection> last = new AtomicReference<>();
 
-  /// @param onChange runs when a collection begins and when it ends
-  Collector(KuboClient daemon, Runnable onChange) {
+  /// @param onChange runs when a collection starts or finishes
+  GarbageCollector(KuboClient daemon, Runnable onChange) {
     this.daemon = daemon;
     this.onChange = onChange;
   }
 
-  /// Begins the collection, unless it is the last one or another one runs: the server asks again.
+  /// Starts a collection, unless it was the last one to run or another is running. In the latter
+  /// case the server repeats its request.
   ///
-  /// @param id what the server answered to a heartbeat; null if it wants none, or has heard of the
-  ///     end
+  /// @param id the collection id from a heartbeat response; null if none is requested or the server
+  ///     has received the result
   void ask(@Nullable String id) {
     GarbageCollection known = last.get();
     if (id != null && (known == null || !known.id().equals(id))) {
@@ -50,7 +51,7 @@ final class Collector {
     }
   }
 
-  /// The collection that runs or was the last to run; null if there was none.
+  /// Returns the running or most recent collection, or null if there has been none.
   @Nullable GarbageCollection last() {
     GarbageCollection known = last.get();
     return known == null || known.state() != State.RUNNING
@@ -63,7 +64,7 @@ final class Collector {
     return known != null && known.state() == State.RUNNING;
   }
 
-  /// Collects what is asked for until the thread is interrupted.
+  /// Runs requested collections until the thread is interrupted.
   void run() throws InterruptedException {
     while (true) {
       collect(asked.take());
@@ -74,7 +75,7 @@ final class Collector {
     removed.set(0);
     List<String> freed = new ArrayList<>();
     tell(new GarbageCollection(id, State.RUNNING, 0, freed, null));
-    LOG.log(Level.INFO, "garbage collection begins, pins and unpins wait for its end");
+    LOG.log(Level.INFO, "garbage collection started; pins and unpins wait until it finishes");
     try {
       daemon.repoGc(
           cid -> {
@@ -82,7 +83,7 @@ final class Collector {
               freed.add(cid);
             }
           });
-      LOG.log(Level.INFO, "garbage collection ends: removed=" + removed);
+      LOG.log(Level.INFO, "garbage collection finished: removed=" + removed);
       tell(new GarbageCollection(id, State.DONE, removed.get(), freed, null));
     } catch (ProblemException e) {
       if (Thread.interrupted()) {

@@ -19,15 +19,15 @@ import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.io.Content;
 import org.jspecify.annotations.Nullable;
 
-/// An answer of an IPFS daemon: its status, then its body as it comes.
+/// A streaming HTTP response from an IPFS daemon.
 ///
-/// A daemon that fails after the first byte says so in a trailer; reading then ends with a
-/// [StreamErrorException] in place of the end of the body.
-final class DaemonAnswer implements Response.Listener, AutoCloseable {
+/// A daemon that fails after the first byte reports the error in a trailer. Reading then throws a
+/// [StreamErrorException] at the end of the body.
+final class DaemonResponse implements Response.Listener, AutoCloseable {
 
   private static final String STREAM_ERROR = "X-Stream-Error";
 
-  /// The daemon's words for what went wrong after its answer had begun.
+  /// An error that the daemon reported after its response had started.
   static final class StreamErrorException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -46,20 +46,20 @@ final class DaemonAnswer implements Response.Listener, AutoCloseable {
   /// Set before the status.
   private volatile List<KuboPassage.Field> fields = List.of();
 
-  /// Asks for the next piece; set before the piece that it follows is handed over.
+  /// Requests the next chunk. Set before the current chunk is handed to the reader.
   private volatile @Nullable Runnable next;
 
-  /// @param uploads whether the request has a body, which may outlast the answer
-  DaemonAnswer(Request request, Deadline deadline, boolean uploads) {
+  /// @param uploads whether the request has a body, whose upload may outlast the response
+  DaemonResponse(Request request, Deadline deadline, boolean uploads) {
     this.request = request;
     this.deadline = deadline;
     this.body = new TimedBody(deadline);
     this.uploads = uploads;
   }
 
-  /// Waits for the head of the answer.
+  /// Waits for the response headers.
   ///
-  /// @param wanted asked when the deadline passes: whether to put it off
+  /// @param wanted called when the deadline passes; `true` extends it
   void awaitHead(BooleanSupplier wanted)
       throws InterruptedException, ExecutionException, TimeoutException {
     while (true) {
@@ -67,23 +67,23 @@ final class DaemonAnswer implements Response.Listener, AutoCloseable {
         status.get(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
         return;
       } catch (TimeoutException e) {
-        // The upload may have put the deadline off.
+        // The upload may have extended the deadline.
         if (deadline.passed()) {
           if (!wanted.getAsBoolean()) {
             throw e;
           }
-          deadline.putOff();
+          deadline.extend();
         }
       }
     }
   }
 
-  /// The HTTP status, once the head has come.
+  /// Returns the HTTP status. Valid once the headers have arrived.
   int status() {
     return status.join();
   }
 
-  /// The lines of the head.
+  /// Returns the response headers.
   List<KuboPassage.Field> fields() {
     return fields;
   }
@@ -99,7 +99,7 @@ final class DaemonAnswer implements Response.Listener, AutoCloseable {
           @Override
           public void request(long count) {
             Runnable more = next;
-            // The first piece comes unasked.
+            // The first chunk arrives without being requested.
             if (more != null) {
               more.run();
             }
@@ -172,12 +172,12 @@ final class DaemonAnswer implements Response.Listener, AutoCloseable {
   }
 
   private void abort() {
-    // Whether there was anything left to abort makes no difference.
+    // It does not matter whether the exchange had already finished.
     CompletableFuture<Boolean> _ =
-        request.abort(new IOException("the rest of the answer is not wanted"));
+        request.abort(new IOException("the response was closed before its end"));
   }
 
-  /// Drops what has not come, and ends what is still being sent.
+  /// Discards the rest of the response and aborts any upload in progress.
   @Override
   public void close() {
     abort();

@@ -16,19 +16,19 @@ import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
-/// Sends requests to the server and waits for the heads of their answers, until a deadline or an
-/// interrupt.
+/// The HTTP client for the server. A call waits for the response headers until its deadline passes
+/// or it is interrupted.
 ///
-/// Requests must bear being carried out twice: one whose connection ends before the answer begins
-/// is sent once more, since a kept connection may just have been closed by the other side.
-final class HttpLine implements AutoCloseable {
+/// Requests must be idempotent. A request is retried once if its connection closes before the
+/// response starts, because the server may just have closed an idle connection.
+final class ServerHttp implements AutoCloseable {
 
   private final HttpClient client;
 
-  /// Uses the proxy that the JVM is told to use.
+  /// Uses the JVM's proxy settings.
   ///
-  /// @param tls whom to trust; null for those that Java trusts
-  HttpLine(Duration connect, @Nullable SSLContext tls) {
+  /// @param tls the TLS context; null to use the JVM's trust store
+  ServerHttp(Duration connect, @Nullable SSLContext tls) {
     HttpClient.Builder builder = HttpClient.newBuilder();
     if (tls != null) {
       builder.sslContext(tls);
@@ -42,10 +42,10 @@ final class HttpLine implements AutoCloseable {
             .build();
   }
 
-  /// The answer, its body still to be read and closed.
+  /// Sends a request. The caller must read and close the response body.
   ///
   /// @throws HttpTimeoutException if the deadline passes
-  /// @throws InterruptedIOException if the thread is interrupted; its flag stays set
+  /// @throws InterruptedIOException if the thread is interrupted; the interrupt flag stays set
   HttpResponse<TimedBody> send(HttpRequest request, Deadline deadline) throws IOException {
     try {
       return sendOnce(request, deadline);
@@ -69,7 +69,7 @@ final class HttpLine implements AutoCloseable {
       return answer.get(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
       answer.cancel(true);
-      throw (IOException) new HttpTimeoutException("no answer in time").initCause(e);
+      throw (IOException) new HttpTimeoutException("timed out waiting for a response").initCause(e);
     } catch (InterruptedException e) {
       answer.cancel(true);
       Thread.currentThread().interrupt();
