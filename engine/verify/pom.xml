@@ -12,8 +12,7 @@
 
   <artifactId>pinfold-verify</artifactId>
   <name>Pinfold verify</name>
-  <description>Models of the locks in several notations, checked by several tools; the lock classes against their rules;
-    crash tests of whole processes, and checks of recorded histories. Nothing here is shipped.</description>
+  <description>Model checks of the lock protocol, conformance tests of the lock classes, crash tests and history checks. Not shipped.</description>
 
   <properties>
     <prob.version>3.2.11</prob.version>

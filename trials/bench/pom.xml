@@ -12,7 +12,7 @@
 
   <artifactId>pinfold-bench</artifactId>
   <name>Pinfold bench</name>
-  <description>Benchmarks against PostgreSQL, Cassandra and of single parts. Nothing here runs in the build.</description>
+  <description>Benchmarks of the engine, the server and the stores, compared with other systems. The build does not run them.</description>
 
   <properties>
     <skipTests>false</skipTests>

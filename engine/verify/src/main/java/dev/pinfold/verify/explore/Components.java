@@ -12,7 +12,7 @@ final class Components {
   private final int[] component;
   private int count;
 
-  /// @param inside the steps that count
+  /// @param inside the edges to consider
   Components(int nodes, int[] first, int[] to, BitSet inside) {
     this.component = new int[nodes];
     int[] number = new int[nodes];

@@ -9,19 +9,19 @@ import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Visits every state that can be reached, those with fewer steps first, and checks each.
+/// Visits all reachable states breadth first and checks each one.
 public final class Explorer {
 
-  /// A violated property, and the shortest way to a state that violates it.
+  /// A violated property and its shortest counterexample.
   public record Finding(Property property, List<Move> way) {}
 
-  /// One step of a way, and the state it leads to; the first has no deed.
+  /// A step of a trace and its resulting state. The first move has no deed.
   public record Move(int transaction, Semantics.@Nullable Deed deed, State state) {}
 
-  /// What was seen.
+  /// The result of a search.
   ///
-  /// @param states how many states can be reached, or were up to the finding
-  /// @param steps how many steps lead from one to another
+  /// @param states the number of states visited, up to the first violation
+  /// @param steps the number of transitions
   /// @param finding the first violation, or null
   public record Outcome(int states, long steps, @Nullable Finding finding) {}
 
@@ -33,8 +33,8 @@ public final class Explorer {
   private final BitSet[][] clashes;
   private final BitSet[][] meetings;
 
-  /// @param statesMax a bound for memory
-  /// @param remembers whether it keeps how it came to each state, to tell the way to a finding
+  /// @param statesMax limits memory use
+  /// @param remembers whether to record each state's predecessor, which counterexamples need
   public Explorer(Semantics semantics, int statesMax, boolean remembers) {
     this.configuration = semantics.configuration;
     this.semantics = semantics;
@@ -51,7 +51,7 @@ public final class Explorer {
     }
   }
 
-  /// Which places of two transactions do not go together.
+  /// Precomputes the pairs of places of two transactions that violate a property.
   private void pair(int t, int u) {
     Program one = configuration.programs().get(t);
     Program other = configuration.programs().get(u);
@@ -85,8 +85,7 @@ public final class Explorer {
     return false;
   }
 
-  /// Explores everything, or as far as to the first state that violates one of the properties that
-  /// a single state shows: deadlock, exclusion, strictness.
+  /// Explores all states, and stops at the first deadlock or violation of exclusion or strictness.
   public Outcome explore(List<Property> properties) {
     StateIndex index = new StateIndex(statesMax);
     int[] parents = new int[remembers ? 1024 : 0];
@@ -126,7 +125,7 @@ public final class Explorer {
     if (properties.contains(Property.EXCLUSION) && isAny(clashes, false, state)) {
       return Property.EXCLUSION;
     }
-    // Who has lost a lock is refused at its commit, if terms are checked: it does not count.
+    // If terms are checked, a transaction that lost a lock cannot commit, so it is ignored.
     boolean lostCount = !configuration.checksTerms();
     if (properties.contains(Property.STRICTNESS) && isAny(meetings, lostCount, state)) {
       return Property.STRICTNESS;
@@ -156,7 +155,7 @@ public final class Explorer {
     return false;
   }
 
-  // ---- the way to a state
+  // ---- counterexamples
 
   private List<Move> way(StateIndex index, int[] parents, int to) {
     if (!remembers) {
@@ -191,7 +190,7 @@ public final class Explorer {
     return found.getFirst();
   }
 
-  /// All states with the steps between them, for what a single state does not show.
+  /// Builds the full state graph.
   public StateGraph graph() {
     return new StateGraph(semantics, code, statesMax);
   }

@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Looks for histories that are equal to no serial order. Beside the state it keeps which
-/// transaction came before which, and a circle among those that have committed is a finding.
+/// Searches for non-serializable histories. It tracks the precedence graph along with each state,
+/// and reports a cycle among committed transactions.
 ///
-/// Reads see what is committed when they happen; writes happen at the commit, as in the engine. For
-/// transactions that run once.
+/// As in the engine, reads see committed data and writes take effect at commit. Endless streams of
+/// transactions are not supported.
 public final class HistorySearch {
 
   /// A state, and for each ordered pair of transactions whether the first came before the second.
@@ -28,7 +28,7 @@ public final class HistorySearch {
   private final int nodesMax;
   private final long writes;
 
-  /// @param nodesMax a bound for memory
+  /// @param nodesMax limits memory use
   public HistorySearch(Semantics semantics, int nodesMax) {
     this.configuration = semantics.configuration;
     this.semantics = semantics;
@@ -43,7 +43,7 @@ public final class HistorySearch {
     this.writes = bits;
   }
 
-  /// Searches everything, or as far as to the first circle.
+  /// Searches all histories, and stops at the first cycle.
   public Outcome search() {
     Map<Node, Node> parents = new HashMap<>();
     List<Node> reached = new ArrayList<>();
@@ -79,7 +79,7 @@ public final class HistorySearch {
     return 1L << (first * configuration.transactions() + second);
   }
 
-  /// Who came before whom after a step.
+  /// Returns the precedence graph after a step.
   private long before(State state, int t, Deed deed, long before) {
     if (deed == Deed.WORKS && semantics.action(state, t) instanceof Action.Work work) {
       return reads(state, t, work.accesses() & ~writes, before);
@@ -97,7 +97,7 @@ public final class HistorySearch {
     return before;
   }
 
-  /// What is read was written by those that have committed.
+  /// Adds edges from the committed writers of the data that is read.
   private long reads(State state, int t, long reads, long before) {
     long after = before;
     for (int u = 0; u < configuration.transactions(); u++) {
@@ -108,7 +108,7 @@ public final class HistorySearch {
     return after;
   }
 
-  /// What is written was read, or written, before by others.
+  /// Adds edges from earlier readers and writers of the data that is written.
   private long writes(State state, int t, long before) {
     long after = before;
     long written = meets(semantics.place(state, t).done() & writes);
@@ -201,7 +201,7 @@ public final class HistorySearch {
         });
     Move move = found[0];
     if (move == null) {
-      throw new IllegalStateException("no step leads there");
+      throw new IllegalStateException("no step leads to the recorded state");
     }
     return move;
   }

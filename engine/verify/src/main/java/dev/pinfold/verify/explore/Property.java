@@ -1,14 +1,14 @@
 package dev.pinfold.verify.explore;
 
-/// What has to hold.
+/// The properties that the protocol must satisfy.
 public enum Property {
-  NO_DEADLOCK("somebody can go on until all have ended"),
-  EXCLUSION("no two hold one granule in modes that do not admit each other"),
-  STRICTNESS("no two open transactions have done what conflicts"),
-  CAN_FINISH("from every state every transaction can still reach its commit"),
-  NO_OVERTAKING("who waits is not overtaken, but by a bounded number of conversions"),
-  PROGRESS("if nobody stops for ever, every transaction commits"),
-  SERIALIZABLE("what has been committed is equal to some serial order");
+  NO_DEADLOCK("deadlock freedom"),
+  EXCLUSION("mutual exclusion"),
+  STRICTNESS("strictness"),
+  CAN_FINISH("commit reachability"),
+  NO_OVERTAKING("bounded overtaking"),
+  PROGRESS("progress under weak fairness"),
+  SERIALIZABLE("serializability");
 
   private final String text;
 
@@ -16,7 +16,7 @@ public enum Property {
     this.text = text;
   }
 
-  /// What it says, in a sentence.
+  /// Returns the property's display name.
   public String text() {
     return text;
   }

@@ -7,12 +7,12 @@ import dev.pinfold.verify.protocol.Action;
 import dev.pinfold.verify.protocol.Configuration;
 import org.jspecify.annotations.Nullable;
 
-/// Locks with queues, as the engine's lock table has them: a queue for each granule, conversions
-/// first, every release grants the head for as long as the holders admit it.
+/// The semantics of the engine's lock table. Each granule has a queue with conversions first, and a
+/// release grants requests from the head while the holders admit them.
 ///
-/// One step is what the table does under one monitor. A wound is noticed later, in a step of its
-/// own; because the engine looks for it before it enters the monitor, a wounded transaction may
-/// still be granted.
+/// One step corresponds to one critical section of the table. A transaction notices a wound in a
+/// later step. The engine checks for wounds before it enters the monitor, so a wounded transaction
+/// may still be granted a lock.
 public final class Queued extends Semantics {
 
   public Queued(Configuration configuration) {
@@ -84,7 +84,7 @@ public final class Queued extends Semantics {
     steps.step(t, Deed.QUEUES_UP, after);
   }
 
-  /// How many wait where the request would come behind them.
+  /// Returns the number of waiters that would be ahead of the request.
   private int ahead(State state, int t, int granule, boolean converting) {
     int ahead = 0;
     for (int u = 0; u < state.place.length; u++) {
@@ -115,9 +115,9 @@ public final class Queued extends Semantics {
     }
   }
 
-  /// A conversion has gone before those that wait without holding the granule.
+  /// Applies the conversion rule to the waiters that a conversion has overtaken.
   ///
-  /// @param granted what the conversion holds now, or null if it waits as well
+  /// @param granted the newly granted mode, or null if the conversion is waiting
   private void woundForConversion(
       State before, State after, int t, int granule, @Nullable LockMode granted) {
     if (!configuration.rules().conversionsWound()) {
@@ -137,7 +137,7 @@ public final class Queued extends Semantics {
     }
   }
 
-  /// Grants what the head of the queue wants for as long as the holders admit it.
+  /// Grants requests from the head of the queue while the holders admit them.
   @Override
   void freed(State after, int granule) {
     int head;

@@ -7,11 +7,11 @@ import dev.pinfold.verify.protocol.Place;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What can happen in a state. The notations say the same in their own words; that is why the
-/// checkers' counts of states agree.
+/// The transition relation of the model. Each notation encodes the same relation, so the checkers'
+/// state counts agree.
 public abstract class Semantics {
 
-  /// What a transaction does in one step.
+  /// The kind of a step.
   public enum Deed {
     CHOOSES,
     IS_GRANTED,
@@ -21,15 +21,16 @@ public abstract class Semantics {
     WORKS,
     COMMITS,
     RELEASES,
-    /// Not a transaction's: the table of a shard is lost; the number is the shard's.
+    /// A shard's lock table is lost. The step carries the shard's number instead of a
+    /// transaction's.
     LEADER_CHANGES
   }
 
-  /// Gets the steps that are possible.
+  /// Receives the enabled steps.
   public interface Steps {
-    /// A step is possible.
+    /// Receives one enabled step.
     ///
-    /// @param next the state behind it; used again after this returns
+    /// @param next the successor state; the object is reused after this method returns
     void step(int transaction, Deed deed, State next);
   }
 
@@ -63,14 +64,14 @@ public abstract class Semantics {
     return bits;
   }
 
-  /// The state in which everything begins.
+  /// Returns the initial state.
   public State initial() {
     State initial = new State(transactions);
     initial.leaderChanges = configuration.leaderChanges();
     return initial;
   }
 
-  /// Tells every step that is possible in a state.
+  /// Enumerates the steps that are enabled in a state.
   public void successors(State state, Steps steps) {
     for (int t = 0; t < transactions; t++) {
       switch (action(state, t)) {
@@ -144,16 +145,16 @@ public abstract class Semantics {
     return false;
   }
 
-  /// What a request may do.
+  /// Enumerates the possible outcomes of a lock request.
   abstract void request(State state, int transaction, Action.Request request, Steps steps);
 
-  /// A granule has been let go: who waits for it may be granted.
+  /// Called after a granule is released, so that waiters can be granted.
   abstract void freed(State after, int granule);
 
-  // ---- who is in whose way
+  // ---- blockers
 
-  /// The transactions that a request of one waits for, or would: those that hold the granule in a
-  /// mode that does not admit it, and those ahead of it in the queue.
+  /// Returns the blockers of a transaction's request: the holders that do not admit it, and the
+  /// waiters ahead of it.
   public List<Integer> inTheWay(State state, int transaction) {
     if (!(action(state, transaction) instanceof Action.Request request)) {
       return List.of();
@@ -173,9 +174,9 @@ public abstract class Semantics {
     return others;
   }
 
-  // ---- for both
+  // ---- helpers for subclasses
 
-  /// The state that a step leads to, as it is before the step.
+  /// Returns a working copy of a state, from which a successor is built.
   State from(State state) {
     next.become(state);
     return next;
@@ -213,13 +214,13 @@ public abstract class Semantics {
     return modes;
   }
 
-  /// Whether the leader that is asked now is another than the one that has the transaction's locks.
+  /// Returns whether the shard's leader has changed since the transaction acquired locks there.
   boolean isRefused(State state, int transaction, int granule) {
     return configuration.checksTerms()
         && (state.lost[transaction] >> configuration.granules().shard(granule) & 1) != 0;
   }
 
-  /// Gives up: goes where the releases begin, or, holding nothing, to the next try.
+  /// Aborts the attempt. Moves to the first release, or to the next attempt if no locks are held.
   void giveUp(State state, int transaction, Action.Request request, Steps steps) {
     State after = from(state);
     boolean nothing = place(state, transaction).holdsNothing();
@@ -235,7 +236,7 @@ public abstract class Semantics {
     steps.step(transaction, Deed.GIVES_UP, after);
   }
 
-  /// Takes a transaction out of the queue.
+  /// Removes a transaction from its queue.
   void leave(State after, int transaction, Action.Request request, int waited) {
     after.position[transaction] = 0;
     for (int u = 0; u < transactions; u++) {

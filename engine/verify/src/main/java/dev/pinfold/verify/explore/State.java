@@ -2,14 +2,14 @@ package dev.pinfold.verify.explore;
 
 import java.util.Arrays;
 
-/// A state of a model, as one that can be changed: for each transaction the place it is at, its
-/// place in the queue that it waits in, whether it is wounded, how old it is, and what it has lost.
+/// A mutable model state. For each transaction, it holds the place, queue position, wound flag, age
+/// and lost locks.
 public final class State {
 
   /// The place of each transaction's program.
   public final int[] place;
 
-  /// The place in the queue of the granule that it asks for, from 1; 0 if it does not wait.
+  /// Each transaction's queue position, starting from 1; 0 if it is not waiting.
   public final int[] position;
 
   public final boolean[] wounded;
@@ -20,7 +20,7 @@ public final class State {
   /// The shards whose tables were lost while it had locks in them, as bits.
   public final int[] lost;
 
-  /// How often a table may still be lost.
+  /// The number of leader changes that may still happen.
   public int leaderChanges;
 
   public State(int transactions) {
@@ -34,7 +34,7 @@ public final class State {
     }
   }
 
-  /// Makes this equal to another.
+  /// Copies another state into this one.
   public void become(State other) {
     System.arraycopy(other.place, 0, place, 0, place.length);
     System.arraycopy(other.position, 0, position, 0, place.length);

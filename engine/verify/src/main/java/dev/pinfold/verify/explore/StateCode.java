@@ -2,7 +2,7 @@ package dev.pinfold.verify.explore;
 
 import dev.pinfold.verify.protocol.Configuration;
 
-/// States as numbers: each part has as many bits as it needs. What cannot vary takes none.
+/// Encodes a state as a `long`. Each component uses only as many bits as it needs.
 public final class StateCode {
 
   private final int transactions;
@@ -13,7 +13,7 @@ public final class StateCode {
   private final int lostBits;
   private final int leaderBits;
 
-  /// @throws IllegalArgumentException if a state does not fit into a number
+  /// @throws IllegalArgumentException if a state does not fit in a `long`
   public StateCode(Configuration configuration, boolean queued) {
     this.transactions = configuration.transactions();
     this.placeBits = new int[transactions];
@@ -29,7 +29,7 @@ public final class StateCode {
     this.leaderBits = bitsFor(configuration.leaderChanges());
     bits += transactions * (positionBits + woundBits + ageBits + lostBits) + leaderBits;
     if (bits > Long.SIZE - 1) {
-      throw new IllegalArgumentException(configuration.name() + " needs " + bits + " bits a state");
+      throw new IllegalArgumentException(configuration.name() + " needs " + bits + " bits per state");
     }
   }
 

@@ -8,10 +8,10 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.function.IntPredicate;
 
-/// All states of a model and the steps between them, to ask what a single state does not show.
+/// The full state graph of a model, for properties that cannot be checked on single states.
 public final class StateGraph {
 
-  /// Overtaking without a bound.
+  /// The result of [#overtaken()] if overtaking is unbounded.
   public static final int UNBOUNDED = Integer.MAX_VALUE;
 
   private final Semantics semantics;
@@ -77,8 +77,7 @@ public final class StateGraph {
 
   // ---- every transaction can finish
 
-  /// How many states there are from which some transaction, though it has not ended, cannot reach
-  /// its commit.
+  /// Counts the states from which some unfinished transaction cannot reach its commit.
   public int doomed() {
     int[] order = new int[index.size()];
     int[] backFirst = new int[index.size() + 1];
@@ -130,7 +129,7 @@ public final class StateGraph {
     return false;
   }
 
-  /// Whether it has committed and only releases, or has ended.
+  /// Returns whether the transaction has committed.
   private boolean isOver(State state, int transaction) {
     return !semantics.configuration.endless()
         && semantics.configuration.hasCommitted(transaction, state.place[transaction]);
@@ -138,7 +137,7 @@ public final class StateGraph {
 
   // ---- bounded overtaking
 
-  /// How often at most a waiting transaction sees its granule granted to one that came after it.
+  /// Returns the maximum number of times that a waiter is overtaken by a later request.
   public int overtaken() {
     int most = 0;
     for (int t = 0; t < transactions; t++) {
@@ -184,7 +183,7 @@ public final class StateGraph {
     return !ahead;
   }
 
-  /// The greatest weight of a way along the given steps.
+  /// Returns the maximum weight of a path that uses only the given steps.
   private int longest(BitSet inside, int[] weight) {
     Components components = new Components(index.size(), first, to, inside);
     int[] best = new int[components.count()];
@@ -209,8 +208,7 @@ public final class StateGraph {
 
   // ---- progress
 
-  /// The transactions that may wait for ever although nobody stops for ever: each that can take a
-  /// step again and again takes one (weak fairness).
+  /// Returns the transactions that can starve under weak fairness.
   public List<Integer> starving() {
     List<Integer> starving = new ArrayList<>();
     for (int t = 0; t < transactions; t++) {
@@ -250,7 +248,7 @@ public final class StateGraph {
     return inside;
   }
 
-  /// Whether one can stay in the component for ever and treat every transaction fairly.
+  /// Returns whether the component contains an infinite run that is fair to every transaction.
   private boolean isFair(List<Integer> members, Components components, BitSet inside) {
     boolean cyclic = false;
     BitSet treated = new BitSet(transactions);
@@ -273,13 +271,13 @@ public final class StateGraph {
     return cyclic && treated.cardinality() == transactions;
   }
 
-  /// A way on which a transaction never commits although nobody stops for ever.
+  /// A fair infinite run in which a transaction never commits.
   ///
-  /// @param way to where the circle begins
-  /// @param circle what is repeated for ever
+  /// @param way the path to the start of the cycle
+  /// @param circle the cycle
   public record Lasso(List<Move> way, List<Move> circle) {}
 
-  /// Such a way for a transaction that may starve.
+  /// Returns a counterexample for a transaction that can starve.
   public Lasso lasso(int transaction) {
     BitSet inside = stepsBefore(transaction);
     Components components = new Components(index.size(), first, to, inside);
@@ -337,7 +335,7 @@ public final class StateGraph {
     return new Move(by[step], Deed.values()[deeds[step]], state);
   }
 
-  /// The shortest path along steps of a set to one that is wanted, with it; empty if there is none.
+  /// Returns the shortest path of allowed steps that ends with a wanted step, or an empty list.
   private List<Integer> path(int from, BitSet allowed, IntPredicate wanted) {
     int[] came = new int[index.size()];
     Arrays.fill(came, -1);

@@ -2,8 +2,8 @@ package dev.pinfold.verify.explore;
 
 import java.util.Arrays;
 
-/// States in the order in which they were found, each with its number. Open addressing; it grows up
-/// to the limit that it is given.
+/// Numbers states in order of discovery. It is an open-addressing hash table that grows up to a
+/// limit.
 final class StateIndex {
 
   private final int limit;
@@ -35,9 +35,9 @@ final class StateIndex {
     return -1;
   }
 
-  /// Takes a state in; returns whether it is new.
+  /// Adds a state and returns whether it is new.
   ///
-  /// @throws TooManyStates beyond the limit
+  /// @throws TooManyStates if the limit is exceeded
   boolean add(long state) {
     int slot = hash(state) & (slots.length - 1);
     while (slots[slot] != 0) {

@@ -1,6 +1,6 @@
 package dev.pinfold.verify.explore;
 
-/// A model has more states than it was said to have at most.
+/// Thrown when a model exceeds its state limit.
 public final class TooManyStates extends RuntimeException {
 
   private static final long serialVersionUID = 1;

@@ -4,12 +4,12 @@ import dev.pinfold.documents.lock.rules.WaitRules.Decision;
 import dev.pinfold.verify.protocol.Action;
 import dev.pinfold.verify.protocol.Configuration;
 
-/// Locks without queues: whoever the holders admit may be granted next, whoever came first. A
-/// transaction that cannot be granted stays where it is; one out of order wounds one younger holder
-/// after the other, or gives up for an older one.
+/// The semantics without queues: any request that the holders admit may be granted next. A blocked
+/// transaction stays at its place. An out-of-order request wounds younger holders one at a time, or
+/// aborts if a holder is older.
 ///
-/// Whatever order a queue may have, its grants are among these. So exclusion that holds here holds
-/// with queues; freedom from deadlock does not follow, because queues make more waits.
+/// This allows every grant order that a queue could produce, so mutual exclusion carries over to
+/// the model with queues. Deadlock freedom does not, because queues add waits.
 public final class Unqueued extends Semantics {
 
   public Unqueued(Configuration configuration) {

@@ -1,7 +1,7 @@
-/// The models explored by an explicit search of our own: every state that can be reached, and what
-/// can be said about all of them.
+/// The project's own explicit-state model checker. It enumerates all reachable states and checks
+/// safety and liveness properties.
 ///
-/// It is one of several independent counters; `tool` has the others.
+/// Its state counts are compared with those of the external checkers in `tool`.
 @NullMarked
 package dev.pinfold.verify.explore;
 

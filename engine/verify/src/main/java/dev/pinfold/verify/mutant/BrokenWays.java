@@ -14,13 +14,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// How transactions must not go about their locks.
+/// Incorrect locking strategies, used by the mutants.
 final class BrokenWays {
 
   private BrokenWays() {}
 
-  /// The locks of one want after those of the other, as it comes to them; a mode that is too weak
-  /// is converted. Nobody gives way.
+  /// Locks each access when it is reached, converts modes that are too weak, and never aborts.
   static Script oneByOne(Wanted wanted) {
     List<Step> steps = new ArrayList<>();
     for (int i = 0; i < wanted.wants().size(); i++) {
@@ -30,8 +29,8 @@ final class BrokenWays {
     return committed(steps);
   }
 
-  /// Reads what it filters by, takes what it has chosen, lets go of what it has read, and then
-  /// works: all wants but the last are read.
+  /// Reads the filtered fields, locks the selected document, releases the read locks, and then
+  /// works. All accesses but the last are reads.
   static Script letsGoOfFilter(Wanted wanted) {
     List<Step> steps = new ArrayList<>();
     Set<Integer> read = new LinkedHashSet<>();
@@ -53,7 +52,7 @@ final class BrokenWays {
     return committed(steps);
   }
 
-  /// Lets go of all locks of its first want before it takes those of the second.
+  /// Releases all locks of the first access before it acquires those of the second.
   static Script releasesEarly(Wanted wanted) {
     List<Step> steps = new ArrayList<>();
     List<Step> first = locks(wanted, 0);
@@ -69,7 +68,7 @@ final class BrokenWays {
     return committed(steps);
   }
 
-  /// Takes U where it will write, then what else it wants, and converts U to X only then.
+  /// Takes U on the path to write, then the other locks, and only then converts U to X.
   static Script convertsLate(Wanted wanted) {
     List<Step> steps = new ArrayList<>();
     for (Step step : locks(wanted, 0)) {
@@ -88,7 +87,7 @@ final class BrokenWays {
     return committed(steps);
   }
 
-  /// Looks for what it wants without locks, and then plans for the rest, but does not look again.
+  /// Searches without locks, then acquires a plan for the other accesses without searching again.
   static Script doesNotLookAgain(Wanted wanted) {
     List<Step> steps = new ArrayList<>();
     steps.add(new Step.Work(wanted.access(0)));
@@ -103,7 +102,7 @@ final class BrokenWays {
     return committed(steps);
   }
 
-  /// Goes through the shards from the last to the first, while others go from the first.
+  /// Locks the shards in descending order, while other transactions use ascending order.
   static Script shardsBackwards(Wanted wanted) {
     List<Step> steps = new ArrayList<>();
     List<Integer> shards = new ArrayList<>(Ways.plans(wanted).keySet());
@@ -117,7 +116,7 @@ final class BrokenWays {
     return worked(wanted, steps);
   }
 
-  /// A plan without the granules that the test wants to leave out.
+  /// Acquires a plan without the granules that match a predicate.
   static Script without(Wanted wanted, Predicate<Granule> leftOut) {
     List<Step> steps = new ArrayList<>();
     Ways.plans(wanted)
@@ -132,7 +131,7 @@ final class BrokenWays {
     return worked(wanted, steps);
   }
 
-  /// Leaves the columns of what it writes out, and keeps those of its filters.
+  /// Omits the column locks of writes, and keeps those of filters.
   static Script announcesNoWrites(Wanted wanted) {
     List<Step> steps = new ArrayList<>();
     for (int i = 0; i < wanted.wants().size(); i++) {

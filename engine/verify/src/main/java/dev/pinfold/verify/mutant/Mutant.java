@@ -3,10 +3,10 @@ package dev.pinfold.verify.mutant;
 import dev.pinfold.verify.explore.Property;
 import dev.pinfold.verify.protocol.Configuration;
 
-/// A broken variant, and transactions that show it.
+/// A broken variant of the protocol, with transactions that expose the fault.
 ///
-/// @param title what it does differently, in a line
-/// @param why what the protocol has instead, or why this must fail
-/// @param breaks the property that it must be found to break
+/// @param title a one-line description of the fault
+/// @param why the reason that the variant fails, or the rule that the protocol uses instead
+/// @param breaks the property that the checks must find violated
 public record Mutant(
     String name, String title, String why, Configuration configuration, Property breaks) {}

@@ -7,8 +7,7 @@ import dev.pinfold.verify.protocol.Configuration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// All broken variants. The first three are protocols that look right and were once proposed for
-/// this engine.
+/// The catalogue of mutants. The first three are plausible alternative protocols.
 public final class Mutants {
 
   private final List<Mutant> all = new ArrayList<>();
@@ -21,7 +20,7 @@ public final class Mutants {
     shards();
   }
 
-  /// All of them.
+  /// Returns all mutants.
   public static List<Mutant> all() {
     return List.copyOf(new Mutants().all);
   }
@@ -38,26 +37,26 @@ public final class Mutants {
   private void proposals() {
     add(
         "filter-by-documents",
-        "A filter locks the attribute of every document in order, then the documents it has chosen, and lets go of"
-            + " the attributes.",
-        "Both waves are sorted, but the second meets locks of the first: sorting each wave is not one order.",
+        "A filter locks the filtered field of every document in order, then locks the matching documents, and then"
+            + " releases the fields.",
+        "Each phase is sorted, but the second conflicts with locks from the first. Sorting each phase does not give a global order.",
         Property.NO_DEADLOCK,
         named("filter-by-documents")
             .transaction(BrokenWays::letsGoOfFilter, "read d1.a", "read d2.a", "write d1")
             .transaction(BrokenWays::letsGoOfFilter, "read d1.a", "read d2.a", "write d2"));
     add(
         "join-by-documents",
-        "A join locks every document of both sides for reading and promotes those that it changes.",
-        "Two joins read the same document, and each waits for the other's S to go before it gets its X.",
+        "A join read-locks every document on both sides and upgrades the locks on those that it changes.",
+        "Two joins read the same documents, and each needs the other to release S before it can get X.",
         Property.NO_DEADLOCK,
         named("join-by-documents")
             .transaction(BrokenWays::oneByOne, "read d1", "read d2", "write d1")
             .transaction(BrokenWays::oneByOne, "read d1", "read d2", "write d2"));
     add(
         "list-path-by-path",
-        "A sorted list of paths, each locked with its own intentions on the way.",
-        "IS on an ancestor becomes IX when a later path needs it: a conversion in the middle of the order. The plan"
-            + " joins all uses of a granule before the first acquisition.",
+        "Paths are locked in sorted order, each with its own intention locks.",
+        "IS on an ancestor becomes IX when a later path needs it, which is an out-of-order conversion. A plan"
+            + " joins all modes of a granule before it acquires any lock.",
         Property.NO_DEADLOCK,
         named("list-path-by-path")
             .transaction(BrokenWays::oneByOne, "read d1.a", "write d1.b")
@@ -68,23 +67,23 @@ public final class Mutants {
     add(
         "no-order",
         "Locks are acquired in the order in which the transaction names them.",
-        "Two transactions that name two paths in different orders wait for each other.",
+        "Two transactions that name two paths in opposite orders wait for each other.",
         Property.NO_DEADLOCK,
         named("no-order")
             .transaction(BrokenWays::oneByOne, "write d1.a", "write d2.a")
             .transaction(BrokenWays::oneByOne, "write d2.a", "write d1.a"));
     add(
         "upgrade",
-        "What was read is written later: S becomes X.",
-        "Two readers of one path both want to write it. A plan asks for X at once.",
+        "A transaction reads a path and later writes it, upgrading S to X.",
+        "Two readers of one path both try to upgrade. A plan requests X from the start.",
         Property.NO_DEADLOCK,
         named("upgrade")
             .transaction(BrokenWays::oneByOne, "read d1.a", "write d1.a")
             .transaction(BrokenWays::oneByOne, "read d1.a", "write d1.a"));
     add(
         "late-conversion",
-        "U where it will write, converted to X after other granules were locked.",
-        "A reader who came before keeps its S while it waits for one of those other granules. U is safe only where"
+        "A transaction takes U on a path that it will write, and converts it to X after locking other granules.",
+        "An earlier reader keeps its S while it waits for one of those other granules. U is safe only if"
             + " its conversion is the very next step.",
         Property.NO_DEADLOCK,
         named("late-conversion")
@@ -92,8 +91,8 @@ public final class Mutants {
             .transaction(BrokenWays::oneByOne, "read d1.a", "read d2.a"));
     add(
         "late-escalation",
-        "A document is locked whole when too many of its paths are locked already.",
-        "Escalation once locks are held is a conversion. Plans escalate before the first acquisition.",
+        "A transaction escalates to a document lock after it has locked too many paths.",
+        "Escalating held locks is a conversion. A plan escalates before it acquires any lock.",
         Property.NO_DEADLOCK,
         named("late-escalation")
             .transaction(BrokenWays::oneByOne, "write d1.a", "write d1.b", "write d1")
@@ -103,8 +102,8 @@ public final class Mutants {
   private void waiting() {
     add(
         "everybody-waits",
-        "A request out of order waits like any other.",
-        "Without an order somebody has to give way: by age, the younger.",
+        "An out-of-order request waits like any other.",
+        "Without a lock order, one transaction must abort. Wound-wait chooses the younger one.",
         Property.NO_DEADLOCK,
         named("everybody-waits")
             .rules(rules -> rules.deciding((_, _, _, _) -> Decision.WAIT))
@@ -113,7 +112,7 @@ public final class Mutants {
     add(
         "lost-wounds",
         "A wound does not reach its victim.",
-        "The older one waits for the younger as if it would give up, and the younger waits in order.",
+        "The older transaction expects the younger to abort, while the younger waits in order for the older.",
         Property.NO_DEADLOCK,
         named("lost-wounds")
             .rules(rules -> rules.losingWounds())
@@ -121,9 +120,9 @@ public final class Mutants {
             .planned("write d1.a", "write d2.a"));
     add(
         "conversions-wound-nobody",
-        "A conversion goes ahead of a waiter that is out of order, and nobody is wounded for it.",
-        "The waiter waits for younger ones only, and they were wounded; the conversion is in its way without having"
-            + " been looked at.",
+        "A conversion overtakes an out-of-order waiter, and neither transaction is wounded.",
+        "The waiter wounded all its blockers when it was queued. The conversion becomes a new blocker"
+            + " without any comparison of ages.",
         Property.NO_DEADLOCK,
         named("conversions-wound-nobody")
             .rules(rules -> rules.conversionsWoundNobody())
@@ -132,8 +131,8 @@ public final class Mutants {
             .planned("read d1"));
     add(
         "ages-lost",
-        "Whoever gives up gets a new age for its next try.",
-        "With a new age it is the youngest again, and may give way to others for ever.",
+        "An aborted transaction gets a new age for its next attempt.",
+        "It becomes the youngest each time, so it can be aborted indefinitely.",
         Property.PROGRESS,
         named("ages-lost")
             .rules(rules -> rules.losingAges())
@@ -142,8 +141,8 @@ public final class Mutants {
             .endless());
     add(
         "young-before-old",
-        "The younger wounds, the older gives up.",
-        "Whoever came first gives way to everyone who comes later, without end.",
+        "The younger transaction wounds, and the older one aborts.",
+        "The oldest transaction aborts in favour of every newcomer, indefinitely.",
         Property.PROGRESS,
         named("young-before-old")
             .rules(
@@ -160,8 +159,8 @@ public final class Mutants {
             .endless());
     add(
         "barging",
-        "A request that the holders admit is granted past those who wait.",
-        "A stream of readers keeps a writer out for ever. Nobody is granted past a waiter ahead of it.",
+        "A request that the holders admit overtakes the waiters.",
+        "A stream of readers starves a writer. The protocol never grants a new request ahead of a waiter.",
         Property.PROGRESS,
         named("barging")
             .rules(rules -> rules.barging())
@@ -172,7 +171,7 @@ public final class Mutants {
     add(
         "wrong-matrix",
         "S admits IX.",
-        "Who reads a whole document must not meet who writes a part of it.",
+        "A reader of a whole document must exclude writers of its parts.",
         Property.SERIALIZABLE,
         named("wrong-matrix")
             .rules(
@@ -192,16 +191,16 @@ public final class Mutants {
   private void data() {
     add(
         "early-release",
-        "What a filter has locked is let go before the commit.",
-        "What it found is no longer true when it writes: write skew. Nothing is released before the commit.",
+        "A filter's locks are released before the commit.",
+        "The filter's result can be stale by the time of the write, which is write skew. The protocol holds all locks until the commit.",
         Property.SERIALIZABLE,
         named("early-release")
             .transaction(BrokenWays::releasesEarly, "find .a", "write d1.a")
             .transaction(BrokenWays::releasesEarly, "find .a", "write d2.a"));
     add(
         "no-range-lock",
-        "A filter locks the documents that it finds, and nothing that stands for those it does not find.",
-        "A document that comes is a phantom. The filter locks the column, and who makes a document carries IX there.",
+        "A filter locks only the documents that it finds.",
+        "A newly inserted document is a phantom. In the protocol, a filter locks the column, and an insert takes a conflicting IX lock.",
         Property.SERIALIZABLE,
         named("no-range-lock")
             .transaction(
@@ -217,7 +216,7 @@ public final class Mutants {
     add(
         "no-shape-lock",
         "A filter locks its column, but not `#` of the columns above it.",
-        "Who replaces a whole document does not visit the columns below: only IX on `#` announces it.",
+        "Replacing a whole document does not lock the columns below it, so only its IX on `#` conflicts with the filter.",
         Property.SERIALIZABLE,
         named("no-shape-lock")
             .transaction(
@@ -226,16 +225,16 @@ public final class Mutants {
                 wanted -> BrokenWays.without(wanted, BrokenWays::isShape), "find .a", "write d2"));
     add(
         "no-column-intention",
-        "A writer locks the path in its document, and not the path's column.",
-        "A record has two ancestors, its document and its column; a write carries IX on both.",
+        "A writer locks the path in its document, but not the path's column.",
+        "A record has two lines of ancestors, its document and its column. A write must take IX on both.",
         Property.SERIALIZABLE,
         named("no-column-intention")
             .transaction(BrokenWays::announcesNoWrites, "find .a", "write d1.b")
             .transaction(BrokenWays::announcesNoWrites, "find .b", "write d2.a"));
     add(
         "no-re-check",
-        "Documents are looked up without locks, then locked and changed without a second look.",
-        "Between the two somebody else may have changed what was looked for.",
+        "Documents are selected without locks, then locked and changed without being checked again.",
+        "Another transaction can change the filtered field between the selection and the lock.",
         Property.SERIALIZABLE,
         named("no-re-check")
             .transaction(BrokenWays::doesNotLookAgain, "find .a", "write d1.a")
@@ -245,8 +244,8 @@ public final class Mutants {
   private void shards() {
     add(
         "order-per-shard",
-        "Each transaction goes through the shards in an order of its own.",
-        "Each lock table sees sorted requests only, and no table sees the circle. One order holds for all shards.",
+        "Each transaction visits the shards in its own order.",
+        "Each lock table sees only sorted requests, and none sees the cycle. The protocol uses one order across all shards.",
         Property.NO_DEADLOCK,
         named("order-per-shard")
             .shards(2)
@@ -254,8 +253,8 @@ public final class Mutants {
             .transaction(BrokenWays::shardsBackwards, "write d0.a", "write d1.a"));
     add(
         "release-per-shard",
-        "Locks on one shard are let go before those on the next are taken.",
-        "The first shard's part can be overtaken by another transaction that then comes first on the second.",
+        "Locks on one shard are released before those on the next are acquired.",
+        "Another transaction can run after this one on the first shard, and before it on the second.",
         Property.SERIALIZABLE,
         named("release-per-shard")
             .shards(2)
@@ -263,9 +262,9 @@ public final class Mutants {
             .transaction(BrokenWays::releasesEarly, "read d1.a", "write d0.a"));
     add(
         "no-terms",
-        "A commit is taken although the leader that had its locks is no longer the leader.",
-        "The new leader knows nothing of the old one's locks and gives them to others. A commit carries the terms of"
-            + " its locks, and is refused if one of them has passed.",
+        "A commit is accepted although the leader that granted its locks has been replaced.",
+        "The new leader does not know the old locks and grants them to others. In the protocol, a commit carries the terms of"
+            + " its locks, and is rejected if any of them has ended.",
         Property.SERIALIZABLE,
         named("no-terms")
             .leaderChanges(1)

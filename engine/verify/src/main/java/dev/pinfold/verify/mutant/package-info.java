@@ -1,7 +1,8 @@
-/// Broken variants of the protocol, and the shortest stories of how they fail.
+/// Mutants, which are deliberately broken variants of the protocol, and their shortest
+/// counterexamples.
 ///
-/// A check that finds nothing proves little until it is shown to find something: each variant
-/// differs from the engine in one point, and each must be found.
+/// A check that passes proves little unless it can also fail. Each mutant differs from the engine
+/// in one rule, and the checks must detect every mutant.
 @NullMarked
 package dev.pinfold.verify.mutant;
 

@@ -10,12 +10,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/// A configuration in CSPm, Hoare's processes as machines read them: a process for each transaction
-/// and one for each granule, which agree on events. `SYSTEM` is all of them together, and `SPEC`
-/// says what they must not do: of two accesses that conflict, the second comes after the end of the
-/// transaction that had the first.
+/// Translates a configuration to CSPm, the machine-readable form of Hoare's CSP. Each transaction
+/// and each granule is a process, and they synchronize on shared events. `SYSTEM` is their parallel
+/// composition. `SPEC` specifies strictness: the second of two conflicting accesses happens after
+/// the first transaction has ended.
 ///
-/// It has no queues, and ages do not change.
+/// The model has neither queues nor changing ages.
 public final class Cspm {
 
   private final Configuration configuration;
@@ -23,13 +23,13 @@ public final class Cspm {
   private final PlaceSets sets;
   private final StringBuilder out = new StringBuilder();
 
-  /// For each transaction the events by which it gives up for an older one.
+  /// For each transaction, the events on which it aborts in favour of an older one.
   private final List<Set<String>> yields = new ArrayList<>();
 
   private Cspm(Configuration configuration) {
     if (configuration.agesChange() || configuration.leaderChanges() > 0) {
       throw new IllegalArgumentException(
-          configuration.name() + ": ages change, or tables are lost");
+          configuration.name() + ": the CSPm model does not support changing ages or leader changes");
     }
     this.configuration = configuration;
     this.transactions = configuration.transactions();
@@ -113,7 +113,7 @@ public final class Cspm {
 
   // ---- granules
 
-  /// A granule knows in which mode each transaction holds it.
+  /// A granule's process tracks the mode in which each transaction holds it.
   private void granule(int g) {
     List<String> all = new ArrayList<>();
     for (int t = 0; t < transactions; t++) {
@@ -239,7 +239,7 @@ public final class Cspm {
     }
   }
 
-  // ---- together
+  // ---- composition
 
   private void system() {
     boolean wounds = configuration.wounds();

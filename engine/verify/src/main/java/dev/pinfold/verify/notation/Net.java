@@ -12,15 +12,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// A configuration as a Petri net with at most one token in a place: a place for each place of each
-/// transaction's program, and for each mode in which it may hold a granule one that says so and one
-/// that says the contrary. What a request must not meet is asked by arcs to and fro; there are no
-/// weights and no inhibitors, so that every reader of PNML understands it.
+/// Translates a configuration into a 1-safe Petri net. The net has a place for each place of each
+/// transaction's program, and a pair of complementary places for each mode in which a transaction
+/// can hold a granule. A request tests for incompatible holders with self-loops. There are no arc
+/// weights or inhibitor arcs, so any PNML tool can read the net.
 ///
-/// It has no queues, and ages do not change.
+/// The net models neither queues nor changing ages.
 public final class Net {
 
-  /// A transition takes a token from each place before and puts one into each place behind.
+  /// A transition consumes a token from each input place and produces one in each output place.
   public record Transition(String name, Set<String> before, Set<String> behind) {}
 
   private final Configuration configuration;
@@ -31,7 +31,7 @@ public final class Net {
   public Net(Configuration configuration) {
     if (configuration.agesChange() || configuration.leaderChanges() > 0) {
       throw new IllegalArgumentException(
-          configuration.name() + ": ages change, or tables are lost");
+          configuration.name() + ": Petri nets do not support changing ages or leader changes");
     }
     this.configuration = configuration;
     for (int t = 0; t < configuration.transactions(); t++) {
@@ -53,7 +53,7 @@ public final class Net {
     transitions.add(new Transition("ended", ended, ended));
   }
 
-  /// The names of the places, and whether they have a token at the beginning.
+  /// Returns the places by name, and whether each is initially marked.
   public Map<String, Boolean> places() {
     return places;
   }
@@ -62,14 +62,14 @@ public final class Net {
     return transitions;
   }
 
-  /// Sets of places that together always have exactly one token: what a transaction is doing, and
-  /// whether it holds a granule in a mode or not.
+  /// Returns the place invariants: sets of places that always contain exactly one token. They are a
+  /// transaction's control places, and each pair of complementary places.
   public List<Set<String>> invariants() {
     return invariants;
   }
 
-  /// The granule and the pairs of places that must not both have a token: two transactions that
-  /// hold it in modes that do not admit each other.
+  /// Returns the pairs of places that must never both be marked, because they represent
+  /// incompatible locks on one granule.
   public List<Set<String>> exclusions() {
     List<Set<String>> exclusions = new ArrayList<>();
     for (int t = 0; t < configuration.transactions(); t++) {
@@ -126,7 +126,7 @@ public final class Net {
     }
   }
 
-  /// A transition while it is put together.
+  /// Collects the arcs of a transition.
   private final class Arcs {
     private final String name;
     private final Set<String> before = new LinkedHashSet<>();
@@ -166,7 +166,7 @@ public final class Net {
       case Action.Release(int granule, int next, Action.Ends ends) -> {
         LockMode mode = place.held().get(granule);
         if (mode == null) {
-          throw new IllegalStateException("releases what it does not hold");
+          throw new IllegalStateException("a transaction releases a lock that it does not hold");
         }
         over(
             t,
@@ -180,9 +180,10 @@ public final class Net {
     }
   }
 
-  /// Moves on, lets go, and heals if something is over.
+  /// Adds a transition that advances the transaction, releases a lock, and clears the wound if an
+  /// attempt ends.
   ///
-  /// @param letGo the two places of what is let go, or nothing
+  /// @param letGo the two places of the released lock, or none
   private void over(
       int t, Action.Ends ends, String name, String from, String to, Set<String> letGo) {
     boolean heals = ends != Action.Ends.NOTHING && configuration.wounds();

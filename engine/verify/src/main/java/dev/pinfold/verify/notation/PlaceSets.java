@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// The places of transactions at which something is the case.
+/// Selects the places of a transaction that satisfy a condition.
 final class PlaceSets {
 
   private final Configuration configuration;
@@ -28,7 +28,7 @@ final class PlaceSets {
     return places;
   }
 
-  /// Where it holds a granule in one of the modes, which are a set of bits.
+  /// Returns the places where the transaction holds a granule in one of a bit set of modes.
   List<Integer> holding(int transaction, int granule, int modes) {
     return where(
         transaction,
@@ -38,9 +38,9 @@ final class PlaceSets {
         });
   }
 
-  /// Where it asks for a granule.
+  /// Returns the places where the transaction requests a granule.
   ///
-  /// @param conversionsOnly whether only those count where it holds the granule already
+  /// @param conversionsOnly whether to include only places where it already holds the granule
   List<Integer> asking(int transaction, int granule, boolean conversionsOnly) {
     return where(
         transaction,
@@ -50,12 +50,12 @@ final class PlaceSets {
                 && (!conversionsOnly || request.own() != null));
   }
 
-  /// Where it has done one of the accesses, and not committed.
+  /// Returns the places where the transaction has made one of the accesses without committing.
   List<Integer> done(int transaction, long accesses) {
     return where(transaction, place -> (place.done() & accesses) != 0);
   }
 
-  /// Where it has committed.
+  /// Returns the places where the transaction has committed.
   List<Integer> committed(int transaction) {
     List<Integer> places = new ArrayList<>();
     for (int i = 0; i < configuration.programs().get(transaction).size(); i++) {
@@ -66,7 +66,7 @@ final class PlaceSets {
     return places;
   }
 
-  /// Where it has nothing more to do.
+  /// Returns the places where the transaction has finished.
   List<Integer> ended(int transaction) {
     return where(transaction, place -> place.action() instanceof Action.End);
   }
@@ -80,7 +80,7 @@ final class PlaceSets {
     return meets;
   }
 
-  /// The modes that may not be held beside one, by the real rules, as bits.
+  /// Returns the bit set of modes that are incompatible with a mode under the engine's rules.
   static int clashing(LockMode mode) {
     int modes = 0;
     for (LockMode other : LockMode.values()) {

@@ -9,12 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/// A configuration in Promela, for Spin: a process for each transaction, which is one loop of
-/// guarded commands. Each command is one atomic step, so that Spin stores exactly the states of the
-/// model.
+/// Translates a configuration to Promela for Spin. Each transaction is a process with one loop of
+/// guarded commands. Each command is atomic, so Spin stores exactly the states of the model.
 ///
-/// The commands are the same for all configurations and lie in `locks.pml`; what places and modes
-/// are is in tables before them, in C, which Spin embeds.
+/// The commands are in `locks.pml` and are the same for all configurations. The places and modes
+/// are generated as C tables, which Spin embeds.
 public final class Promela {
 
   private final Configuration configuration;
@@ -32,13 +31,14 @@ public final class Promela {
     this.places = most;
   }
 
-  /// The model; exclusion and strictness are assertions in it. The tables must lie beside it.
+  /// Returns the model, with assertions for exclusion and strictness. The file [#TABLES] must be in
+  /// the same directory.
   ///
   /// @param queued whether granules have queues
-  /// @param progress whether to add the formula that every transaction commits
+  /// @param progress whether to add the LTL formula that every transaction commits
   public static String of(Configuration configuration, boolean queued, boolean progress) {
     if (configuration.leaderChanges() > 0) {
-      throw new IllegalArgumentException("losing lock tables is not written in Promela");
+      throw new IllegalArgumentException("the Promela model does not support leader changes");
     }
     return new Promela(configuration).write(queued, progress);
   }
@@ -53,7 +53,7 @@ public final class Promela {
     return promela.out.toString();
   }
 
-  /// What is done at a place, as a number.
+  /// The kind of action at a place, encoded as its ordinal.
   private enum Act {
     CHOOSE,
     REQUEST,
@@ -97,7 +97,7 @@ public final class Promela {
     for (Act act : Act.values()) {
       define(act.name(), act.ordinal());
     }
-    // Not read by the preprocessor of Spin, which has no room for long tables, but by the compiler.
+    // The C compiler includes the tables, because they are too long for Spin's preprocessor.
     line("c_decl {\n  \\#include \"" + TABLES + "\"\n}");
     out.append(Resource.read("locks.pml"));
     for (int t = 0; t < transactions; t++) {
@@ -283,7 +283,7 @@ public final class Promela {
     line("ltl progress { " + String.join(" && ", all) + " }");
   }
 
-  /// That a transaction is at one of these places, which are ascending.
+  /// Returns an expression that is true if a transaction is at one of these sorted places.
   private static String at(int transaction, List<Integer> places) {
     List<String> parts = new ArrayList<>();
     int from = 0;

@@ -10,7 +10,8 @@ import java.util.Locale;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// A configuration in TLA+, for TLC: tables for the module `Locks`, which is the same for all.
+/// Translates a configuration to TLA+ for TLC. It generates the constant tables for the shared
+/// module `Locks`.
 public final class Tla {
 
   private Tla() {}
@@ -20,9 +21,9 @@ public final class Tla {
     return Resource.read("Locks.tla");
   }
 
-  /// What TLC is to check.
+  /// Returns the TLC configuration file.
   ///
-  /// @param progress whether to check progress beside what single states show
+  /// @param progress whether to check progress in addition to the invariants
   public static String checks(Configuration configuration, boolean progress) {
     String property = configuration.endless() ? "ProgressForEver" : "Progress";
     return "SPECIFICATION "
@@ -34,7 +35,7 @@ public final class Tla {
   /// The tables.
   public static String tables(Configuration configuration, boolean queued) {
     if (configuration.leaderChanges() > 0) {
-      throw new IllegalArgumentException("losing lock tables is not written in TLA+");
+      throw new IllegalArgumentException("the TLA+ model does not support leader changes");
     }
     StringBuilder out = new StringBuilder("---- MODULE Tables ----\n");
     out.append("\\* ").append(configuration.name()).append(", generated. Granules in order:\n");
@@ -108,7 +109,7 @@ public final class Tla {
     return "{" + String.join(", ", members) + "}";
   }
 
-  /// Places and granules have numbers from 1 there.
+  /// In TLA+, places and granules are numbered from 1.
   private static String place(Configuration configuration, int transaction, int number) {
     Place place = configuration.programs().get(transaction).place(number);
     List<String> held = new ArrayList<>();

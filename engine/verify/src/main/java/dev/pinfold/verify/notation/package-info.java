@@ -1,8 +1,9 @@
-/// A configuration written in the notations of checkers: CSPm, Promela, TLA+, Petri nets in PNML.
+/// Translates a configuration into the input languages of model checkers: CSPm, Promela, TLA+, and
+/// PNML for Petri nets.
 ///
-/// Every notation says what `explore` says, step for step, so the checkers' counts of states can be
-/// compared. Modes, compatibility and the decisions of waiting are those of the configuration's
-/// rules; nothing of them is written down here.
+/// Each translation has exactly the same steps as the semantics in `explore`, so the checkers'
+/// state counts can be compared. Modes, compatibility and wait decisions come from the
+/// configuration's rules and are not duplicated here.
 @NullMarked
 package dev.pinfold.verify.notation;
 

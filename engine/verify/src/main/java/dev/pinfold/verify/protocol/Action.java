@@ -4,27 +4,28 @@ import dev.pinfold.documents.lock.rules.LockMode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a transaction does next at a place of its program.
+/// The next action of a transaction at a [Place] of its program.
 public sealed interface Action {
 
-  /// What is over when an action is done.
+  /// The scope that ends with an action.
   enum Ends {
     NOTHING,
-    /// A try, which was given up: the wound heals.
+    /// An aborted attempt. Its end clears the wound.
     TRY,
     /// The whole transaction.
     TRANSACTION
   }
 
-  /// Becomes any one of several transactions: one model for many configurations.
+  /// Chooses nondeterministically among several transactions, so that one model covers many
+  /// configurations.
   record Choose(List<Integer> starts) implements Action {}
 
-  /// Asks for a granule.
+  /// Requests a lock.
   ///
-  /// @param mode with what is held joined in
-  /// @param own what is held on the granule already, or null
-  /// @param inOrder whether it says that the granule is greater than all that it holds
-  /// @param giveUp the place it goes to if it gives up
+  /// @param mode the requested mode, joined with the held mode
+  /// @param own the mode already held on the granule, or null
+  /// @param inOrder whether the transaction claims that the granule is greater than all it holds
+  /// @param giveUp the next place after an abort
   record Request(
       int granule, LockMode mode, @Nullable LockMode own, boolean inOrder, int granted, int giveUp)
       implements Action {}
@@ -34,14 +35,14 @@ public sealed interface Action {
   /// @param accesses a set of the configuration's accesses, as bits
   record Work(long accesses, int next) implements Action {}
 
-  /// What was done is final.
+  /// Commits the transaction.
   ///
-  /// @param refused the place it goes to if its locks were lost on the way; -1 where none can be
+  /// @param refused the next place if its locks have been lost; -1 if that cannot happen
   record Commit(int next, Ends ends, int refused) implements Action {}
 
-  /// Lets a granule go.
+  /// Releases a granule.
   record Release(int granule, int next, Ends ends) implements Action {}
 
-  /// Nothing more.
+  /// The transaction has finished.
   record End() implements Action {}
 }

@@ -11,14 +11,14 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// A few transactions and what each wants: what a checker explores. The first transaction is the
-/// oldest.
+/// The input of a model checker: a few transactions and their accesses. The first transaction is
+/// the oldest.
 ///
-/// @param programs one for each transaction
-/// @param accesses what all transactions want, numbered through
-/// @param meets for each access those that conflict with it, as bits
-/// @param endless whether new transactions come without end
-/// @param leaderChanges how often the lock table of some shard may be lost
+/// @param programs one per transaction
+/// @param accesses the accesses of all transactions, numbered consecutively
+/// @param meets for each access, a bit set of the accesses that conflict with it
+/// @param endless whether each finished transaction is followed by a new one
+/// @param leaderChanges how many times a shard's lock table may be lost
 public record Configuration(
     String name,
     Granules granules,
@@ -31,19 +31,19 @@ public record Configuration(
     int leaderChanges,
     boolean checksTerms) {
 
-  /// Many accesses fit into one number.
+  /// A set of accesses must fit in a `long`.
   private static final int ACCESSES_MAX = 64;
 
   public int transactions() {
     return programs.size();
   }
 
-  /// Whether ages change while it runs.
+  /// Returns whether ages can change during a run.
   public boolean agesChange() {
     return endless || !rules.keepsAges();
   }
 
-  /// Whether somebody may be wounded or give up.
+  /// Returns whether any transaction can be wounded or abort.
   public boolean wounds() {
     for (Program program : programs) {
       for (Place place : program.places()) {
@@ -55,7 +55,7 @@ public record Configuration(
     return leaderChanges > 0;
   }
 
-  /// Whether at a place a transaction has committed and only lets go, or has ended.
+  /// Returns whether a transaction at this place has committed.
   public boolean hasCommitted(int transaction, int place) {
     return programs.get(transaction).hasCommitted(place);
   }
@@ -65,17 +65,17 @@ public record Configuration(
         || rules.decide(request.inOrder(), false) != WaitRules.Decision.WAIT;
   }
 
-  /// The modes in which two transactions may not hold one granule at one time, by the real rules.
+  /// Returns whether two modes are incompatible under the engine's rules.
   public static boolean clash(@Nullable LockMode one, @Nullable LockMode other) {
     return one != null && other != null && !one.admits(other) && !other.admits(one);
   }
 
-  /// Begins a configuration.
+  /// Starts building a configuration.
   public static Builder named(String name) {
     return new Builder(name);
   }
 
-  /// Puts a configuration together.
+  /// Builds a configuration.
   public static final class Builder {
     private final String name;
     private final List<List<Kind>> transactions = new ArrayList<>();
@@ -89,10 +89,10 @@ public record Configuration(
     private int leaderChanges;
     private boolean checksTerms = true;
 
-    /// One thing that a transaction may turn out to be.
+    /// One alternative behaviour of a transaction.
     private record Kind(List<Want> wants, List<Integer> accesses, Way way) {}
 
-    /// Makes the first try of a transaction.
+    /// A locking strategy. Creates the script of a transaction's first attempt.
     public interface Way {
       Script script(Wanted wanted);
     }
@@ -101,23 +101,24 @@ public record Configuration(
       this.name = name;
     }
 
-    /// A transaction that says beforehand what it wants.
+    /// Adds a transaction that declares its accesses in advance.
     public Builder planned(String... wants) {
       return transaction(Ways::planned, wants);
     }
 
-    /// A transaction whose wants become known one after the other.
+    /// Adds a transaction that discovers its accesses as it runs.
     public Builder discovered(String... wants) {
       return transaction(Ways::discovered, wants);
     }
 
-    /// A transaction that goes its own way.
+    /// Adds a transaction with a custom locking strategy.
     public Builder transaction(Way way, String... wants) {
       transactions.add(List.of(kind(way, transactions.size(), wants)));
       return this;
     }
 
-    /// A transaction that is any of several: for each list of wants a planned and a discovered one.
+    /// Adds a transaction that nondeterministically picks one access list, either planned or
+    /// discovered.
     public Builder anyOf(List<String[]> kinds) {
       List<Kind> all = new ArrayList<>();
       for (String[] wants : kinds) {
@@ -161,20 +162,20 @@ public record Configuration(
       return this;
     }
 
-    /// New transactions come for ever.
+    /// Follows each finished transaction with a new one, indefinitely.
     public Builder endless() {
       this.endless = true;
       return this;
     }
 
-    /// The last letter of a document's id says on which of so many shards it is.
+    /// Sets the number of shards. The last character of a document id selects its shard.
     public Builder shards(int count) {
       this.shards = count;
       this.shardOf = id -> Character.digit(id.charAt(id.length() - 1), 10) % count;
       return this;
     }
 
-    /// So often some shard gets a new leader, which knows nothing of the locks of the old one.
+    /// Sets the maximum number of leader changes. Each one discards a shard's lock table.
     public Builder leaderChanges(int most) {
       this.leaderChanges = most;
       return this;
@@ -247,9 +248,9 @@ public record Configuration(
     }
   }
 
-  /// A transaction's wants, and what its way needs to know to make steps of them.
+  /// A transaction's accesses, with the context that a locking strategy needs to turn them into steps.
   ///
-  /// @param shardsOf the shards on which a want needs locks
+  /// @param shardsOf the shards on which an access needs locks
   public record Wanted(
       List<Want> wants,
       List<Integer> accesses,
@@ -257,7 +258,7 @@ public record Configuration(
       Function<Want, List<Integer>> shardsOf,
       LockPlan.Limits limits) {
 
-    /// The access of a want, as a set of accesses.
+    /// Returns the bit set that contains only this access.
     public long access(int want) {
       return 1L << accesses.get(want);
     }

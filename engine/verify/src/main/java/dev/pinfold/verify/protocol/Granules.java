@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// The granules of a configuration in the order of acquisition, so that a granule is a small number
-/// there. Each shard has a lock table of its own, and shards come in the order of their numbers.
+/// Numbers the granules of a configuration in lock order. Each shard has its own lock table, and
+/// shards are ordered by number.
 public final class Granules {
 
   /// A granule in the lock table of a shard.
@@ -46,18 +46,18 @@ public final class Granules {
   public int number(int shard, Granule granule) {
     int number = sited.indexOf(new Sited(shard, granule));
     if (number < 0) {
-      throw new IllegalArgumentException("no granule of this configuration: " + granule);
+      throw new IllegalArgumentException("the configuration has no such granule: " + granule);
     }
     return number;
   }
 
-  /// What it is, for people.
+  /// Returns a granule's display name.
   public String name(int granule) {
     String name = sited.get(granule).granule().describe("pins");
     return shards == 1 ? name : "shard " + sited.get(granule).shard() + ": " + name;
   }
 
-  /// Whether locks give what another lock would, by one on the granule or above it.
+  /// Returns whether the held locks, on the granule or an ancestor, cover the requested lock.
   boolean gives(List<@Nullable LockMode> held, int granule, LockMode wanted) {
     Sited below = sited.get(granule);
     List<LockPlan.Lock> locks = new ArrayList<>();

@@ -4,12 +4,11 @@ import dev.pinfold.documents.lock.rules.LockMode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A place of a transaction's program. All that the transaction has, its locks and its open
-/// accesses, follows from the place, so a state of a model is little more than a place for each
-/// transaction.
+/// A control state of a transaction's program. It determines the transaction's locks and
+/// uncommitted accesses, so a model state is little more than one place per transaction.
 ///
-/// @param held the mode in which it holds each granule, or null
-/// @param done the accesses of this try that are neither committed nor given up, as bits
+/// @param held the mode held on each granule, or null
+/// @param done a bit set of this attempt's accesses that are neither committed nor aborted
 public record Place(Action action, List<@Nullable LockMode> held, long done) {
 
   public boolean holdsNothing() {

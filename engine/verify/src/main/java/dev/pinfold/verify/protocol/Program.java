@@ -11,10 +11,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A transaction as a finite machine: its places, the first of which is where it begins.
+/// A transaction as a finite state machine. The first place is the initial state.
 ///
-/// @param places by number; the last release of a transaction that goes on for ever leads back to
-///     the first
+/// @param places indexed by number; in an endless stream, the last release leads back to the first
+///     place
 public record Program(List<Place> places) {
 
   public Place place(int number) {
@@ -25,7 +25,7 @@ public record Program(List<Place> places) {
     return places.size();
   }
 
-  /// Whether at a place it has committed and only lets go, or has ended.
+  /// Returns whether the transaction has committed at this place.
   public boolean hasCommitted(int number) {
     return switch (place(number).action()) {
       case Action.End _ -> true;
@@ -35,16 +35,16 @@ public record Program(List<Place> places) {
     };
   }
 
-  /// The machine that plays any one of the scripts.
+  /// Builds a machine that runs any one of the scripts.
   ///
-  /// @param endless whether a new transaction begins when one has ended
-  /// @param losesLocks whether a commit may be refused because locks were lost
+  /// @param endless whether a new transaction starts when one finishes
+  /// @param losesLocks whether a commit can be rejected because locks were lost
   public static Program of(
       List<? extends Script> scripts, Granules granules, boolean endless, boolean losesLocks) {
     return new Maker(granules, endless, losesLocks).make(scripts);
   }
 
-  /// Turns scripts into places, each situation into one.
+  /// Compiles scripts into places, with one place per distinct state.
   private static final class Maker {
     private final Granules granules;
     private final boolean endless;
@@ -103,7 +103,7 @@ public record Program(List<Place> places) {
       List<Numbered> steps = needed(script);
       if (!(steps.getLast().step() instanceof Script.Step.Commit)
           && !(steps.getLast().step() instanceof Script.Step.Unlock)) {
-        throw new IllegalArgumentException("a script ends with a commit: " + script.key());
+        throw new IllegalArgumentException("a script must end with a commit: " + script.key());
       }
       for (int i = 0; i < steps.size(); i++) {
         List<@Nullable LockMode> before = copy(held);
@@ -153,8 +153,7 @@ public record Program(List<Place> places) {
     /// A step and its number in the script.
     private record Numbered(int number, Script.Step step) {}
 
-    /// The steps without requests for what the locks give already; works that follow each other are
-    /// one.
+    /// Removes requests that the held locks cover, and merges consecutive work steps.
     private List<Numbered> needed(Script script) {
       List<Numbered> needed = new ArrayList<>();
       List<@Nullable LockMode> held = new ArrayList<>(nothing);
@@ -163,7 +162,7 @@ public record Program(List<Place> places) {
         switch (step) {
           case Script.Step.Lock(int granule, LockMode mode, boolean planned) -> {
             LockMode own = held.get(granule);
-            // A plan has been cleared of what locks above give; all that it names is acquired.
+            // A plan is already pruned, so every lock in it is acquired.
             boolean given =
                 planned ? own != null && own.covers(mode) : granules.gives(held, granule, mode);
             if (!given) {
@@ -189,8 +188,7 @@ public record Program(List<Place> places) {
       return needed;
     }
 
-    /// The place behind a step that does not ask for anything: a new one, or where the releases
-    /// begin.
+    /// Returns the place after a step that requests nothing: a new place, or the first release.
     private int next(boolean last, List<@Nullable LockMode> held) {
       return last ? release(copy(held), endless ? 0 : end(), Action.Ends.TRANSACTION) : reserve();
     }
@@ -207,7 +205,7 @@ public record Program(List<Place> places) {
       return end;
     }
 
-    /// Where the releases of all that is held begin, from the last to the first.
+    /// Returns the first of the places that release all held locks in reverse order.
     private int release(List<@Nullable LockMode> held, int then, Action.Ends ends) {
       int greatest = greatest(held);
       if (greatest < 0) {

@@ -4,8 +4,8 @@ import dev.pinfold.documents.lock.rules.LockMode;
 import dev.pinfold.documents.lock.rules.WaitRules;
 import dev.pinfold.documents.lock.rules.WaitRules.Decision;
 
-/// The rules that all transactions of a configuration live by. The engine's are its own classes;
-/// each broken variant differs from them in one point.
+/// The locking rules for all transactions of a configuration. [#ENGINE] delegates to the engine's
+/// own classes, and each mutant changes one rule.
 public record Rules(
     Admits admits,
     Decides decides,
@@ -20,12 +20,12 @@ public record Rules(
     boolean admits(LockMode held, LockMode requested);
   }
 
-  /// What a request does that cannot be granted now.
+  /// Decides how to handle a blocked request.
   public interface Decides {
     Decision decide(boolean wounded, boolean inOrder, long age, long oldestInTheWay);
   }
 
-  /// Those of the engine.
+  /// The engine's rules.
   public static final Rules ENGINE =
       new Rules(LockMode::admits, WaitRules::decide, true, true, true, true, true);
 
@@ -40,7 +40,7 @@ public record Rules(
     return denied;
   }
 
-  /// What a request does if all in its way are younger, or if one is older.
+  /// Returns the decision for a blocked request, given whether it is older than all its blockers.
   public Decision decide(boolean inOrder, boolean oldest) {
     return decides.decide(false, inOrder, 1, oldest ? 2 : 0);
   }
@@ -60,31 +60,31 @@ public record Rules(
         admits, other, queuesFairly, conversionsFirst, conversionsWound, keepsAges, woundsArrive);
   }
 
-  /// New requests are granted past those who wait.
+  /// Returns rules in which new requests overtake waiters.
   public Rules barging() {
     return new Rules(
         admits, decides, false, conversionsFirst, conversionsWound, keepsAges, woundsArrive);
   }
 
-  /// Conversions queue up behind everyone.
+  /// Returns rules in which conversions go to the end of the queue.
   public Rules conversionsLast() {
     return new Rules(
         admits, decides, queuesFairly, false, conversionsWound, keepsAges, woundsArrive);
   }
 
-  /// A conversion that goes ahead of a waiter out of order wounds nobody.
+  /// Returns rules without the conversion rule.
   public Rules conversionsWoundNobody() {
     return new Rules(
         admits, decides, queuesFairly, conversionsFirst, false, keepsAges, woundsArrive);
   }
 
-  /// Every try has a new age.
+  /// Returns rules in which each attempt gets a new age.
   public Rules losingAges() {
     return new Rules(
         admits, decides, queuesFairly, conversionsFirst, conversionsWound, false, woundsArrive);
   }
 
-  /// Wounds are lost on their way.
+  /// Returns rules in which wounds are never delivered.
   public Rules losingWounds() {
     return new Rules(
         admits, decides, queuesFairly, conversionsFirst, conversionsWound, keepsAges, false);

@@ -3,39 +3,38 @@ package dev.pinfold.verify.protocol;
 import dev.pinfold.documents.lock.rules.LockMode;
 import java.util.List;
 
-/// What one try of a transaction does, step by step; at the end it releases what it still holds,
-/// from the last granule to the first.
+/// The steps of one attempt of a transaction. After the last step, any remaining locks are released
+/// in reverse order.
 public interface Script {
 
-  /// The steps of this try.
+  /// Returns the steps of this attempt.
   List<Step> steps();
 
-  /// What it tries after it has given up at a step.
+  /// Returns the script of the next attempt after an abort at a step.
   Script afterGivingUpAt(int step);
 
-  /// Two scripts with the same key are the same.
+  /// Returns a key that is equal for equal scripts.
   String key();
 
   /// A step of a script.
   sealed interface Step {
 
-    /// Asks for a granule; what is held on it is joined in, and what the locks give is not asked
-    /// for.
+    /// Requests a lock, joined with the mode already held. Skipped if the held locks cover it.
     ///
-    /// @param planned whether it claims to ask in order, whatever the order is
+    /// @param planned whether the request claims to be in order, regardless of the actual order
     record Lock(int granule, LockMode mode, boolean planned) implements Step {}
 
     /// Reads or writes.
     record Work(long accesses) implements Step {}
 
-    /// Makes it final.
+    /// Commits.
     record Commit() implements Step {}
 
-    /// Lets one granule go before the end.
+    /// Releases one granule early.
     record Unlock(int granule) implements Step {}
   }
 
-  /// A script that tries the same again.
+  /// Returns a script that repeats the same steps after an abort.
   static Script fixed(List<Step> steps) {
     List<Step> copy = List.copyOf(steps);
     return new Script() {

@@ -7,12 +7,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Something that a transaction wants to read or write, written in one word for people:
+/// A read or write access of a transaction, in this notation:
 ///
 /// ```
 /// read d1          write d1          a whole document
-/// read d1.a.b      write d1.a.b      a path of it
-/// find .a.b        find .            a column of all documents, by a filter
+/// read d1.a.b      write d1.a.b      a path in a document
+/// find .a.b        find .            a filter on a column of all documents
 /// read *           write *           the collection
 /// ```
 public final class Want {
@@ -38,7 +38,7 @@ public final class Want {
     this.request = request;
   }
 
-  /// Reads the words.
+  /// Parses an access.
   public static Want of(String text) {
     int space = text.indexOf(' ');
     String verb = text.substring(0, space);
@@ -80,13 +80,13 @@ public final class Want {
     return writes;
   }
 
-  /// The document it is about, or null if it is about all.
+  /// Returns the accessed document, or null if the access concerns all documents.
   public @Nullable String document() {
     return document;
   }
 
-  /// Whether one of the two writes what the other reads or writes. This is said in terms of
-  /// documents and paths, without any lock: what locks give is measured by it.
+  /// Returns whether one access writes data that the other reads or writes. The definition uses
+  /// only documents and paths, so it serves as the specification for the locks.
   public boolean meets(Want other) {
     if (!writes && !other.writes) {
       return false;

@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// How the engine's transactions go about their locks: the plans are made by its own classes.
+/// The engine's locking strategies. The plans are computed by the engine's own classes.
 public final class Ways {
 
   private Ways() {}
 
-  /// All locks first, in order; then the work; then the commit.
+  /// Acquires all locks in order, then does the work, then commits.
   public static Script planned(Wanted wanted) {
     List<Script.Step> steps = new ArrayList<>();
     plans(wanted).forEach((shard, plan) -> steps.addAll(locks(wanted, shard, plan, true)));
@@ -27,13 +27,13 @@ public final class Ways {
     return Script.fixed(steps);
   }
 
-  /// What is known is planned; the rest is locked as it is found. Who gives up plans for what it
-  /// has learnt.
+  /// Acquires the plan for the known accesses, and locks the others as it discovers them. After an
+  /// abort, the plan includes the discovered accesses.
   public static Script discovered(Wanted wanted) {
     return new Discovering(wanted, new TreeMap<>());
   }
 
-  /// The plan of all wants on each shard.
+  /// Returns the plan for all accesses, by shard.
   public static TreeMap<Integer, LockPlan> plans(Wanted wanted) {
     TreeMap<Integer, List<LockRequest>> requests = new TreeMap<>();
     for (Want want : wanted.wants()) {
@@ -55,7 +55,7 @@ public final class Ways {
     return steps;
   }
 
-  /// @param plans what it has learnt up to now, on each shard
+  /// @param plans the accesses discovered so far, by shard
   private record Discovering(Wanted wanted, TreeMap<Integer, LockPlan> plans) implements Script {
 
     @Override
@@ -76,8 +76,7 @@ public final class Ways {
       return LockPlan.of(wanted.wants().get(want).request());
     }
 
-    /// Like a transaction of the engine, it remembers what it needed and did not have, up to the
-    /// want that it was busy with.
+    /// Like the engine, adds the missing locks to the plan, up to and including the current access.
     @Override
     public Script afterGivingUpAt(int step) {
       TreeMap<Integer, LockPlan> learnt = new TreeMap<>(plans);

@@ -1,7 +1,7 @@
-/// What is checked: transactions as finite machines over the granules of a configuration, made by
-/// the engine's own rules for plans, modes and waiting.
+/// The model under test: transactions as finite state machines over the granules of a
+/// configuration, generated from the engine's own rules for plans, modes and waiting.
 ///
-/// It knows no checker and no notation; `explore` and `notation` are made from it.
+/// This package is independent of any checker or notation. `explore` and `notation` build on it.
 @NullMarked
 package dev.pinfold.verify.protocol;
 

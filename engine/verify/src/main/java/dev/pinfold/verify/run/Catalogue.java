@@ -5,7 +5,7 @@ import dev.pinfold.verify.protocol.Configuration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The configurations that are checked. All of them keep the engine's rules.
+/// The configurations to check. All of them use the engine's unmodified rules.
 final class Catalogue {
 
   private Catalogue() {}
@@ -55,7 +55,7 @@ final class Catalogue {
             .build());
   }
 
-  /// Too large for CSPm in the time of a build.
+  /// Configurations that are too large to check in CSPm during a build.
   static List<Configuration> middle() {
     return List.of(
         Configuration.named("three-discovered")
@@ -82,7 +82,7 @@ final class Catalogue {
             .build());
   }
 
-  /// New transactions come without end.
+  /// Configurations with an endless stream of transactions.
   static List<Configuration> streams() {
     return List.of(
         Configuration.named("stream-planned")
@@ -178,19 +178,19 @@ final class Catalogue {
   private static final List<String> SHORT_ALPHABET =
       List.of("read d1", "write d1", "write d1.a", "write d2.a", "find .a");
 
-  /// All pairs of transactions that want one or two things of a list, planned or discovered.
+  /// All pairs of planned or discovered transactions with one or two accesses from a list.
   static Configuration allPairs() {
     List<String[]> kinds = upToTwo(ALPHABET);
     return Configuration.named("all-pairs").anyOf(kinds).anyOf(kinds).build();
   }
 
-  /// The same for a shorter list, which other tools manage, too.
+  /// All pairs over a shorter list, small enough for other tools.
   static Configuration allPairsOfFew() {
     List<String[]> kinds = upToTwo(SHORT_ALPHABET);
     return Configuration.named("all-pairs-of-few").anyOf(kinds).anyOf(kinds).build();
   }
 
-  /// All triples of transactions that want one or two things of a very short list.
+  /// All triples of transactions with one or two accesses from a very short list.
   static Configuration allTriples() {
     List<String[]> kinds = upToTwo(List.of("write d1.a", "write d2.a", "find .a"));
     return Configuration.named("all-triples").anyOf(kinds).anyOf(kinds).anyOf(kinds).build();

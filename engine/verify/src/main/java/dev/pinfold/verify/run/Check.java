@@ -6,13 +6,13 @@ import org.jspecify.annotations.Nullable;
 
 /// One run of one tool on one configuration.
 ///
-/// @param configuration its name
-/// @param model which of the models: with queues, without
-/// @param properties what is checked, in a few words
-/// @param expected what it must find, or null if all must hold
-/// @param compares whether its count of states must be that of other tools on the same model
-/// @param alone whether it needs so much memory that nothing else may run beside it
-/// @param missing what this machine lacks for it, or an empty text
+/// @param configuration the configuration's name
+/// @param model the model, with or without queues
+/// @param properties a short description of the checked properties
+/// @param expected the violation that must be found, or null if all properties must hold
+/// @param compares whether the state count must equal that of other tools on the same model
+/// @param alone whether the check needs so much memory that no other may run in parallel
+/// @param missing the name of a missing prerequisite, or an empty string
 public record Check(
     String configuration,
     String model,
@@ -24,13 +24,13 @@ public record Check(
     String missing,
     Supplier<Verdict> run) {
 
-  /// The same check, for which nothing else may run beside it.
+  /// Returns a copy that runs exclusively.
   Check byItself() {
     return new Check(
         configuration, model, tool, properties, expected, compares, true, missing, run);
   }
 
-  /// What counts have in common that must be equal.
+  /// Returns a key shared by the checks whose state counts must agree.
   public String group() {
     return configuration + " " + model;
   }

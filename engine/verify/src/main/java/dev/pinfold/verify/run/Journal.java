@@ -17,14 +17,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// A file of rows that came out as expected, so that a long run which was stopped goes on where it
-/// was. A row counts only for the classes and tables that it came from.
+/// Saves the results of successful checks, so that an interrupted run can resume. A saved result is
+/// valid only for the classes and resources that produced it.
 final class Journal {
 
   private static final JsonMapper JSON =
       JsonMapper.builder().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES).build();
 
-  /// @param classes what was checked, as a hash
+  /// @param classes a hash of the checked code
   private record Entry(String classes, String check, Row row) {}
 
   private final Path file;
@@ -36,14 +36,14 @@ final class Journal {
     this.classes = classes;
   }
 
-  /// An empty one.
+  /// Creates an empty journal.
   static Journal begin(Path file) throws IOException {
     Files.createDirectories(file.toAbsolutePath().getParent());
     Files.deleteIfExists(file);
     return new Journal(file, classes());
   }
 
-  /// One that goes on with what is in the file.
+  /// Opens an existing journal.
   static Journal resume(Path file) throws IOException {
     if (!Files.exists(file)) {
       return begin(file);
@@ -58,7 +58,7 @@ final class Journal {
     return journal;
   }
 
-  /// What came out of a check before, or else what comes out of it now.
+  /// Returns the saved result of a check, or runs the check.
   Row run(Check check) {
     synchronized (this) {
       Row before = rows.get(check.toString());
@@ -85,7 +85,7 @@ final class Journal {
     }
   }
 
-  /// The hash of the models' and the rules' classes, and of what lies beside them.
+  /// Hashes the classes and resources of the models and the locking rules.
   private static String classes() throws IOException {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");

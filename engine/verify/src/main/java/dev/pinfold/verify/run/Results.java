@@ -5,15 +5,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// What came out of checks, and whether their counts agree.
+/// Collects the results of checks and compares their state counts.
 public final class Results {
 
   private final List<Row> rows = new ArrayList<>();
 
-  /// For each model the first count, and whose it was.
+  /// For each model, the first result with a state count.
   private final Map<String, Row> counts = new HashMap<>();
 
-  /// Takes a row in; the row as it is beside those before it.
+  /// Adds a result and returns it, marked as failed if its count differs from an earlier one.
   public Row add(Check check, Row row) {
     Row compared = check.compares() && row.holds() ? compared(check, row) : row;
     rows.add(compared);
@@ -24,14 +24,14 @@ public final class Results {
     Row first = counts.computeIfAbsent(check.group(), _ -> row);
     return first.states() == row.states()
         ? row
-        : row.failed("other count", first.tool() + " counted " + first.states());
+        : row.failed("count differs", first.tool() + " counted " + first.states());
   }
 
   public List<Row> rows() {
     return List.copyOf(rows);
   }
 
-  /// How many were not as expected.
+  /// Returns the number of unexpected results.
   public long failures() {
     return rows.stream().filter(row -> Boolean.FALSE.equals(row.asExpected())).count();
   }

@@ -2,11 +2,11 @@ package dev.pinfold.verify.run;
 
 import org.jspecify.annotations.Nullable;
 
-/// What came out of a check.
+/// The result of one check.
 ///
-/// @param states how many were counted; -1 if the tool does not say
-/// @param result what it found, in a word or two
-/// @param asExpected null if it was left out
+/// @param states the state count, or -1 if the tool does not report it
+/// @param result a short description of the outcome
+/// @param asExpected null if the check was skipped
 public record Row(
     String configuration,
     String model,
@@ -39,17 +39,17 @@ public record Row(
         asExpected);
   }
 
-  /// The same run, not as expected for a reason that it does not know by itself.
+  /// Returns a copy that is marked as failed for an external reason.
   Row failed(String what, String why) {
     return new Row(configuration, model, tool, properties, states, seconds, what, why, false);
   }
 
-  /// Whether it found all that it checked to be true.
+  /// Returns whether all checked properties hold.
   boolean holds() {
     return result.equals(HOLDS);
   }
 
-  /// Whether it did not run.
+  /// Returns whether the check was skipped.
   public boolean isLeftOut() {
     return asExpected == null;
   }

@@ -14,14 +14,14 @@ import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 
-/// Checks that run beside each other, begun in their order. Most tools use one processor.
+/// Runs checks in parallel, starting them in order. Most tools are single-threaded.
 public final class Runs implements AutoCloseable {
 
   private final int atOnce;
   private final ExecutorService threads;
   private final List<Future<Row>> rows = new ArrayList<>();
 
-  /// Fair, so that one that wants all of them gets its turn.
+  /// Fair, so that an exclusive check, which needs all permits, does not starve.
   private final Semaphore free;
 
   private Runs(int atOnce) {
@@ -30,10 +30,10 @@ public final class Runs implements AutoCloseable {
     this.free = new Semaphore(atOnce, true);
   }
 
-  /// Begins all of them.
+  /// Starts all checks.
   ///
-  /// @param atOnce how many may run at one time
-  /// @param run how one is run
+  /// @param atOnce the maximum number of parallel checks
+  /// @param run runs one check
   public static Runs of(List<Check> checks, int atOnce, Function<Check, Row> run) {
     Runs runs = new Runs(atOnce);
     for (Check check : checks) {
@@ -42,7 +42,7 @@ public final class Runs implements AutoCloseable {
     return runs;
   }
 
-  /// What came out of one of them; waits for it.
+  /// Waits for a check and returns its result.
   public Row row(int number) {
     try {
       return rows.get(number).get();
@@ -54,7 +54,7 @@ public final class Runs implements AutoCloseable {
     }
   }
 
-  /// Ends those that still run, and their tools.
+  /// Cancels the running checks and kills their tools.
   @Override
   public void close() {
     threads.shutdownNow();
@@ -70,7 +70,7 @@ public final class Runs implements AutoCloseable {
     }
   }
 
-  /// Runs one check here and now.
+  /// Runs one check on the calling thread.
   public static Row run(Check check) {
     if (!check.missing().isEmpty()) {
       return Row.of(check, -1, 0, "left out", "no " + check.missing(), null);
@@ -84,7 +84,7 @@ public final class Runs implements AutoCloseable {
     } catch (ToolFailure | TooManyStates e) {
       return Row.of(check, -1, seconds(start), "failed", String.valueOf(e.getMessage()), false);
     } catch (OutOfMemoryError e) {
-      // What has filled the memory is gone with the check; the others may go on.
+      // The check's memory is unreachable now, so the other checks can continue.
       return Row.of(check, -1, seconds(start), "failed", "not enough memory", false);
     }
   }

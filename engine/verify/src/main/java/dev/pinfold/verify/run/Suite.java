@@ -6,7 +6,7 @@ import dev.pinfold.verify.explore.Queued;
 import dev.pinfold.verify.explore.Semantics;
 import dev.pinfold.verify.explore.StateGraph;
 import dev.pinfold.verify.explore.Unqueued;
-import dev.pinfold.verify.mutant.Hunt;
+import dev.pinfold.verify.mutant.CounterexampleSearch;
 import dev.pinfold.verify.mutant.Mutant;
 import dev.pinfold.verify.mutant.Mutants;
 import dev.pinfold.verify.protocol.Configuration;
@@ -21,21 +21,21 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Which tool checks what.
+/// Assigns tools to configurations and builds the list of checks.
 public final class Suite {
 
   static final String QUEUES = "queues";
   static final String NO_QUEUES = "no queues";
 
   private static final String SAFETY = "deadlock, exclusion, strictness";
-  /// What ProB takes minutes for.
+  /// Configurations on which ProB needs minutes.
   private static final List<String> SLOW = List.of("shards-discovered", "three", "three-shards");
 
-  /// More than ProB's refinement manages in any useful time.
+  /// Too large for ProB's refinement check.
   private static final String NOT_REFINED = "three-shards";
 
-  /// Its net has so many events that jBPT would unfold it for hours: its time grows with their
-  /// cube.
+  /// jBPT would need hours to unfold this net, because its running time is cubic in the number of
+  /// events.
   private static final String NOT_UNFOLDED = "four-discovered";
 
   private static final int STATES_MAX = 20_000_000;
@@ -52,16 +52,16 @@ public final class Suite {
     this.directory = directory;
   }
 
-  /// The part that a build has time for.
+  /// Returns the checks that are fast enough for a build.
   ///
-  /// @param directory for the files of the tools; a model stays there to be looked at
+  /// @param directory the tools' working directory, where the models are kept for inspection
   public static List<Check> quick(Path directory) {
     Suite suite = new Suite(directory);
     suite.quick();
     return suite.checks;
   }
 
-  /// Everything.
+  /// Returns all checks.
   public static List<Check> full(Path directory) {
     Suite suite = new Suite(directory);
     suite.quick();
@@ -234,7 +234,7 @@ public final class Suite {
         });
   }
 
-  /// What only the whole graph of states shows.
+  /// Adds the checks that need the full state graph.
   private void graph(Configuration configuration) {
     boolean loses = configuration.leaderChanges() > 0;
     add(
@@ -259,7 +259,8 @@ public final class Suite {
         });
   }
 
-  /// Each of the others converts at most three times: modes only grow.
+  /// Each other transaction converts at most three times, because conversions only strengthen
+  /// modes.
   private static int mostConversions(Configuration configuration) {
     return 3 * (configuration.transactions() - 1);
   }
@@ -306,7 +307,7 @@ public final class Suite {
                 .check(configuration, queues, progress));
   }
 
-  // ---- broken variants
+  // ---- mutants
 
   private void mutant(Mutant mutant) {
     Configuration configuration = mutant.configuration();
@@ -316,23 +317,23 @@ public final class Suite {
           case PROGRESS -> Verdict.PROGRESS;
           case SERIALIZABLE, EXCLUSION, STRICTNESS -> Verdict.EXCLUSION_OR_STRICTNESS;
           case CAN_FINISH, NO_OVERTAKING ->
-              throw new IllegalStateException("no other tool sees that");
+              throw new IllegalStateException("no external tool checks this property");
         };
     String name = "broken: " + mutant.name();
     add(
         name,
         QUEUES,
         "explorer",
-        "is found",
+        "detected",
         mutant.breaks().name(),
         false,
         "",
         () -> {
-          Hunt.Prey prey = Hunt.of(mutant);
-          return prey == null
-              ? Verdict.holds(-1, "not found")
+          CounterexampleSearch.Counterexample example = CounterexampleSearch.of(mutant);
+          return example == null
+              ? Verdict.holds(-1, "not detected")
               : new Verdict(
-                  prey.states(), mutant.breaks().name(), List.of(), prey.length() + " steps");
+                  example.states(), mutant.breaks().name(), List.of(), example.length() + " steps");
         });
     if (configuration.leaderChanges() > 0) {
       return;
@@ -342,7 +343,7 @@ public final class Suite {
         name,
         QUEUES,
         progress ? "TLC" : "Spin",
-        "is found",
+        "detected",
         expected,
         false,
         progress ? "" : Spin.missing(),
@@ -361,7 +362,7 @@ public final class Suite {
         name,
         NO_QUEUES,
         "ProB",
-        "is found",
+        "detected",
         Verdict.DEADLOCK,
         false,
         ProB.missing(),
@@ -370,7 +371,7 @@ public final class Suite {
         name,
         NO_QUEUES,
         "jBPT",
-        "is found, and a siphon",
+        "detected, with a siphon",
         Verdict.DEADLOCK,
         false,
         "",
@@ -384,7 +385,7 @@ public final class Suite {
         "broken: " + mutant.name(),
         NO_QUEUES,
         "ProB",
-        "is found: no trace refinement",
+        "detected: no trace refinement",
         Verdict.EXCLUSION_OR_STRICTNESS,
         false,
         ProB.missing(),
@@ -412,7 +413,7 @@ public final class Suite {
         new Check(configuration, model, tool, properties, expected, compares, false, missing, run));
   }
 
-  /// The check that was added last needs so much memory that nothing else may run beside it.
+  /// Marks the last added check as exclusive, because it needs most of the memory.
   private void alone() {
     checks.set(checks.size() - 1, checks.getLast().byItself());
   }

@@ -2,7 +2,7 @@ package dev.pinfold.verify.run;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import dev.pinfold.verify.mutant.Hunt;
+import dev.pinfold.verify.mutant.CounterexampleSearch;
 import dev.pinfold.verify.mutant.Mutant;
 import dev.pinfold.verify.mutant.MutantPage;
 import dev.pinfold.verify.mutant.Mutants;
@@ -21,66 +21,66 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// `./dev verify`: checks the models of the locks and prints a table.
+/// `./dev verify`: runs the model checks of the lock protocol and prints a table.
 @Command(
     name = "./dev verify",
     mixinStandardHelpOptions = true,
     sortOptions = false,
     description =
-        "Checks the models of the locks with several tools, and that broken variants are found.",
+        "Model-checks the lock protocol with several tools, and checks that mutants are detected.",
     footer = {
       "",
-      "Exit code: 0 if everything is as expected, 1 if not.",
-      "What the models say, and what they do not: docs/locking/models.md"
+      "Exits with 0 if all results are as expected, and with 1 otherwise.",
+      "See docs/locking/models.md for the scope of the models."
     })
 public final class VerifyCommand implements Callable<Integer> {
 
-  @Option(names = "--full", description = "Everything, also what takes long and much memory.")
+  @Option(names = "--full", description = "Include the checks that need a lot of time and memory.")
   private boolean full;
 
   @Option(
       names = "--resume",
-      description = "Do not repeat what the last run finished, if nothing has changed since.")
+      description = "Skip the checks that the last run completed, unless the code has changed.")
   private boolean resume;
 
   @Option(
       names = "--jobs",
       paramLabel = "N",
-      description = "How many checks run beside each other; default: ${DEFAULT-VALUE}")
+      description = "Number of parallel checks; default: ${DEFAULT-VALUE}")
   private int jobs = Runtime.getRuntime().availableProcessors();
 
   @Option(names = "--json", description = "Print the table as JSON.")
   private boolean json;
 
-  @Option(names = "--list", description = "Print what would be checked, and check nothing.")
+  @Option(names = "--list", description = "List the checks without running them.")
   private boolean list;
 
   @Option(
       names = "--story",
       paramLabel = "VARIANT",
-      description = "Print how a broken variant fails, and check nothing.")
+      description = "Print a mutant's counterexample and exit.")
   private @Nullable String story;
 
   @Option(
       names = "--mutants-page",
       paramLabel = "FILE",
-      description = "Write the page of all broken variants, and check nothing.")
+      description = "Write the Markdown page of all mutants and exit.")
   private @Nullable Path page;
 
   @Option(
       names = "--directory",
       paramLabel = "DIR",
-      description = "Where models and outputs of tools are put; default: ${DEFAULT-VALUE}")
+      description = "Directory for generated models and tool output; default: ${DEFAULT-VALUE}")
   private Path directory = Path.of("verify", "target", "models");
 
   @Parameters(
       paramLabel = "NAME",
-      description = "Only checks whose configuration, model or tool has this in its name.")
+      description = "Run only the checks whose configuration, model or tool name contains this.")
   private List<String> names = List.of();
 
   private final PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
 
-  /// The program.
+  /// Runs the command.
   public static void main(String[] arguments) {
     System.exit(new CommandLine(new VerifyCommand()).execute(arguments));
   }
@@ -98,7 +98,7 @@ public final class VerifyCommand implements Callable<Integer> {
     List<Check> checks =
         (full ? Suite.full(root) : Suite.quick(root)).stream().filter(this::isWanted).toList();
     if (checks.isEmpty()) {
-      System.err.println("no check has such a name; see --list");
+      System.err.println("no check matches these names; see --list");
       return CommandLine.ExitCode.USAGE;
     }
     if (list) {
@@ -136,16 +136,16 @@ public final class VerifyCommand implements Callable<Integer> {
   private int story(String name) {
     for (Mutant mutant : Mutants.all()) {
       if (mutant.name().equals(name)) {
-        Hunt.Prey prey = Hunt.of(mutant);
-        if (prey == null) {
-          System.err.println("nothing was found");
+        CounterexampleSearch.Counterexample example = CounterexampleSearch.of(mutant);
+        if (example == null) {
+          System.err.println("the mutant was not detected");
           return 1;
         }
-        MutantPage.text(mutant, prey).forEach(out::println);
+        MutantPage.text(mutant, example).forEach(out::println);
         return 0;
       }
     }
-    System.err.println("there is no variant \"" + name + "\"; there are:");
+    System.err.println("unknown mutant \"" + name + "\"; the mutants are:");
     Mutants.all().forEach(mutant -> System.err.println("  " + mutant.name()));
     return CommandLine.ExitCode.USAGE;
   }
@@ -155,7 +155,7 @@ public final class VerifyCommand implements Callable<Integer> {
       return JsonMapper.builder().build().writerWithDefaultPrettyPrinter().writeValueAsString(rows)
           + "\n";
     } catch (JsonProcessingException e) {
-      throw new IllegalStateException("rows are plain values", e);
+      throw new IllegalStateException("cannot serialize the results", e);
     }
   }
 

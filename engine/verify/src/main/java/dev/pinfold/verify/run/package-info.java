@@ -1,4 +1,5 @@
-/// The command: which configurations are checked by which tools, and the table of what came out.
+/// The `./dev verify` command: the catalogue of configurations, the tools that check each one, and
+/// the table of results.
 @NullMarked
 package dev.pinfold.verify.run;
 

@@ -9,10 +9,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// A program that runs to its end. It ends with this thread's interruption, too.
+/// Runs a subprocess to completion. Interrupting the calling thread kills the subprocess.
 final class Command {
 
-  /// What it said, both streams together.
+  /// The exit code, and standard output merged with standard error.
   record Result(int exit, String output) {}
 
   private final Path directory;
@@ -27,7 +27,7 @@ final class Command {
     return this;
   }
 
-  /// Runs it.
+  /// Runs the command.
   ///
   /// @throws ToolFailure if it cannot be started, or this thread is interrupted
   Result run(List<String> words) {
@@ -44,7 +44,7 @@ final class Command {
     } catch (IOException e) {
       throw new ToolFailure("cannot start " + words.getFirst(), e);
     }
-    // A command line that is interrupted must not leave a checker behind.
+    // The checker must not outlive this JVM.
     Thread end = new Thread(process::destroyForcibly);
     Runtime.getRuntime().addShutdownHook(end);
     try {
@@ -54,7 +54,7 @@ final class Command {
     } catch (InterruptedException e) {
       process.descendants().forEach(ProcessHandle::destroyForcibly);
       Thread.currentThread().interrupt();
-      throw new ToolFailure("interrupted while " + words.getFirst() + " ran", e);
+      throw new ToolFailure("interrupted while running " + words.getFirst(), e);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } finally {
@@ -62,14 +62,14 @@ final class Command {
       try {
         Runtime.getRuntime().removeShutdownHook(end);
       } catch (IllegalStateException _) {
-        // The machine is shutting down, and the hook does what this would.
+        // The JVM is shutting down, and the hook kills the process.
       }
     }
   }
 
-  /// Runs it; it has to succeed.
+  /// Runs the command and requires it to succeed.
   ///
-  /// @throws ToolFailure if it does not
+  /// @throws ToolFailure if it fails
   Result succeed(List<String> words) {
     Result result = run(words);
     if (result.exit() != 0) {

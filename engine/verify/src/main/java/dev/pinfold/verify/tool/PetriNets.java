@@ -22,15 +22,16 @@ import org.jbpt.petri.unfolding.CompletePrefixUnfolding;
 import org.jbpt.petri.unfolding.CompletePrefixUnfoldingSetup;
 import org.jbpt.petri.unfolding.Event;
 
-/// The library jBPT: reads the net in PNML, finds its markings, and unfolds it.
+/// Checks Petri nets with the jBPT library, which reads PNML, enumerates markings and computes
+/// unfoldings.
 public final class PetriNets {
 
   private static final int EVENTS_MAX = 100_000;
 
   private PetriNets() {}
 
-  /// Looks at all markings: dead ones, exclusion, and the invariants of the net, which are also
-  /// checked by its structure alone.
+  /// Checks every reachable marking for deadlock, exclusion and the place invariants. The
+  /// invariants are also checked structurally.
   public static Verdict markings(Configuration configuration) {
     Net net = new Net(configuration);
     invariants(net);
@@ -65,8 +66,8 @@ public final class PetriNets {
     return Verdict.holds(space.markings().size(), note);
   }
 
-  /// A complete prefix of the unfolding. It has the same transitions as the markings' graph, or
-  /// one of the two is wrong.
+  /// Checks that a complete prefix of the unfolding has the same transitions as the reachability
+  /// graph.
   public static Verdict unfolding(Configuration configuration) {
     Net net = new Net(configuration);
     Space space = new Space(read(net));
@@ -80,7 +81,7 @@ public final class PetriNets {
     }
     if (!unfolded.equals(space.fired())) {
       throw new ToolFailure(
-          "the unfolding has other transitions than the markings: "
+          "the unfolding and the reachability graph have different transitions: "
               + unfolded
               + " and "
               + space.fired());
@@ -99,12 +100,12 @@ public final class PetriNets {
     return new PNMLSerializer().parse(net.pnml().getBytes(StandardCharsets.UTF_8));
   }
 
-  /// Every transition takes from an invariant set what it gives to it.
+  /// Checks that every transition preserves the token count of each invariant.
   private static void invariants(Net net) {
     for (Set<String> invariant : net.invariants()) {
       long marked = invariant.stream().filter(place -> isMarked(net, place)).count();
       if (marked != 1) {
-        throw new ToolFailure("not one token at the beginning: " + invariant);
+        throw new ToolFailure("the invariant does not start with exactly one token: " + invariant);
       }
       for (Net.Transition transition : net.transitions()) {
         long taken = invariant.stream().filter(transition.before()::contains).count();
@@ -128,8 +129,8 @@ public final class PetriNets {
     }
   }
 
-  /// The places without a token in a dead marking are a siphon: what is to put a token into one
-  /// must take one out of another. This is a least part of them that is one, too.
+  /// Returns a minimal siphon among the empty places of a dead marking. A siphon is a set of places
+  /// such that every transition that adds a token to it also consumes one from it.
   private static List<String> siphon(Net net, Set<String> marked) {
     Set<String> siphon = new TreeSet<>(net.places().keySet());
     siphon.removeAll(marked);
@@ -148,7 +149,7 @@ public final class PetriNets {
     return less;
   }
 
-  /// What is left when places that something outside can fill are taken away.
+  /// Repeatedly removes the places that can be filled from outside the set.
   private static Set<String> greatestSiphon(Net net, Set<String> places) {
     Set<String> left = new TreeSet<>(places);
     boolean changed = true;
@@ -163,7 +164,7 @@ public final class PetriNets {
     return left;
   }
 
-  /// The library's graph of markings, which it keeps to itself.
+  /// Exposes jBPT's reachability graph.
   private static final class Space
       extends SimpleStateSpace<Flow, Node, Place, Transition, Marking> {
 

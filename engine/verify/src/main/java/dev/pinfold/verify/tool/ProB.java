@@ -17,32 +17,32 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.jspecify.annotations.Nullable;
 
-/// ProB, which animates and checks CSPm. Its program for Linux lies in a jar; it is unpacked once.
+/// Runs ProB to check CSPm models. Its Linux executable is unpacked from a jar on first use.
 public final class ProB {
 
   private static final Pattern ANALYSED = Pattern.compile("States analysed: ([0-9]+)");
   private static final String ARCHIVE = "/cli/probcli_linux64.zip";
   private static final String PARSER = "/cli/linux64-cspmf";
 
-  /// Most states that a search visits.
+  /// The maximum number of states that a search visits.
   private static final int STATES_MAX = 10_000_000;
 
   private final Path home;
   private final Path directory;
 
-  /// @param home where the program is unpacked
-  /// @param directory for its files
+  /// @param home the directory into which ProB is unpacked
+  /// @param directory the working directory
   public ProB(Path home, Path directory) {
     this.home = home;
     this.directory = directory;
   }
 
-  /// The same program with another directory for its files.
+  /// Returns a copy with a different working directory.
   public ProB at(Path other) {
     return new ProB(home, other);
   }
 
-  /// What is missing to run it, or an empty text.
+  /// Returns the name of a missing prerequisite, or an empty string.
   public static String missing() {
     String system = System.getProperty("os.name") + " " + System.getProperty("os.arch");
     if (!system.toLowerCase(Locale.ROOT).matches("linux (amd64|x86_64)")) {
@@ -51,8 +51,8 @@ public final class ProB {
     return foreignFunctions() == null ? "libffi" : "";
   }
 
-  /// The library libffi, of whichever version: the parser was built for an old one, and uses
-  /// nothing that has changed.
+  /// Finds any version of libffi. The parser was built for an old version, but uses only functions
+  /// that have not changed.
   private static @Nullable Path foreignFunctions() {
     for (String directory : List.of("/usr/lib/x86_64-linux-gnu", "/usr/lib64", "/lib64")) {
       for (String name : List.of("libffi.so.6", "libffi.so.7", "libffi.so.8")) {
@@ -77,11 +77,10 @@ public final class ProB {
     if (output.contains("deadlock")) {
       return new Verdict(states, Verdict.DEADLOCK, List.of(), "");
     }
-    throw new ToolFailure("ProB says what is not understood here:\n" + output);
+    throw new ToolFailure("unrecognized output from ProB:\n" + output);
   }
 
-  /// Whether every trace of the system is one of the specification: of two accesses in conflict,
-  /// the second comes after the end of the transaction that had the first.
+  /// Checks that the system is a trace refinement of the strictness specification.
   public Verdict refinement(Configuration configuration) {
     String output = run(configuration, List.of("-cspref", "SPEC", "[T=", "VISIBLE", "model.csp"));
     if (output.contains("VISIBLE is a trace refinement of CSP: SPEC")
@@ -91,7 +90,7 @@ public final class ProB {
     if (output.contains("not a trace refinement") || output.contains("Refinement Check Failed")) {
       return new Verdict(-1, Verdict.EXCLUSION_OR_STRICTNESS, List.of(), "no trace refinement");
     }
-    throw new ToolFailure("ProB says what is not understood here:\n" + output);
+    throw new ToolFailure("unrecognized output from ProB:\n" + output);
   }
 
   private String run(Configuration configuration, List<String> words) {
@@ -114,7 +113,7 @@ public final class ProB {
   // ---- unpacking
 
   private void unpack() {
-    // Several may want it at once.
+    // Several checks may need ProB at the same time.
     synchronized (ProB.class) {
       if (!Files.exists(home.resolve("unpacked"))) {
         unpackAll();
@@ -131,7 +130,7 @@ public final class ProB {
         while ((entry = zip.getNextEntry()) != null) {
           Path file = home.resolve(entry.getName()).normalize();
           if (!file.startsWith(home)) {
-            throw new ToolFailure("the archive wants to write to " + entry.getName());
+            throw new ToolFailure("archive entry is outside the target directory: " + entry.getName());
           }
           if (entry.isDirectory()) {
             Files.createDirectories(file);
@@ -153,7 +152,7 @@ public final class ProB {
       Files.createSymbolicLink(shim, library);
       Files.createFile(home.resolve("unpacked"));
     } catch (IOException e) {
-      throw new ToolFailure("cannot unpack ProB below " + home, e);
+      throw new ToolFailure("cannot unpack ProB into " + home, e);
     }
   }
 

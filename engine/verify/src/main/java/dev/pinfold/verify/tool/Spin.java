@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Spin: makes a C program of a model, which visits its states.
+/// Runs Spin, which compiles a Promela model into a C program that explores its states.
 public final class Spin {
 
   private static final Pattern STORED = Pattern.compile("(?m)^\\s*([0-9.e+]+) states, stored");
@@ -19,12 +19,12 @@ public final class Spin {
 
   private final Path directory;
 
-  /// @param directory for its files
+  /// @param directory the working directory
   public Spin(Path directory) {
     this.directory = directory;
   }
 
-  /// What is missing to run it, or an empty text.
+  /// Returns the name of a missing prerequisite, or an empty string.
   public static String missing() {
     for (String program : List.of("spin", "gcc")) {
       boolean found = false;
@@ -38,9 +38,9 @@ public final class Spin {
     return "";
   }
 
-  /// Looks for deadlocks and failed assertions, breadth first, in all states.
+  /// Searches all states breadth first for deadlocks and failed assertions.
   ///
-  /// @param megabytes of memory for its states
+  /// @param megabytes the memory limit
   public Verdict safety(Configuration configuration, boolean queued, int megabytes) {
     prepare(configuration, queued, false);
     // Most models are so small that compiling them takes longer than checking them.
@@ -48,17 +48,17 @@ public final class Spin {
     return read(new Command(directory).run(List.of("./pan", "-n")).output(), "");
   }
 
-  /// Looks at all states depth first, in a table of hashed states that are compressed without loss.
+  /// Searches all states depth first, with lossless state compression.
   ///
-  /// @param log2 the size of its table
+  /// @param log2 the base-2 logarithm of the hash table size
   public Verdict large(Configuration configuration, boolean queued, int megabytes, int log2) {
     prepare(configuration, queued, false);
     compile(List.of("-O2", "-DSAFETY", "-DNOREDUCE", "-DCOLLAPSE", "-DMEMLIM=" + megabytes));
     List<String> words = List.of("./pan", "-n", "-m1000000", "-w" + log2);
-    return read(new Command(directory).run(words).output(), "compressed without loss");
+    return read(new Command(directory).run(words).output(), "lossless compression");
   }
 
-  /// Whether every transaction commits if none stops for ever.
+  /// Checks that every transaction commits under weak fairness.
   public Verdict progress(Configuration configuration, int megabytes) {
     prepare(configuration, true, true);
     compile(
@@ -69,7 +69,7 @@ public final class Spin {
             "-DMEMLIM=" + megabytes));
     List<String> words = List.of("./pan", "-n", "-a", "-f", "-m4000000", "-N", "progress");
     Verdict verdict = read(new Command(directory).run(words).output(), "");
-    // With a formula it counts pairs of a state and a place in the formula's automaton.
+    // With a formula, Spin counts the states of the product with the formula's automaton.
     return new Verdict(-1, verdict.violated(), verdict.trace(), verdict.note());
   }
 
@@ -81,7 +81,7 @@ public final class Spin {
     }
     Command.write(directory.resolve("model.pml"), Promela.of(configuration, queued, progress));
     Command.write(directory.resolve(Promela.TABLES), Promela.tables(configuration));
-    // Without merging of statements, so that no state is left out.
+    // Statement merging is disabled, so that no state is skipped.
     new Command(directory).succeed(List.of("spin", "-a", "-o3", "model.pml"));
   }
 
@@ -94,13 +94,13 @@ public final class Spin {
   private static Verdict read(String output, String note) {
     Matcher stored = STORED.matcher(output);
     if (!stored.find()) {
-      throw new ToolFailure("Spin counted nothing:\n" + output);
+      throw new ToolFailure("Spin reported no state count:\n" + output);
     }
     long states = (long) Double.parseDouble(stored.group(1));
     Matcher error = ERROR.matcher(output);
     if (!error.find()) {
       if (!output.contains("errors: 0") || output.contains("Search not completed")) {
-        throw new ToolFailure("Spin did not look at everything:\n" + output);
+        throw new ToolFailure("Spin's search was incomplete:\n" + output);
       }
       return Verdict.holds(states, note);
     }
@@ -112,7 +112,7 @@ public final class Spin {
                 ? Verdict.EXCLUSION_OR_STRICTNESS
                 : what.startsWith("acceptance cycle") ? Verdict.PROGRESS : null;
     if (violated == null) {
-      throw new ToolFailure("Spin says what is not known here: " + what);
+      throw new ToolFailure("unrecognized error from Spin: " + what);
     }
     return new Verdict(states, violated, List.of(), note);
   }

@@ -11,20 +11,20 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// TLC, the model checker of TLA+, in a Java machine of its own.
+/// Runs TLC, the TLA+ model checker, in a separate JVM.
 public final class Tlc {
 
   private static final Pattern DISTINCT = Pattern.compile("([0-9]+) distinct states found");
 
   private final Path directory;
 
-  /// @param directory for its files
+  /// @param directory the working directory
   public Tlc(Path directory) {
     this.directory = directory;
   }
 
-  /// Looks for deadlocks and for violations of exclusion and strictness, and of progress if it is
-  /// asked for, with transactions that do not stop for ever.
+  /// Checks deadlock freedom, exclusion and strictness, and optionally progress under weak
+  /// fairness.
   public Verdict check(Configuration configuration, boolean queued, boolean progress) {
     try {
       Files.createDirectories(directory);
@@ -38,7 +38,7 @@ public final class Tlc {
     words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     words.addAll(List.of("-XX:+UseSerialGC", "-Xmx2g"));
     if (configuration.transactions() < 3) {
-      // Most of its time it starts.
+      // Startup dominates the running time.
       words.add("-XX:TieredStopAtLevel=1");
     }
     words.addAll(List.of("-cp", jar().toString(), "tlc2.TLC", "-workers", "1"));
@@ -48,10 +48,10 @@ public final class Tlc {
     return read(output);
   }
 
-  /// The jar that has it.
+  /// Returns the location of TLC's jar.
   private static Path jar() {
     try {
-      // Only its place is wanted; the class is not initialised.
+      // Only the class's location is needed, so it is not initialised.
       Class<?> tlc = Class.forName("tlc2.TLC", false, Tlc.class.getClassLoader());
       return Path.of(tlc.getProtectionDomain().getCodeSource().getLocation().toURI());
     } catch (ClassNotFoundException | java.net.URISyntaxException e) {
@@ -78,7 +78,7 @@ public final class Tlc {
                     ? Verdict.EXCLUSION_OR_STRICTNESS
                     : null;
     if (violated == null) {
-      throw new ToolFailure("TLC says what is not understood here:\n" + output);
+      throw new ToolFailure("unrecognized output from TLC:\n" + output);
     }
     return new Verdict(states, violated, List.of(), "");
   }

@@ -1,6 +1,6 @@
 package dev.pinfold.verify.tool;
 
-/// A checker that could not be run, or said what is not understood: no verdict.
+/// Thrown when a checker cannot be run or its output cannot be parsed, so there is no verdict.
 public final class ToolFailure extends RuntimeException {
 
   private static final long serialVersionUID = 1;

@@ -1,8 +1,7 @@
-/// The checkers that are used: each is a process of its own, or a library in this one, and each
-/// says what it found in the same words.
+/// Adapters for external model checkers. Each runs a checker as a subprocess or a library and
+/// converts its result to a `Verdict`.
 ///
-/// What a tool printed is read; where it says something unknown, that is a failure and not a
-/// verdict.
+/// Output that an adapter does not recognize is a failure, never a verdict.
 @NullMarked
 package dev.pinfold.verify.tool;
 

@@ -1,13 +1,12 @@
 ------------------------------- MODULE Locks -------------------------------
-(* Locks, as the engine's lock table and its rules have them.  Tables says *)
-(* what the transactions of a configuration do at each of their places,    *)
-(* and which rules hold.                                                   *)
+(* The engine's lock table and locking rules.  The module Tables defines   *)
+(* the action at each place of each transaction, and the rules in effect.  *)
 EXTENDS Tables, Naturals, FiniteSets
 
-VARIABLES place,    \* of each transaction's program
-          pos,      \* in the queue of the granule that it asks for; 0: it does not wait
-          wounded,  \* whether it is to give up
-          age       \* how many are older
+VARIABLES place,    \* each transaction's control state
+          pos,      \* its position in the requested granule's queue; 0 if not waiting
+          wounded,  \* whether it must abort
+          age       \* the number of older transactions
 
 vars == <<place, pos, wounded, age>>
 
@@ -15,7 +14,7 @@ T == 1..N
 At(t) == Place[t][place[t]]
 Asks(t) == At(t).act = "request"
 
-\* Whether what u holds does not admit what t asks for.
+\* Whether u's held mode blocks t's request.
 Denies(t, u) == u # t /\ <<At(u).held[At(t).g], At(t).mode>> \in Denied
 
 WaitsAhead(t, u) ==
@@ -28,7 +27,7 @@ Ahead(t) == Cardinality({u \in T : WaitsAhead(t, u)})
 Blocked(t) == (\E u \in T : Denies(t, u)) \/ (QueuesFairly /\ Ahead(t) > 0)
 InTheWay(t) == {u \in T : Denies(t, u) \/ WaitsAhead(t, u)}
 
-\* What a request does that cannot be granted now.
+\* The decision for a blocked request.
 Decision(t, others) ==
   IF \E u \in others : age[u] < age[t] THEN IfNotOldest[At(t).inOrder] ELSE IfOldest[At(t).inOrder]
 
@@ -51,7 +50,7 @@ Freed(pl, ps, g) ==
      ELSE LET u == CHOOSE x \in heads : TRUE
           IN Freed([pl EXCEPT ![u] = Place[u][pl[u]].next], Left(pl, ps, u), g)
 
-\* A conversion has gone before those that wait without holding the granule.
+\* The conversion rule, for waiters that a conversion has overtaken.
 WoundedFor(t, granted, w) ==
   IF ~(Queued /\ At(t).conv /\ ConversionsWound /\ WoundsArrive) THEN w
   ELSE LET behind == {u \in T \ {t} :
@@ -66,7 +65,7 @@ WoundedFor(t, granted, w) ==
             \/ u = t /\ \E b \in behind : age[b] < age[t]]
 
 -----------------------------------------------------------------------------
-\* What is over at the end of a try or of a transaction.
+\* Updates the state at the end of an attempt or a transaction.
 
 Healed(t, ends) == IF ends = "nothing" THEN wounded ELSE [wounded EXCEPT ![t] = FALSE]
 
@@ -144,7 +143,7 @@ Go(t) ==
 
 Step(t) == Choose(t) \/ Grant(t) \/ GiveUp(t) \/ QueueUp(t) \/ Go(t) \/ \E u \in T : Wound(t, u)
 
-\* Having ended is no deadlock.
+\* Termination is not a deadlock.
 Ended == (\A t \in T : At(t).act = "end") /\ UNCHANGED vars
 
 Init ==

@@ -1,9 +1,9 @@
-/* Locks, as the engine's lock table and its rules have them. Before this: N transactions, their
-   tables, and which rules hold. A transaction's locks and open accesses follow from its place. */
+/* The engine's lock table and locking rules. The generated preamble defines N transactions, their
+   tables, and the rules in effect. A transaction's place determines its locks and open accesses. */
 
 PLACE place[N];
 #if QUEUED
-byte pos[N];                    /* in the queue of the granule asked for, from 1; 0: does not wait */
+byte pos[N];                    /* position in the requested granule's queue, from 1; 0 if not waiting */
 #define POS(u) now.pos[u]
 #else
 #define POS(u) 0
@@ -55,14 +55,14 @@ static int in_the_way(int t, int u) {
   return (HOLDS(u, AT(GRANULE, t)) & AT(DENIED_BY, t)) || waits_ahead(t, u);
 }
 
-/* What a request does that cannot be granted now. */
+/* The decision for a blocked request. */
 static int decision(int t) {
   int u;
   EACH_OTHER(u, t) if (in_the_way(t, u) && AGE(u) < AGE(t)) return AT(IF_NOT_OLDEST, t);
   return AT(IF_OLDEST, t);
 }
 
-/* What is over at the end of a try or of a transaction. */
+/* Updates the state at the end of an attempt or a transaction. */
 static void ended(int t, int ends) {
   if (ends == 0) return;
   HEAL(t);
@@ -82,7 +82,7 @@ static void leave(int t) {
   now.pos[t] = 0;
 }
 
-/* Grants what the head of the queue wants for as long as the holders admit it. */
+/* Grants requests from the head of the queue while the holders admit them. */
 static void freed(int g) {
   int u, found;
   do {
@@ -97,7 +97,7 @@ static void freed(int g) {
   } while (found);
 }
 
-/* A conversion has gone before those that wait without holding the granule. */
+/* The conversion rule, for waiters that a conversion has overtaken. */
 static void wound_for_conversion(int t, int granted) {
   int u;
   if (!AT(CONVERTS, t) || !CONVERSIONS_WOUND || !WOUNDS_ARRIVE) return;
@@ -159,7 +159,7 @@ static int may_wound(int t, int u) {
     && (AGE(t) < AGE(u) ? AT(IF_OLDEST, t) : AT(IF_NOT_OLDEST, t)) == WOUND;
 }
 
-/* By the real modes, whatever the rules of this model admit. */
+/* Uses the engine's compatibility matrix, even if this model's rules differ. */
 static int is_exclusive() {
   int t, u, g;
   for (t = 0; t < N; t++)

@@ -28,11 +28,11 @@ class MutantsTest {
   @ParameterizedTest
   @MethodSource("all")
   void isFound(Mutant mutant) {
-    Hunt.Prey prey = Hunt.of(mutant);
-    assertNotNull(prey);
-    assertTrue(prey.length() + prey.circle().size() > 0);
+    CounterexampleSearch.Counterexample example = CounterexampleSearch.of(mutant);
+    assertNotNull(example);
+    assertTrue(example.length() + example.circle().size() > 0);
     if (mutant.breaks() == Property.NO_DEADLOCK) {
-      List<String> text = MutantPage.text(mutant, prey);
+      List<String> text = MutantPage.text(mutant, example);
       assertTrue(text.getLast().contains("waits for"), text.toString());
     }
   }
@@ -57,7 +57,7 @@ class MutantsTest {
         repaired.endless();
       }
       repaired.leaderChanges(broken.leaderChanges());
-      assertNull(Hunt.find(repaired.build(), mutant.breaks()));
+      assertNull(CounterexampleSearch.find(repaired.build(), mutant.breaks()));
     }
   }
 

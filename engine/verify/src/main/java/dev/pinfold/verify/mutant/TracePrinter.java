@@ -13,35 +13,35 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// A way through a model, told: who asks for what, who holds it, who waits for whom.
-public final class Story {
+/// Renders a trace of a model as text or as a sequence diagram of requests, grants and waits.
+public final class TracePrinter {
 
   private final Configuration configuration;
   private final Semantics semantics;
   private final List<Line> lines = new ArrayList<>();
 
-  /// What one transaction does without another in between.
+  /// Consecutive steps of one transaction.
   ///
-  /// @param granules those that it concerns
+  /// @param granules the granules involved
   private record Line(int who, String what, Set<Integer> granules, boolean grantsOnly) {}
 
-  private Story(Configuration configuration, Semantics semantics) {
+  private TracePrinter(Configuration configuration, Semantics semantics) {
     this.configuration = configuration;
     this.semantics = semantics;
   }
 
-  /// The story of a way, line by line.
+  /// Returns a trace as lines of text.
   public static List<String> text(
       Configuration configuration, Semantics semantics, List<Move> way) {
-    Story story = new Story(configuration, semantics);
+    TracePrinter story = new TracePrinter(configuration, semantics);
     story.tell(way);
     return story.lines.stream().map(Line::what).toList();
   }
 
-  /// The same as a sequence diagram for Mermaid, with the granules that somebody waited for.
+  /// Returns a trace as a Mermaid sequence diagram that shows only the contended granules.
   public static String diagram(
       Configuration configuration, Semantics semantics, List<Move> way, String end) {
-    Story story = new Story(configuration, semantics);
+    TracePrinter story = new TracePrinter(configuration, semantics);
     story.tell(way);
     Set<Integer> contested = story.contested(way);
     StringBuilder out = new StringBuilder("sequenceDiagram\n");
@@ -71,7 +71,7 @@ public final class Story {
     return String.valueOf((char) ('A' + transaction));
   }
 
-  /// The granules that somebody waits for, or gives up at, somewhere on the way.
+  /// Returns the granules on which some transaction waits or aborts in the trace.
   private Set<Integer> contested(List<Move> way) {
     Set<Integer> contested = new TreeSet<>();
     for (Move move : way) {
@@ -99,7 +99,7 @@ public final class Story {
     }
   }
 
-  /// Tells a step; several that grant something to the same transaction become one line.
+  /// Describes a step. Consecutive grants to one transaction are merged into one line.
   private void tell(State before, Move move) {
     Semantics.Deed deed = move.deed();
     if (deed == null) {
@@ -109,7 +109,7 @@ public final class Story {
       lines.add(
           new Line(
               -1,
-              "shard " + move.transaction() + " has a new leader, which knows of no locks",
+              "shard " + move.transaction() + " gets a new leader with an empty lock table",
               Set.of(),
               false));
       return;
@@ -124,7 +124,7 @@ public final class Story {
           add(
               t,
               who
-                  + " asks for "
+                  + " requests "
                   + wanted(request)
                   + " and waits: "
                   + reasons(before, t, request)
@@ -135,10 +135,10 @@ public final class Story {
               t,
               who
                   + (before.wounded[t]
-                      ? " is wounded and gives up"
-                      : " asks for "
+                      ? " is wounded and aborts"
+                      : " requests "
                           + wanted(request)
-                          + " and gives up: "
+                          + " and aborts: "
                           + reasons(before, t, request))
                   + follows(before, move.state(), t),
               request.granule());
@@ -146,7 +146,7 @@ public final class Story {
       case Action.Commit _ ->
           add(
               t,
-              who + (deed == Semantics.Deed.GIVES_UP ? " is refused its commit" : " commits"),
+              who + (deed == Semantics.Deed.GIVES_UP ? " has its commit rejected" : " commits"),
               -1);
       case Action.Release release -> released(t, release, before, move.state());
       case Action.Choose _, Action.End() -> {}
@@ -175,13 +175,13 @@ public final class Story {
   private void released(int t, Action.Release release, State before, State after) {
     merge(
         t,
-        name(t) + " lets go of ",
+        name(t) + " releases ",
         granule(release.granule()) + follows(before, after, t),
         release.granule(),
         true);
   }
 
-  /// Joins a line to the last one, if that begins in the same way.
+  /// Appends to the previous line if it has the same prefix.
   private void merge(int t, String begin, String what, int granule, boolean grantsOnly) {
     Line last = lines.isEmpty() ? null : lines.getLast();
     if (last != null && last.who() == t && last.what().startsWith(begin)) {
@@ -226,7 +226,7 @@ public final class Story {
     return wounded.isEmpty() ? "" : " (and wounds " + String.join(", ", wounded) + ")";
   }
 
-  /// Who is granted something because of a step.
+  /// Describes the grants that a step causes for other transactions.
   private String follows(State before, State after, int t) {
     List<String> granted = new ArrayList<>();
     for (int u = 0; u < configuration.transactions(); u++) {
@@ -241,11 +241,11 @@ public final class Story {
     return granted.isEmpty() ? "" : " (" + String.join(", ", granted) + ")";
   }
 
-  // ---- the end
+  // ---- the final state
 
-  /// Who waits for whom in a state, one a line.
+  /// Describes the waits in a state, one per line.
   public static List<String> waits(Configuration configuration, Semantics semantics, State state) {
-    Story story = new Story(configuration, semantics);
+    TracePrinter story = new TracePrinter(configuration, semantics);
     List<String> waits = new ArrayList<>();
     for (int t = 0; t < configuration.transactions(); t++) {
       if (state.position[t] > 0
