@@ -11,7 +11,7 @@
 
   <artifactId>pinfold-base</artifactId>
   <name>Pinfold base</name>
-  <description>The kit that every module may use: JDK types only.</description>
+  <description>Structured errors, hashing, TLS files and other utilities for all modules. Depends on the JDK only.</description>
 
   <build>
     <resources>

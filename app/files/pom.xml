@@ -12,7 +12,7 @@
 
   <artifactId>pinfold-files</artifactId>
   <name>Pinfold files</name>
-  <description>Files as people bring them: packed, in any encoding, JSON however it is laid out, tables. It knows neither pins nor databases.</description>
+  <description>Reads input files: decompression, character sets, JSON in any layout, and CSV.</description>
 
   <dependencies>
     <dependency>

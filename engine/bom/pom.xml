@@ -13,10 +13,10 @@
   <artifactId>pinfold-bom</artifactId>
   <packaging>pom</packaging>
   <name>Pinfold bom</name>
-  <description>The versions of the libraries that belong together.</description>
+  <description>Bill of materials with matching versions of Pinfold's libraries.</description>
 
   <properties>
-    <!-- Keeps the versions below, which are all that there is to it. -->
+    <!-- Keeps the dependencyManagement section in the published POM. -->
     <flatten.mode>bom</flatten.mode>
   </properties>
 

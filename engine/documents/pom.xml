@@ -12,7 +12,7 @@
 
   <artifactId>pinfold-documents</artifactId>
   <name>Pinfold documents</name>
-  <description>The document engine: storage, schema, locks, transactions, queries. It knows no pins.</description>
+  <description>An embedded JSON document database with path-level locks, serializable transactions, secondary indexes and queries.</description>
 
   <dependencies>
     <dependency>
@@ -28,7 +28,7 @@
       <artifactId>jackson-core</artifactId>
     </dependency>
     <dependency>
-      <!-- Regular expressions whose time grows with the text, whatever the pattern. -->
+      <!-- Regular expressions that match in linear time. -->
       <groupId>com.google.re2j</groupId>
       <artifactId>re2j</artifactId>
     </dependency>

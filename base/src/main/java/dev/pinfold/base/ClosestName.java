@@ -3,7 +3,7 @@ package dev.pinfold.base;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the name that somebody probably meant, among those that exist.
+/// Finds the existing name that is closest to a misspelled one, for "did you mean" suggestions.
 public final class ClosestName {
 
   /// Longer names are not compared: the work grows with the square of the length.

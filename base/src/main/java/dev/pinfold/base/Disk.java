@@ -15,7 +15,7 @@ import java.util.Comparator;
 import java.util.Objects;
 import java.util.stream.Stream;
 
-/// What makes local files durable, and takes them away.
+/// File system helpers for durable writes and for deleting files.
 public final class Disk {
 
   private Disk() {}

@@ -6,10 +6,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
-/// A failure that a caller can act on: a stable code, the kind of answer it deserves, a sentence
-/// for a person, and the values that the sentence is about.
+/// A failure that a caller can act on. It has a stable code, a category, a human-readable message,
+/// and the values involved.
 ///
-/// The message is constant for a code; what varies goes into the details, so that failures can be
+/// The message is constant for a code; variable values go into the details, so that failures can be
 /// counted and searched by code.
 ///
 /// ```java
@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 /// ```
 ///
 /// @param code stable name in lower_snake case; programs compare it, so it is never reused
-/// @param kind what the caller can do about it
+/// @param kind the category, which tells the caller how to react
 /// @param message a sentence without variable parts
 /// @param details the values that belong to this occurrence, in the order in which they were added
 public record Problem(String code, Kind kind, String message, Map<String, Object> details) {

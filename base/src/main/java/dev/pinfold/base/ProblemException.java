@@ -4,7 +4,7 @@ import java.io.Serial;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Carries a [Problem] up to the boundary that answers it.
+/// An exception that carries a [Problem] to the API or command that reports it.
 public final class ProblemException extends RuntimeException {
 
   @Serial private static final long serialVersionUID = 1L;
@@ -12,7 +12,7 @@ public final class ProblemException extends RuntimeException {
   /// Transient, as details may hold values that cannot be serialized.
   private final transient Problem problem;
 
-  /// A failure without another failure behind it.
+  /// Creates an exception without a cause.
   public ProblemException(Problem problem) {
     this(problem, null);
   }

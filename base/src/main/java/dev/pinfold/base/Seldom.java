@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/// Lets a message through once a minute, with the number of those like it in between. A log that
-/// has the same line thousands of times hides all others.
+/// A log throttle: it passes a message at most once a minute, together with the number of similar
+/// messages that it suppressed. This keeps one repeated line from flooding the log.
 ///
 /// ```java
 /// seldom.say("slow", more -> LOG.log(WARNING, "it took " + millis + " ms" + more));

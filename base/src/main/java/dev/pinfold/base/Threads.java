@@ -1,6 +1,6 @@
 package dev.pinfold.base;
 
-/// Waits that must not end early, as a database is closed behind them.
+/// Uninterruptible waits, for threads that must finish before a database is closed.
 public final class Threads {
 
   private Threads() {}

@@ -1,7 +1,7 @@
-/// The kit that every module may use: how a failure is described, which name was meant, and the
-/// keyed hash that keys are spread by.
+/// Utilities for all modules: structured errors, name suggestions, keyed hashing, log throttling,
+/// and helpers for files and threads.
 ///
-/// This package does not depend on anything but the JDK, does no I/O and starts no threads.
+/// This package depends on the JDK only.
 @NullMarked
 package dev.pinfold.base;
 

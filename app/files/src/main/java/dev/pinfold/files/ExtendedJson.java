@@ -24,9 +24,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// MongoDB's Extended JSON, as `mongoexport` writes it, versions 1 and 2: its objects that stand
-/// for one value become that value. Numbers become numbers; ids, times, binary data and patterns
-/// become text. Times have milliseconds and are in UTC, so that their text has their order.
+/// Converts MongoDB Extended JSON, versions 1 and 2 as written by `mongoexport`, to plain JSON.
+/// Numeric wrappers become numbers. Object ids, dates, binary data and regular expressions become
+/// strings. Dates are written in UTC with milliseconds, so that they sort correctly as strings.
 ///
 /// Safe for use by many threads.
 public final class ExtendedJson {

@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
 
 /// Splits a stream into JSON documents and lines of text.
 ///
-/// Documents stand one per line, several on a line, or each over several lines. An array of objects
-/// or strings is a list: each element is a document. So may be what stands in a [Wrapping]. What
-/// begins with no bracket is text, and ends with its line.
+/// The input may have one document per line, several on a line, or documents that span lines. Each
+/// element of a top-level array of objects or strings is a document, and so is each element inside
+/// a [Wrapping]. A line that does not start with a bracket is returned as text.
 ///
-/// It parses only as much as it needs to find the end of a document, so a result may still be
-/// invalid JSON. A broken document does not affect those behind it: it ends where JSON cannot
-/// continue, at a line break inside a string or where an object begins and none may.
+/// The splitter parses only enough to find the end of a document, so a result may still be invalid
+/// JSON. A malformed document does not affect later ones: it ends at a line break inside a string,
+/// or where an object starts at a position that allows none.
 ///
-/// Used by one thread.
+/// Not thread-safe.
 public final class JsonDocuments {
 
   /// Problem of a document that is longer than allowed.
@@ -139,11 +139,11 @@ public final class JsonDocuments {
     return begin;
   }
 
-  /// The next document, or null at the end.
+  /// Returns the next document, or null at the end of the stream.
   ///
-  /// @throws ProblemException [#TOO_LONG] if it is too long, and the next call continues behind it;
-  ///     [#CUT_OFF] if the stream ends inside of it; `input_unreadable` if the stream cannot be
-  ///     read. Each names the line.
+  /// @throws ProblemException [#TOO_LONG] if the document is too long, in which case the next call
+  ///     continues after it; [#CUT_OFF] if the stream ends inside it; `input_unreadable` if the
+  ///     stream cannot be read. Each includes the line number.
   public @Nullable Document next() {
     while (skipSpace()) {
       begin();
@@ -265,7 +265,7 @@ public final class JsonDocuments {
         dropping = known;
         strayed();
         dropping = false;
-        // One mistake is told once.
+        // Report each error only once.
         return known ? null : document(Scan.BROKEN, false, null);
       }
     }
@@ -494,7 +494,7 @@ public final class JsonDocuments {
     return at == end;
   }
 
-  /// True if an object may stand behind `before` in what is open.
+  /// Returns whether an object may follow the byte `before` in the open container.
   private boolean mayBegin(int depth, byte before) {
     if (depth > DEPTH_KNOWN) {
       return true;

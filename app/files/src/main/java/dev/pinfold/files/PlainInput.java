@@ -26,13 +26,14 @@ import org.tukaani.xz.MemoryLimitException;
 import org.tukaani.xz.XZIOException;
 import org.tukaani.xz.XZInputStream;
 
-/// A file as UTF-8 without a byte order mark, whatever it came as: unpacks gzip, zstd, xz and zip,
-/// and reads UTF-16. Other compressed files are refused with the command that unpacks them.
+/// Reads a file as UTF-8 without a byte order mark. Decompresses gzip, zstd, xz and zip, and
+/// converts UTF-16. Other compression formats are rejected with a hint that names the command to
+/// decompress them.
 ///
-/// It looks at the file at the first read, so that the reader finds errors in the head, and at no
-/// more bytes than it needs, as somebody may be typing them.
+/// The format is detected on the first read, so errors in the header surface there. Detection reads
+/// as few bytes as possible, because the input may be interactive.
 ///
-/// Used by one thread.
+/// Not thread-safe.
 public final class PlainInput extends InputStream {
 
   /// Problem of a file that is compressed in a way that is not read.

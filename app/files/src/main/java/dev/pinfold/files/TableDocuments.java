@@ -19,16 +19,16 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of a table as JSON documents. The first row has the names of the members; a name with
-/// dots is a path, as `mongoexport` writes it. Titles above it are passed over: rows with one cell
-/// where the next row has more.
+/// Converts the rows of a CSV table to JSON documents. The header row provides the field names; a
+/// name with dots is a path, as in the output of `mongoexport`. Title rows above the header (one
+/// cell, followed by a row with more) are skipped.
 ///
-/// A cell without quotes that is written as JSON writes a number, `true` or `false` is one; every
-/// other is text, so that `007` and `+49 30` stay what they are. `1,5` is a number between
-/// semicolons: spreadsheets write them where the comma is taken by numbers. An empty cell makes no
-/// member.
+/// An unquoted cell that is a JSON number, `true` or `false` keeps that type. Every other cell
+/// becomes a string, which preserves values such as `007` and `+49 30`. In a semicolon-separated
+/// table, `1,5` is a number, because spreadsheets use semicolons in locales with a decimal comma.
+/// An empty cell produces no field.
 ///
-/// Reading is for one thread; documents are made of rows by any.
+/// One thread reads the rows; any thread may convert them to documents.
 public final class TableDocuments {
 
   private static final JsonFactory FACTORY = new JsonFactory();

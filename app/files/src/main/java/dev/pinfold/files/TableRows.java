@@ -11,13 +11,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// The rows of a table in text, as spreadsheets save it: with commas, semicolons, tabs or bars
-/// between cells, quotes around some of them, and line breaks inside of quotes. Empty rows are left
-/// out.
+/// Parses CSV as spreadsheets save it. Cells are separated by commas, semicolons, tabs or vertical
+/// bars; they may be quoted, and quoted cells may contain line breaks. Empty rows are skipped.
 ///
-/// The first row that has a separator decides which one it is, or a line `sep=;` above it.
+/// The separator is set by a leading `sep=;` line, or detected from the first row that has one.
 ///
-/// Used by one thread.
+/// Not thread-safe.
 public final class TableRows {
 
   /// What may stand between cells, the surest first.

@@ -1,7 +1,8 @@
-/// Files as people bring them: unpacked and decoded ([dev.pinfold.files.PlainInput]), split into
-/// JSON documents ([dev.pinfold.files.JsonDocuments]) or rows ([dev.pinfold.files.TableRows]).
+/// Reads users' input files: decompresses and decodes them ([dev.pinfold.files.PlainInput]), and
+/// splits them into JSON documents ([dev.pinfold.files.JsonDocuments]) or CSV rows
+/// ([dev.pinfold.files.TableRows]).
 ///
-/// This package knows neither pins nor databases.
+/// This package does not depend on pins or databases.
 @NullMarked
 package dev.pinfold.files;
 

@@ -25,8 +25,8 @@ import java.util.HexFormat;
 import java.util.List;
 import javax.security.auth.x500.X500Principal;
 
-/// An authority of one's own, which vouches for the certificates of servers. Who has its
-/// certificate trusts them; who has its key can make more.
+/// A private certificate authority (CA) that issues server certificates. Clients need the CA's
+/// certificate to trust those servers; anyone who has the CA's key can issue more certificates.
 ///
 /// ```java
 /// Authority authority = Authority.make(Instant.now());
@@ -82,7 +82,7 @@ public final class Authority {
     KeyPair keys = keys();
     byte[] extensions =
         sequence(
-            // It vouches for servers, not for other authorities.
+            // The path length is 0: the CA may sign server certificates, but not other CAs.
             extension(CONSTRAINTS, TRUE, sequence(TRUE, Der.element(INTEGER, new byte[1]))),
             extension(KEY_USAGE, TRUE, TO_SIGN_CERTIFICATES),
             extension(KEY_ID, new byte[0], Der.element(Der.OCTETS, id(keys.getPublic()))));
@@ -90,7 +90,7 @@ public final class Authority {
     return new Authority(keys.getPrivate(), keys.getPublic(), pair(certificate, keys.getPrivate()));
   }
 
-  /// An authority that was kept.
+  /// Reads an existing CA from its certificate and key files.
   ///
   /// @throws dev.pinfold.base.ProblemException `unusable_tls_files`
   public static Authority read(Path certificate, Path key) {

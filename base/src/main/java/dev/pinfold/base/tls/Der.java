@@ -3,8 +3,8 @@ package dev.pinfold.base.tls;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 
-/// As much of DER as it takes to write certificates, and to put an older form of private key into
-/// PKCS #8.
+/// A minimal DER encoder and decoder, sufficient to write certificates and to convert older private
+/// key formats to PKCS #8.
 final class Der {
 
   static final int SEQUENCE = 0x30;
@@ -62,7 +62,7 @@ final class Der {
     return new byte[0];
   }
 
-  /// The length that stands next, or -1 if there is none that fits.
+  /// Reads the next length field; returns -1 if it is missing or too large.
   private static int length(ByteBuffer in) {
     int first = in.get() & 0xff;
     if (first < 0x80) {

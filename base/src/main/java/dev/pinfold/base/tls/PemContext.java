@@ -28,7 +28,7 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.Nullable;
 
-/// What one side of TLS connections needs, read from PEM files. They are read once.
+/// Creates TLS contexts from PEM files. The files are read once.
 public final class PemContext {
 
   private static final Pattern KEY =
@@ -39,12 +39,11 @@ public final class PemContext {
 
   private PemContext() {}
 
-  /// For one side of connections.
+  /// Creates the TLS context of a client or a server.
   ///
-  /// @param chain its own certificate, then those that vouch for it; null if it shows none
-  /// @param key of its own certificate: PKCS #8, PKCS #1 or SEC 1, not encrypted
-  /// @param authorities the certificates that vouch for the other side; null for those that Java
-  ///     trusts
+  /// @param chain the local certificate followed by its issuers; null to present no certificate
+  /// @param key the certificate's private key: PKCS #8, PKCS #1 or SEC 1, not encrypted
+  /// @param authorities the CA certificates for verifying the peer; null for the JVM's trust store
   /// @throws ProblemException `unusable_tls_files` with the file and the reason
   public static SSLContext of(
       @Nullable Path chain, @Nullable Path key, @Nullable Path authorities) {
@@ -80,7 +79,7 @@ public final class PemContext {
     }
   }
 
-  /// What trusts the authorities in a file, for libraries that take no context.
+  /// Returns trust managers for the CAs in a file, for libraries that do not accept an SSL context.
   ///
   /// @throws ProblemException `unusable_tls_files`
   public static TrustManager[] trusted(Path file) {

@@ -8,11 +8,12 @@ import java.security.cert.CertificateNotYetValidException;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
-/// Why no TLS connection was made, in words: Java's own name classes.
+/// The reason why a TLS handshake failed, with a description that is clearer than the JDK's
+/// exception messages.
 public enum TlsFailure {
   /// The other side does not speak TLS.
   PLAIN("it speaks HTTP without TLS"),
-  /// Nobody who is trusted vouches for the other side.
+  /// The peer's certificate was not issued by a trusted CA.
   UNTRUSTED("no authority that is trusted here vouches for its certificate"),
   OTHER_NAME("its certificate is for other names than this one"),
   EXPIRED("its certificate is no longer valid"),

@@ -1,4 +1,4 @@
-/// Certificates and keys as operators have them: PEM files.
+/// Reads and generates TLS certificates and keys in PEM format.
 @NullMarked
 package dev.pinfold.base.tls;
 

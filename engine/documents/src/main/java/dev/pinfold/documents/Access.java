@@ -12,11 +12,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Declared accesses of a transaction. Their locks are acquired first, in the global lock order, so
-/// no other such transaction can abort it.
+/// The access set of a transaction: the reads and writes that it declares in advance. Their locks
+/// are acquired first, in the global lock order, so no other transaction that declares its accesses
+/// can abort it.
 ///
-/// Undeclared accesses are allowed; they are locked when they happen. Not safe for use by several
-/// threads.
+/// Undeclared accesses are allowed and are locked when they happen. Not thread-safe.
 public final class Access {
 
   /// An access.

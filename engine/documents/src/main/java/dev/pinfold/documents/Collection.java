@@ -20,8 +20,8 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// A collection of documents. Each write is a transaction of its own, committed when the call
-/// returns. Reads return committed documents, and take no locks.
+/// A collection of documents. Each write runs in its own transaction, which is committed when the
+/// call returns. Reads return committed documents and take no locks.
 ///
 /// Safe for use by many threads.
 public abstract class Collection {
@@ -53,8 +53,8 @@ public abstract class Collection {
   /// The inferred schema.
   public abstract Schema schema();
 
-  /// The version of the schema: it grows with each path that is written, and is the same on all
-  /// replicas. A collection that is dropped or emptied begins anew.
+  /// Returns the schema version. It increases with each new path and is the same on all replicas.
+  /// It is reset when the collection is dropped or emptied.
   public abstract int schemaVersion();
 
   /// Inserts or replaces a document.
@@ -104,21 +104,21 @@ public abstract class Collection {
   /// A part of a document as JSON, or null. A path that no document has costs no look-up.
   public abstract byte @Nullable [] get(String id, Path path);
 
-  /// Some results of a query, at one moment.
+  /// Returns one page of a query's results, read from a snapshot.
   public Page find(Query query) {
     return find(query, Projection.ALL);
   }
 
-  /// Some results of a query, at one moment.
+  /// Returns one page of a query's results with a projection, read from a snapshot.
   public Page find(Query query, Projection projection) {
     try (ReadView view = view()) {
       return view.find(name(), query, projection);
     }
   }
 
-  /// The plan of a query.
+  /// Returns the plan of a query.
   ///
-  /// @param run whether to run the query too, for actual figures
+  /// @param run whether to also execute the query and report actual row counts
   public Explanation explain(Query query, boolean run) {
     try (ReadView view = view();
         Rows rows = view.rows(name(), query)) {
@@ -129,11 +129,11 @@ public abstract class Collection {
     }
   }
 
-  /// Deletes the documents that satisfy a filter, some hundreds in one transaction. If none is
-  /// left, the schema begins anew; indexes stay.
+  /// Deletes the documents that match a filter, several hundred per transaction. If the collection
+  /// is empty afterwards, its schema is reset; its indexes are kept.
   ///
-  /// @param progress receives the number of documents deleted
-  /// @return how many there were
+  /// @param progress receives the number of documents deleted so far
+  /// @return the number of documents deleted
   public long deleteAll(Filter filter, LongConsumer progress) {
     long deleted = 0;
     try (ReadView view = view();

@@ -18,8 +18,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A collection as queries read it, from a snapshot or from a transaction. A document key here is
-/// the key of the document's first record without the collection.
+/// Gives queries access to a collection in a snapshot or a transaction. A document key here is the
+/// key of the document's first record without the collection prefix.
 final class CollectionSource extends SchemaSource {
 
   /// Scans index entries.
@@ -124,7 +124,7 @@ final class CollectionSource extends SchemaSource {
         index.id());
   }
 
-  /// The same collection, as far as it lies in a range of slots.
+  /// Returns this source restricted to a range of slots.
   DocumentSource within(int fromSlot, int toSlot) {
     return new SlotSource(this, collection.schema(), fromSlot, toSlot);
   }

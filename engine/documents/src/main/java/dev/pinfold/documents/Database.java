@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
 /// }
 /// ```
 ///
-/// One process has it open at a time. Safe for use by many threads. Calls block, some of them in
-/// native code, which blocks the carrier of a virtual thread.
+/// Only one process can open a database at a time. Safe for use by many threads. Calls block, some
+/// of them in native code, which blocks the carrier of a virtual thread.
 public abstract class Database implements AutoCloseable {
 
   private final Durability durability;
@@ -104,17 +104,17 @@ public abstract class Database implements AutoCloseable {
     }
   }
 
-  /// Makes a database open again that was refused as `log_damaged`: with all commits before the
-  /// damage, and none behind it. The damaged files are kept in its directory, under other names.
+  /// Repairs a database that fails to open with `log_damaged`. All commits before the damage are
+  /// kept, and all later ones are lost. The damaged files are renamed and remain in the directory.
   ///
-  /// @throws ProblemException `database_not_found`, `directory_in_use`, `storage_corrupt` if more
-  ///     than the log is damaged: then only a copy helps
+  /// @throws ProblemException `database_not_found`, `directory_in_use`, or `storage_corrupt` if
+  ///     files other than the log are damaged, in which case you must restore a backup
   public static Recovery recover(Path directory) {
     verifyIn(directory);
     return Store.recover(directory);
   }
 
-  /// Tells whether there is a database in `directory`, open or not, damaged or not.
+  /// Returns whether `directory` contains a database, even one that is open or damaged.
   public static boolean isIn(Path directory) {
     return Store.isIn(directory);
   }
@@ -136,8 +136,9 @@ public abstract class Database implements AutoCloseable {
   /// Takes a snapshot, to be read without locks.
   public abstract ReadView readView();
 
-  /// A view for the reads of one query. On shards it costs less than [#readView]: it has a moment
-  /// of those shards only that are read, and goes on at a later one if one of them moves.
+  /// Returns a view for the reads of one query. On a sharded database it is cheaper than
+  /// [#readView]: it takes snapshots only of the shards that it reads, and switches to a later
+  /// snapshot if one of them moves.
   public ReadView queryView() {
     return readView();
   }
@@ -172,9 +173,9 @@ public abstract class Database implements AutoCloseable {
     return engine().lastSequence();
   }
 
-  /// The number that the next commit will have. It is one more than the last one's, but far greater
-  /// if the database is a copy, was taken back to an earlier moment, or has lost commits: its
-  /// numbers are never those of other commits that somebody may know.
+  /// Returns the sequence number of the next commit. Normally that is the last number plus one. If
+  /// the database was copied, was rolled back or has lost commits, the number is much greater, so
+  /// that it cannot collide with a commit that a client has already seen.
   public long nextSequence() {
     return engine().nextSequence();
   }
@@ -184,9 +185,9 @@ public abstract class Database implements AutoCloseable {
     return Engine.commitsBetween(earlier, later);
   }
 
-  /// Lets a database that nobody has open go on with numbers of its own. For who has taken it back
-  /// to an earlier moment by means that leave no trace in its files, such as a snapshot of the file
-  /// system; copies are noticed.
+  /// Starts a new timeline in a closed database. Call this after a rollback that leaves no trace in
+  /// the database's files, such as a file system snapshot rollback. Copies are detected
+  /// automatically.
   public static void beginBranch(Path directory) {
     verifyIn(directory);
     Store.unsettle(directory);
@@ -221,7 +222,8 @@ public abstract class Database implements AutoCloseable {
     engine().store().trimJournal();
   }
 
-  /// Reads all records at one moment, while others write, to compare them with those of a copy.
+  /// Computes a digest of all records in a snapshot, for comparison with a replica. Writes may
+  /// continue meanwhile.
   public Fingerprint fingerprint() {
     return Fingerprint.of(engine().store());
   }
@@ -242,11 +244,11 @@ public abstract class Database implements AutoCloseable {
     return engine().store().lastEntry();
   }
 
-  /// Reads the change feed: the commits behind sequence number `after`, in order and without gaps;
-  /// 0 for the first retained one.
+  /// Reads the change feed: the commits after sequence number `after`, in order and without gaps.
+  /// Pass 0 to start at the first retained commit.
   ///
-  /// @throws ProblemException `changes_gone` if commits behind `after` are no longer retained, or
-  ///     if that one was lost or taken back
+  /// @throws ProblemException `changes_gone` if the commits after `after` are no longer retained,
+  ///     or if that commit was lost or rolled back
   public List<CommittedChanges> changes(long after, int max) {
     return engine().changes(after, max);
   }
@@ -292,10 +294,11 @@ public abstract class Database implements AutoCloseable {
     return engine().pause(body);
   }
 
-  /// The database's identity, as 16 hexadecimal digits: random, and the same in all copies.
+  /// Returns the database's random id as 16 hexadecimal digits. Replicas and backups have the same
+  /// id.
   public abstract String identity();
 
-  /// Names the database and its branch, for who keeps a position in the change feed.
+  /// Identifies the database and its timeline. Store this value with a change feed position.
   public String history() {
     Envelope end = journalEnd();
     return end == null ? identity() : identity() + "-" + Long.toHexString(end.branch());
@@ -319,9 +322,9 @@ public abstract class Database implements AutoCloseable {
   /// Statistics: commits, locks, the cache of blocks, and the size of each table.
   public abstract Map<String, Map<String, Long>> statistics();
 
-  /// One of the [#statistics].
+  /// Returns one value of [#statistics].
   ///
-  /// @throws IllegalArgumentException if there is none of that name
+  /// @throws IllegalArgumentException if no such statistic exists
   public long figure(String group, String name) {
     Map<String, Long> figures = statistics().get(group);
     Long figure = figures == null ? null : figures.get(name);

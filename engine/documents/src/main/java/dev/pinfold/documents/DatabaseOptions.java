@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// @param engine limits and sizes
 /// @param durability default durability of writes
 /// @param createIfMissing whether to create a database that does not exist
-/// @param lockListener observes all locks, so that a run can be checked against the rules, or null
+/// @param lockListener observes all lock events, for checking a run against the lock protocol; may
+///     be null
 public record DatabaseOptions(
     EngineOptions engine,
     Durability durability,

@@ -16,10 +16,11 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Reads and writes of one transaction. It sees its own writes, and no uncommitted ones of others.
-/// Everything it reads stays unchanged until it commits.
+/// The reads and writes of one transaction. A transaction sees its own writes, but no uncommitted
+/// writes of others. Everything that it reads stays unchanged until it commits.
 ///
-/// Used by one thread, inside the body it was given to. The body may run several times.
+/// Use it from one thread, and only inside the transaction body that received it. The body may run
+/// several times.
 public abstract class DatabaseTransaction {
 
   protected DatabaseTransaction() {}

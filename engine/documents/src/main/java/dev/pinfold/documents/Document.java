@@ -4,7 +4,7 @@ import java.nio.charset.StandardCharsets;
 
 /// A document in the result of a query.
 ///
-/// @param json its projected parts, as text in UTF-8
+/// @param json the projected document as UTF-8 JSON
 public record Document(String id, byte[] json) {
 
   /// The JSON text.

@@ -34,7 +34,7 @@ public final class DocumentCursor implements AutoCloseable {
     }
   }
 
-  /// The document's id. A later scan can continue behind it.
+  /// Returns the document's id. A later scan can resume after it.
   public String id() {
     check();
     return source.idOf(documents.key());

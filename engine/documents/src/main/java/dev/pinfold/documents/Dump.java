@@ -11,10 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Prints documents as logical path records: `d:collection:document:path = value`. The record of a
-/// scalar is its value, of an object the names of its members, of an array the ids of its elements.
-/// Paths name elements by id. Collections, ids and names with `:` or other special characters are
-/// quoted as JSON strings.
+/// Prints documents as logical path records: `d:collection:document:path = value`. The value is the
+/// scalar itself, the field names of an object, or the element ids of an array. Paths identify
+/// array elements by id. Collection names, ids and field names that contain `:` or other special
+/// characters are quoted as JSON strings.
 final class Dump {
 
   private final String collection;

@@ -24,14 +24,14 @@ import java.util.concurrent.Future;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// Bulk import of JSON documents: they are encoded in parallel and written in their order, some
-/// hundreds in one transaction; of documents with the same id the last one wins. Durable when it
-/// returns.
+/// Imports JSON documents in bulk. Documents are encoded in parallel and written in input order,
+/// several hundred per transaction. If an id occurs more than once, the last document wins. All
+/// documents are durable when the import returns.
 ///
-/// A document's id is its member `_id`, which is then removed from it, or the value at a given
-/// path, or generated. Generated ids grow with time.
+/// A document's id comes from its `_id` field, which is then removed, or from a given path, or is
+/// generated. Generated ids increase over time.
 ///
-/// What is read ahead is bounded in bytes, so that a small heap is enough for large documents.
+/// Read-ahead is limited in bytes, so large documents can be imported with a small heap.
 public final class Importer {
 
   /// The detail of a problem that holds the line where its document begins, if that is another one.
@@ -405,8 +405,8 @@ public final class Importer {
     }
   }
 
-  /// Splits a stream into lines. A line above the maximum length is cut one byte behind it, so that
-  /// it is refused as too large. Blank lines are left out.
+  /// Splits a stream into lines and skips blank ones. An overlong line is truncated to one byte
+  /// more than the limit, so that it is rejected as too large.
   private static final class Lines implements Source {
     private final InputStream in;
     private final int lineMax;

@@ -56,8 +56,8 @@ public final class IndexCursor implements AutoCloseable {
     return IndexEntry.value(entry(), i);
   }
 
-  /// The position of the entry: a later scan of this index can continue behind it, see
-  /// [IndexScan#behind]. It consists of the entry's values and the document's id.
+  /// Returns the entry's position, which consists of its values and the document's id. A later scan
+  /// of this index can resume after it with [IndexScan#behind].
   public byte[] position() {
     return IndexEntry.position(entry());
   }

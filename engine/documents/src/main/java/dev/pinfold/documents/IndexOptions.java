@@ -2,9 +2,9 @@ package dev.pinfold.documents;
 
 /// Options of an index.
 ///
-/// @param sparse whether documents that lack one of the paths have no entry. Such an index is
-///     smaller, and costs those documents nothing; a query uses it only if its filter implies that
-///     all paths exist
+/// @param sparse whether to omit documents that lack one of the paths. A sparse index is smaller
+///     and adds no write cost to those documents, but a query uses it only if its filter implies
+///     that all paths exist
 public record IndexOptions(boolean sparse) {
 
   /// All documents have an entry.

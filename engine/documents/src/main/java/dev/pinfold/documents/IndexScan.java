@@ -16,9 +16,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A range scan of an index: the entries with given first values, and bounds on the next value. The
-/// cost is one seek and a step for each entry; no document is read, and nothing is planned, sorted
-/// or looked up twice.
+/// A range scan of an index: it selects the entries with given leading values and optional bounds
+/// on the next value. It costs one seek plus one step per entry. It reads no documents and bypasses
+/// the query planner.
 ///
 /// ```java
 /// try (IndexCursor pins =
@@ -31,11 +31,11 @@ import org.jspecify.annotations.Nullable;
 /// An entry has a value for each path of the index; for a path that ends in `.*` it has two, the
 /// member's name and its value. Values are `String`, `Integer`, `Long` and `Boolean`, and
 /// [OrderedKey.Special] for null and for a missing path. The order is that of [OrderedKey], over
-/// all types: missing, null, numbers, strings, objects, arrays, booleans. So a bound of one type
-/// also concerns the others: `atLeast("")` includes booleans. Bounds are combined. A document has
-/// several entries if it has several values.
+/// all types: missing, null, numbers, strings, objects, arrays, booleans. A bound therefore also
+/// applies to values of other types: `atLeast("")` includes booleans. Bounds are combined. A
+/// document has several entries if it has several values.
 ///
-/// Immutable: each call returns another scan. Valid as long as its view.
+/// Immutable: each call returns a new scan. A scan is valid while its view is open.
 public final class IndexScan {
 
   private static final byte[] NOTHING = {};

@@ -5,11 +5,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// Counts the entries of a scan that some scans have, too, and others do not: a leapfrog join.
-/// Entries of different scans are compared by their *tails*, which is what follows their fixed
-/// values.
+/// Counts the entries of a scan that occur in one group of other scans and not in a second group,
+/// using a leapfrog join. Entries are compared by their *tails*, the part after their fixed values.
 ///
-/// Used by one thread, once.
+/// Single use; not thread-safe.
 final class Intersection implements AutoCloseable {
 
   /// So many steps cost about as much as a new cursor.
@@ -38,7 +37,7 @@ final class Intersection implements AutoCloseable {
     return opened.getLast();
   }
 
-  /// Moves all to the next tail that all have; false if there is none.
+  /// Advances all cursors to the next common tail; returns false if there is none.
   private static boolean agree(Tails lead, List<Tails> others) {
     int agreeing = 0;
     while (!lead.ended && agreeing < others.size()) {

@@ -28,8 +28,8 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Makes a new database of many documents, by sorting them: no transaction, log or compaction, so
-/// the last document costs what the first did.
+/// Bulk-loads a new database by sorting its documents. It uses no transactions, write-ahead log or
+/// compaction, so the cost per document stays constant.
 ///
 /// ```java
 /// try (Loader loader = Loader.open(directory, DatabaseOptions.DEFAULT, "events of May")) {
@@ -39,11 +39,11 @@ import org.jspecify.annotations.Nullable;
 /// }
 /// ```
 ///
-/// The database is in its place whole, or not at all. A load that was broken off goes on behind its
-/// last [#mark]. Loaded documents are in no entry of the journal and not in the feed, which is why
-/// only a new database can be loaded: nobody has a copy of it, or a position in it.
+/// The database appears in the target directory atomically. An interrupted load resumes after its
+/// last [#mark]. Loaded documents bypass the journal and the change feed, so only a new database,
+/// which has no replicas or feed readers, can be loaded.
 ///
-/// Many threads may [#put]; all else is for one.
+/// [#put] is thread-safe; the other methods are not.
 public final class Loader implements AutoCloseable {
 
   private static final String POSITION = "position";
@@ -75,11 +75,11 @@ public final class Loader implements AutoCloseable {
     this.whole = sealed.stream().anyMatch(name -> engine.collection(name).count() > 0);
   }
 
-  /// Begins a load, or goes on with one.
+  /// Starts a load, or resumes an interrupted one.
   ///
-  /// @param target where the database is to be: nothing yet, or an empty directory
-  /// @param source names what is loaded: a load of something else does not go on
-  /// @throws ProblemException `target_not_empty`, `other_load`, and what [Database#open] throws
+  /// @param target the database directory, which must be absent or empty
+  /// @param source identifies the input; a load is resumed only for the same source
+  /// @throws ProblemException `target_not_empty`, `other_load`, and the problems of [Database#open]
   public static Loader open(Path target, DatabaseOptions options, String source) {
     LoadDirectory directory = new LoadDirectory(target, source);
     try {
@@ -96,7 +96,7 @@ public final class Loader implements AutoCloseable {
     return database;
   }
 
-  /// The last mark, also of an earlier try; null if there is none.
+  /// Returns the last mark, possibly from an earlier attempt, or null if none was set.
   public @Nullable String position() {
     return directory.marked().get(POSITION);
   }
@@ -160,14 +160,13 @@ public final class Loader implements AutoCloseable {
     directory.mark(reached);
   }
 
-  /// Ends a collection before the others, to derive further ones from it: the same documents at
-  /// each try. From now on only visitors put.
+  /// Finishes one collection early so that other collections can be derived from it. Every attempt
+  /// visits the same documents. After this call, only the visitors may put documents.
   ///
-  /// @param visitors gives one for each part of the documents; they run side by side, and may
-  ///     [#put]
-  /// @param progress is told the number of documents and index entries that are written, and may
-  ///     throw
-  /// @return the number of its documents; 0 if it was ended before
+  /// @param visitors supplies one visitor per partition of the documents; visitors run in parallel
+  ///     and may call [#put]
+  /// @param progress receives the number of documents and index entries written, and may throw
+  /// @return the number of documents in the collection; 0 if it was already finished
   public long end(
       String collection,
       Supplier<BiConsumer<String, ValueReader>> visitors,

@@ -27,7 +27,7 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// A collection of a database in this process.
+/// A collection of an embedded (in-process) database.
 final class LocalCollection extends Collection {
   private final Engine engine;
   private volatile CollectionState state;
@@ -39,7 +39,7 @@ final class LocalCollection extends Collection {
     this.durability = durability;
   }
 
-  /// The collection as it is now: one that was dropped begins anew.
+  /// Returns the collection's current state, recreating the collection if it was dropped.
   private CollectionState state() {
     CollectionState now = state;
     if (now.isDropped()) {

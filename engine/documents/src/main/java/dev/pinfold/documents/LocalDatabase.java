@@ -17,7 +17,7 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// A database in this process.
+/// An embedded (in-process) database.
 final class LocalDatabase extends Database {
   private final Engine engine;
   private final Durability durability;

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A transaction of a database in this process.
+/// A transaction of an embedded (in-process) database.
 class LocalTransaction extends DatabaseTransaction {
   private final Engine engine;
   private final Transaction transaction;

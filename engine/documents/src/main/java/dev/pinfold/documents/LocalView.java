@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// One moment of a database in this process.
+/// A snapshot of an embedded (in-process) database.
 class LocalView extends ReadView {
   private static final int GET_MAX = 256;
 

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A page of results.
 ///
-/// @param nextPageToken the token for the next page; null if there is none
+/// @param nextPageToken the token for the next page; null on the last page
 public record Page(List<Document> documents, @Nullable String nextPageToken) {
 
   public Page {

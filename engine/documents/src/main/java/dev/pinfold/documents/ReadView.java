@@ -20,8 +20,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// A snapshot of the database after some commit. It takes no locks and never blocks. It keeps
-/// overwritten versions from being dropped: close it soon.
+/// A snapshot of the database after a commit. It takes no locks and never blocks. Close it
+/// promptly, because it prevents overwritten versions from being compacted away.
 ///
 /// Safe for use by many threads.
 public abstract class ReadView implements AutoCloseable {
@@ -34,7 +34,7 @@ public abstract class ReadView implements AutoCloseable {
   /// A collection as queries read it.
   protected abstract DocumentSource source(String collection);
 
-  /// A complete index; null if there is none of that name.
+  /// Returns the fully built index with this name, or null.
   protected abstract @Nullable IndexDefinition index(String collection, String name);
 
   /// Scans an index, by the whole keys of its entries.
@@ -77,13 +77,13 @@ public abstract class ReadView implements AutoCloseable {
     return scan(collection, 0, SLOTS, after);
   }
 
-  /// Scans a part of a collection. Each document is in one of [#SLOTS] slots, by a hash of its id,
-  /// so equal ranges of slots have nearly equal numbers of documents: several threads can scan one
+  /// Scans part of a collection. A hash of its id assigns each document to one of [#SLOTS] slots,
+  /// so equal slot ranges contain nearly equal numbers of documents. Several threads can scan one
   /// snapshot in parallel.
   ///
-  /// @param fromSlot the first slot
-  /// @param toSlot the slot behind the last
-  /// @param after the document to continue behind, or null for the beginning
+  /// @param fromSlot the first slot, inclusive
+  /// @param toSlot the last slot, exclusive
+  /// @param after the id of the document to resume after, or null to start at the beginning
   /// @throws ProblemException `invalid_id`
   public DocumentCursor scan(String collection, int fromSlot, int toSlot, @Nullable String after) {
     if (fromSlot < 0 || fromSlot > toSlot || toSlot > SLOTS) {

@@ -21,10 +21,10 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// One of several copies of a database that apply the same journal. Nothing else writes to it: a
-/// mark in its directory makes [Database#open] refuse it.
+/// A replica of a database, which changes only by applying journal entries. A marker in its
+/// directory makes [Database#open] reject it.
 ///
-/// One thread applies entries; the rest is for all.
+/// One thread applies entries; the other methods are thread-safe.
 public final class Replica implements AutoCloseable {
 
   private static final String MARK = "REPLICA";
@@ -116,9 +116,10 @@ public final class Replica implements AutoCloseable {
     return replay.last();
   }
 
-  /// Applies the next entry, and passes over those that it has.
+  /// Applies the next entry. Entries that were already applied are skipped.
   ///
-  /// @throws ProblemException `journal_out_of_order`, and the storage's: it must be closed then
+  /// @throws ProblemException `journal_out_of_order` or a storage failure; the replica must then be
+  ///     closed
   public void apply(JournalEntry entry) {
     if (entry.envelope().number() >= last().number() && !entry.envelope().equals(last())) {
       Following.apply(reader.engine(), entry, () -> replay.apply(entry));

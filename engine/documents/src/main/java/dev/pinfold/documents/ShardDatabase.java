@@ -7,8 +7,8 @@ import dev.pinfold.documents.transaction.HeldTransaction;
 import java.util.List;
 import java.util.Set;
 
-/// A database as one shard of a larger one uses it: by ranges of slots, and with transactions that
-/// others decide.
+/// The interface that a shard uses on its local database: access by slot range, and transactions
+/// whose outcome a coordinator decides.
 ///
 /// Safe for use by many threads.
 public final class ShardDatabase {
@@ -32,13 +32,13 @@ public final class ShardDatabase {
     return new Participant(engine, new HeldTransaction(engine, age, label));
   }
 
-  /// A moment of the shard.
+  /// A snapshot of the shard.
   public static final class View extends LocalView {
     private View(Engine engine) {
       super(engine);
     }
 
-    /// A collection, as far as it lies in a range of slots.
+    /// Returns the documents of a collection in a range of slots.
     public DocumentSource source(String collection, int fromSlot, int toSlot) {
       return source(collection).within(fromSlot, toSlot);
     }
@@ -74,7 +74,7 @@ public final class ShardDatabase {
       super.lockDocuments(collection, ids, update);
     }
 
-    /// A collection, as far as it lies in a range of slots.
+    /// Returns the documents of a collection in a range of slots.
     public DocumentSource source(String collection, int fromSlot, int toSlot) {
       return source(collection).within(fromSlot, toSlot);
     }

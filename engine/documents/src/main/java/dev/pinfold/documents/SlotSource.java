@@ -13,7 +13,8 @@ import dev.pinfold.documents.value.ValueType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The documents of a source that lie in a range of slots. A shard has others while they move.
+/// Restricts a document source to a range of slots. During a transfer, a shard also stores
+/// documents outside its own range.
 final class SlotSource extends SchemaSource {
   private final DocumentSource all;
   private final Schema schema;

@@ -1,9 +1,9 @@
-/// An embedded document database: JSON documents in a directory, changed in parts by many writers
-/// at once.
+/// An embedded JSON document database in which many writers can update different parts of one
+/// document concurrently.
 ///
-/// Begin at [Database].
+/// Start with [Database].
 ///
-/// This package does not know pins, and does not listen on a network.
+/// This package does not depend on pins and opens no network ports.
 @NullMarked
 package dev.pinfold.documents;
 

@@ -11,8 +11,8 @@ import java.util.Arrays;
 /// position   values 04 slot:3 id 00
 /// ```
 ///
-/// `values` are [OrderedKey]s, one for each field of the index. Behind the border `04` comes the
-/// document key without its collection. So entries of one index sort by their values, then by
+/// `values` are [OrderedKey]s, one for each field of the index. The separator `04` is followed by
+/// the document key without its collection. So entries of one index sort by their values, then by
 /// document key. A *position* is an entry without the index id, as in cursors and page tokens; a
 /// prefix of one is a bound of a range.
 public final class IndexEntry {

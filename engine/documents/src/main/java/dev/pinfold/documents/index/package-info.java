@@ -1,8 +1,8 @@
 /// The on-disk layout of secondary index entries.
 ///
-/// `IndexDefinition`, which computes the values of a document's entries, is in the layer `query`
-/// above: programs that use the database import it from there. So `query` is below `transaction`,
-/// which maintains the entries and uses nothing else of `query`.
+/// `IndexDefinition`, which computes a document's entries, is public API in the `query` package.
+/// For that reason `transaction`, which maintains the entries, depends on `query`; it uses nothing
+/// else from that package.
 @NullMarked
 package dev.pinfold.documents.index;
 

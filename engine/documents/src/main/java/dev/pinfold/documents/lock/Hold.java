@@ -4,12 +4,12 @@ import dev.pinfold.documents.lock.rules.Granule;
 import dev.pinfold.documents.lock.rules.LockMode;
 import org.jspecify.annotations.Nullable;
 
-/// A lock that a transaction holds or is about to hold. Linked into the holders of its granule and,
-/// once its transaction's thread knows of the grant, into the transaction's list. Reused by its
-/// transaction after the release.
+/// A lock that a transaction holds or is about to hold. It is linked into its granule's list of
+/// holders and, once the transaction's thread has seen the grant, into the transaction's list. The
+/// transaction reuses the object after the release.
 ///
-/// All fields but the owner are guarded by the monitor of the granule's stripe. While it is held,
-/// its own transaction may read them without.
+/// All fields except the owner are guarded by the monitor of the granule's stripe. While the lock
+/// is held, its transaction may read them without the monitor.
 final class Hold {
 
   final LockOwner owner;

@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// A transaction in the lock table, with the locks that it holds. It outlives the transaction's
-/// attempts. One that holds nothing may be reused for another transaction.
+/// A transaction's identity in the lock table, with the locks that it holds. It is kept across the
+/// transaction's attempts. An owner that holds no locks may be reused for another transaction.
 ///
 /// Used by one thread at a time. Other threads may only read [#age], [#label] and [#isWounded]; the
 /// first two do not change while locks are held.
@@ -62,7 +62,7 @@ public final class LockOwner implements LockSet {
     return label;
   }
 
-  /// Tells whether an older transaction has wounded it: it must abort at its next wait or lock.
+  /// Returns whether an older transaction has wounded it: it must abort at its next wait or lock.
   public boolean isWounded() {
     return wounded.get() && !prepared;
   }
@@ -130,7 +130,7 @@ public final class LockOwner implements LockSet {
     return at >= 0 && granule(at).equals(granule) ? hold(at) : null;
   }
 
-  /// Tells whether a granule is greater than all that are held.
+  /// Returns whether a granule is greater than all that are held.
   boolean isInOrder(Granule granule) {
     return !holdsLater && (size == 0 || granule.compareTo(granule(size - 1)) > 0);
   }

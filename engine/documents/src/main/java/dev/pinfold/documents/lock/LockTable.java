@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /// only while it is locked.
 ///
 /// The table is striped by the granules' hashes. A stripe's monitor guards its granules, and no
-/// request holds two monitors. The package `rules` decides what is granted when, and who is
-/// aborted.
+/// request holds two monitors. The `rules` package decides when a request is granted and which
+/// transaction is aborted.
 ///
 /// Cost without contention: one monitor and one look-up to lock, the same to unlock, and no
 /// allocation once the owner and the stripe have been used. Safe for use by many threads, platform
@@ -318,7 +318,7 @@ public final class LockTable {
     owner.released();
   }
 
-  /// Tells whether the owner's locks cover a plan.
+  /// Returns whether the owner's locks cover a plan.
   public static boolean covers(LockOwner owner, LockPlan plan) {
     return owner.covers(plan);
   }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A locked granule: its holders, and its wait queue with conversions first.
 ///
-/// Guarded by the monitor of its stripe. A holder may read the granule itself without.
+/// Guarded by the monitor of its stripe. A holder may read the granule field without the monitor.
 final class LockedGranule {
 
   private static final LockMode[] MODES = LockMode.values();
@@ -48,7 +48,7 @@ final class LockedGranule {
 
   // ---- holders
 
-  /// Tells whether a request can be granted now.
+  /// Returns whether a request can be granted now.
   ///
   /// @param own the lock that its transaction holds already, or null
   boolean grants(LockMode requested, @Nullable Hold own) {

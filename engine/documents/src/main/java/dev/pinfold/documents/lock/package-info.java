@@ -1,8 +1,7 @@
 /// The lock table: granted locks, wait queues, and waiting threads. Locks are intention locks on a
 /// hierarchy of granules; conflicts are resolved by wound-wait.
 ///
-/// This package does not decide what to lock. The package `rules` does, and says why nothing
-/// deadlocks.
+/// The `rules` package decides what to lock, and explains why the protocol is deadlock-free.
 @NullMarked
 package dev.pinfold.documents.lock;
 

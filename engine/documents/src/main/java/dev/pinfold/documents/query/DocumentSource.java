@@ -7,8 +7,9 @@ import dev.pinfold.documents.value.ValueType;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A collection as queries read it: a snapshot, or the view of a transaction. A *document key*
-/// identifies a document and orders all of them: opaque bytes, none a prefix of another.
+/// The interface through which queries read a collection, in a snapshot or a transaction. A
+/// *document key* identifies a document and defines the order of documents. Keys are opaque bytes,
+/// and none is a prefix of another.
 public interface DocumentSource {
 
   NodeNames names();
@@ -19,15 +20,15 @@ public interface DocumentSource {
   /// The complete indexes.
   List<IndexDefinition> indexes();
 
-  /// Tells whether any document ever had an array at `path` or above it.
+  /// Returns whether any document ever had an array at `path` or above it.
   boolean mayHaveArrays(Path path);
 
-  /// Tells whether any document may have `path`. A path that none has needs no reading.
+  /// Returns whether any document may have `path`. If not, the path does not need to be read.
   default boolean mayHave(Path path) {
     return true;
   }
 
-  /// Tells whether any document may have a value of `type` at `path`.
+  /// Returns whether any document may have a value of `type` at `path`.
   default boolean mayHave(Path path, ValueType type) {
     return true;
   }

@@ -2,17 +2,17 @@ package dev.pinfold.documents.query;
 
 import java.util.List;
 
-/// The query plan, with estimates and actual figures.
+/// A query plan with its estimated and actual row counts.
 ///
-/// @param plan `scan` (all documents), `ids`, `index`, or `union` of indexes
-/// @param index its name, or empty
+/// @param plan `scan` (full scan), `ids`, `index`, or `union` of indexes
+/// @param index the name of the index, or empty
 /// @param ranges the index ranges, for display
 /// @param filter the residual filter, which every document is checked against
 /// @param sort `none`, `by index`, or `in memory`
-/// @param estimatedRows documents that the plan expects to read
-/// @param documents documents of the collection
-/// @param rejected the other plans, and what they expected to read
-/// @param actual what was read; 0 before the query ran
+/// @param estimatedRows the number of documents that the plan expects to read
+/// @param documents the number of documents in the collection
+/// @param rejected the rejected plans with their estimates
+/// @param actual the execution statistics; all 0 before the query has run
 public record Explanation(
     String plan,
     String index,
@@ -24,7 +24,7 @@ public record Explanation(
     List<String> rejected,
     Actual actual) {
 
-  /// Actual figures of a query.
+  /// The execution statistics of a query.
   ///
   /// @param entriesRead index entries
   /// @param documentsRead documents

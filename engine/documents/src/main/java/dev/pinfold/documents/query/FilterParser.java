@@ -11,12 +11,11 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Parser of MongoDB's query documents. Operators mean what MongoDB's manual says; those that are
-/// not taken are refused. `$prefix` and `$contains` for strings are an extension. `_id` is the
-/// document's id.
+/// Parses MongoDB query documents. Supported operators behave as MongoDB's manual describes; others
+/// are rejected. `$prefix` and `$contains` are extensions for strings. `_id` is the document's id.
 ///
-/// Names that begin with `$` or hold special characters are quoted inside the path: `{"\"$odd\"":
-/// 1}`.
+/// A field name that starts with `$` or contains special characters is quoted inside the path:
+/// `{"\"$odd\"": 1}`.
 public final class FilterParser {
 
   private static final int CONDITIONS_MAX = 1_000;
@@ -46,7 +45,7 @@ public final class FilterParser {
           "$prefix",
           "$contains");
 
-  /// Operators in the place of a path.
+  /// Operators that appear at the top level of a filter, instead of a path.
   private static final List<String> LOGICAL = List.of("$and", "$or", "$nor", "$expr", "$comment");
 
   private int conditions;

@@ -11,11 +11,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Says in which slots the documents of a filter lie, by its conditions on their ids.
+/// Derives the slots that can contain a filter's matches from its conditions on the id.
 public final class FilterSlots {
   private FilterSlots() {}
 
-  /// The slots; null if they may lie in any.
+  /// Returns the slots, or null if matches may be in any slot.
   public static @Nullable Set<Integer> of(Filter filter, SlotHash hash) {
     List<String> ids = Planner.ids(filter);
     if (ids != null) {

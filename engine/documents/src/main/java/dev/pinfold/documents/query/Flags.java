@@ -6,8 +6,8 @@ import dev.pinfold.documents.value.ValueType;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// Parser of objects of paths and small numbers, as sorts and projections have them. Keeps their
-/// order.
+/// Parses the objects that specify sorts and projections, which map paths to small numbers.
+/// Preserves the order of the paths.
 final class Flags {
 
   private static final int BYTES_MAX = 64 << 10;

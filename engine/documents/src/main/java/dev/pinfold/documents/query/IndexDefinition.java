@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// Definition of a secondary index over one or several paths.
 ///
 /// A document has an entry for each combination of the values at the paths; an array counts as its
-/// elements (a multikey index). A path that reaches nothing counts as missing, so every document
-/// has an entry; a sparse index has none for such a document. A path that ends in `.*` indexes the
-/// members of maps, name before value; a document without members has no entry.
+/// elements (a multikey index). An absent path is indexed as missing, so every document has an
+/// entry, except in a sparse index. A path that ends in `.*` indexes the fields of a map by name
+/// and then value; a document whose map is empty has no entry.
 ///
 /// @param id unique in the database, never reused
 /// @param paths one to eight
@@ -83,10 +83,10 @@ public record IndexDefinition(int id, String name, List<Path> paths, boolean spa
     }
   }
 
-  /// Refuses an index over positions of elements: an array counts as its elements, wherever they
-  /// stand.
+  /// Rejects paths that select an array element by position. An index covers all elements of an
+  /// array, regardless of their positions.
   ///
-  /// @param mayHaveArrays tells whether arrays may stand at a path or above it
+  /// @param mayHaveArrays tests whether a path or one of its ancestors may contain an array
   /// @throws ProblemException `invalid_index`
   public static void refusePositions(List<Path> paths, Predicate<Path> mayHaveArrays) {
     for (Path path : paths) {
@@ -110,7 +110,7 @@ public record IndexDefinition(int id, String name, List<Path> paths, boolean spa
     return fields;
   }
 
-  /// Tells whether a path indexes the members of a map.
+  /// Returns whether a path indexes the members of a map.
   public static boolean isWildcard(Path path) {
     return path.segments().getLast() instanceof Path.AnyMember;
   }

@@ -9,12 +9,12 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What an index demands of its documents, beside finding them.
+/// The constraints of an index: uniqueness and time to live (TTL).
 ///
-/// @param unique whether a write is refused that would give two documents the same values
-///     (`duplicate_value`). What is missing is a value too, unless the index is sparse
-/// @param lifetime how long after the time at the index's path a document ends by itself; null if
-///     it does not. Such an index has other entries, the moments of the ends, and finds nothing
+/// @param unique whether to reject, with `duplicate_value`, a write that would give two documents
+///     the same values. A missing value counts as a value unless the index is sparse
+/// @param lifetime the TTL: a document expires this long after the time at the index's path; null
+///     for no expiry. A TTL index stores expiry times and is not used by queries
 public record IndexRule(boolean unique, @Nullable Duration lifetime) {
 
   /// Nothing.

@@ -7,9 +7,9 @@ import dev.pinfold.documents.value.ValueType;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// The values that an index has at a path. A name behind an array is looked for in each element
-/// that is an object. Entries are on disk, so this never changes; what filters see there is a
-/// matter of [Reach]. Stateless.
+/// Finds the values that an index stores for a path. A field name after an array is looked up in
+/// each element that is an object. These rules must never change, because entries are stored on
+/// disk. [Reach] has the rules for filters. Stateless.
 final class IndexedReach {
 
   private IndexedReach() {}

@@ -22,11 +22,10 @@ import org.jspecify.annotations.Nullable;
 
 /// Results of a join, in the order of the left side.
 ///
-/// An index nested-loop join costs a few seeks for each left document; so does one with the ids of
-/// the right side, which need no index. A hash join reads the right side once, and holds up to
-/// [#HASHED_MAX] documents of it, if they take no more than their share of memory. The one with the
-/// lower estimate is chosen, where a look-up costs
-/// as much as four documents of a scan.
+/// An index nested-loop join costs a few seeks for each left document; so does a join on the right
+/// side's ids, which needs no index. A hash join reads the right side once, and holds up to
+/// [#HASHED_MAX] documents of it, within its memory budget. The method with the lower estimate is
+/// chosen; one lookup is assumed to cost as much as scanning four documents.
 ///
 /// Used by one thread. Must be closed.
 public final class JoinRows implements AutoCloseable {
@@ -127,10 +126,10 @@ public final class JoinRows implements AutoCloseable {
     return null;
   }
 
-  /// Tells whether an index that begins with the right path has entries for every partner. A
-  /// document that lacks the path joins nothing, so a sparse index over this path alone is
-  /// complete. A further path may leave documents out, and in an index over members an entry begins
-  /// with the name.
+  /// Returns whether an index that starts with the right path has entries for every matching
+  /// document. A document that lacks the path never matches, so a sparse index on that path alone
+  /// is complete. An additional path may exclude documents, and the entries of a wildcard index
+  /// start with the field name.
   private static boolean hasAllPartners(IndexDefinition candidate) {
     return (!candidate.sparse() || candidate.paths().size() == 1)
         && candidate.paths().stream().noneMatch(IndexDefinition::isWildcard);
@@ -345,7 +344,7 @@ public final class JoinRows implements AutoCloseable {
         : null;
   }
 
-  /// The join plan, with estimates and actual figures.
+  /// A join plan with its estimated and actual row counts.
   ///
   /// @param method `index` or `hash`
   /// @param index the index of the right side, `_id` for its ids, or empty

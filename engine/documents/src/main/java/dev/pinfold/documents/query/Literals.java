@@ -6,8 +6,7 @@ import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.List;
 
-/// The constants of `$in`. Whether a value is one of them takes a binary search, so that long lists
-/// cost little.
+/// The constants of `$in`. Membership is tested by binary search, so long lists are cheap.
 final class Literals extends AbstractList<Literal> {
 
   /// Up to so many are compared one by one, which needs no key of the value.
@@ -42,7 +41,7 @@ final class Literals extends AbstractList<Literal> {
     return hasNull;
   }
 
-  /// Tells whether one of them equals the value at `pos`.
+  /// Returns whether one of them equals the value at `pos`.
   boolean contains(byte[] b, int pos, int node, NodeNames names) {
     if (all.size() > FEW) {
       byte[] key = OrderedKey.whole(b, pos, node, names);

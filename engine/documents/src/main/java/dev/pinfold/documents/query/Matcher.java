@@ -103,7 +103,7 @@ final class Matcher {
     boolean holds(byte[] from, int at, int node);
   }
 
-  /// Tells whether a test holds for anything at a path: a value, an element of an array there, or
+  /// Returns whether a test holds for anything at a path: a value, an element of an array there, or
   /// nothing where a value could be.
   private boolean any(Path path, Test test) {
     if (id == null) {
@@ -155,7 +155,7 @@ final class Matcher {
     };
   }
 
-  /// Tells whether a test holds for an array at a path.
+  /// Returns whether a test holds for an array at a path.
   private boolean arrays(Path path, Reach.Visitor test) {
     Reach.Visitor ofArrays =
         (at, n) ->

@@ -1,11 +1,11 @@
 package dev.pinfold.documents.query;
 
-/// An order in which the rows of a query can come: that of the bytes of their places. Places mean
-/// the same on all shards, so rows of one order can be merged.
+/// The order of a query's rows, defined by the bytes of their sort positions. Positions are
+/// comparable across shards, so rows in the same order can be merged.
 ///
-/// @param mode by keys, by a sort, or by the entries of an index
-/// @param index its id, or 0
-/// @param down whether places descend
+/// @param mode by document key, by a sort, or by the entries of an index
+/// @param index the id of the index, or 0
+/// @param down whether the order is descending
 public record Order(int mode, int index, boolean down) {
   /// The order that needs no index.
   public static Order plain(Query query) {

@@ -8,9 +8,9 @@ import java.util.Base64;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
-/// Token for keyset pagination: the sort position of a page's last row. The next page begins behind
-/// that position, whatever was written meanwhile, so a row that exists throughout is on exactly one
-/// page.
+/// A token for keyset pagination, which contains the sort position of a page's last row. The next
+/// page starts after that position regardless of concurrent writes, so a row that exists throughout
+/// appears on exactly one page.
 ///
 /// ```
 /// version:1 fingerprint:4 mode:1 index:4 position crc:4

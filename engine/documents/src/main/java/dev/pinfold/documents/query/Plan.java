@@ -49,21 +49,21 @@ sealed interface Plan {
   /// @param text for display
   record Range(byte[] from, byte[] to, String text) {}
 
-  /// The upper bound, exclusive, of the entries that begin with these complete values: whatever
-  /// follows a value in an entry is less than `FF`. Only a longer string that goes on with a zero
-  /// has `FF` there, and it sorts behind the bound.
+  /// Returns the exclusive upper bound of the entries that start with these complete values. The
+  /// byte after a value in an entry is always less than `FF`. Only a longer string that continues
+  /// with a zero byte has `FF` there, and it sorts after the bound.
   static byte[] end(byte[] values) {
     byte[] end = Arrays.copyOf(values, values.length + 1);
     end[values.length] = (byte) 0xFF;
     return end;
   }
 
-  /// Tells whether a literal's key is complete, not shortened to a prefix and a hash.
+  /// Returns whether a literal's key is complete, not shortened to a prefix and a hash.
   static boolean isExact(Literal literal) {
     return !OrderedKey.isShortened(literal.key());
   }
 
-  /// Tells whether `path` is a member of the map that `wildcard` indexes.
+  /// Returns whether `path` is a member of the map that `wildcard` indexes.
   static boolean isMemberOf(Path path, Path wildcard) {
     return path.segments().size() == wildcard.segments().size()
         && path.segments().getLast() instanceof Path.Name

@@ -11,10 +11,9 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Results of a query, by the plan that costs least. Without a sort, or with one that an index
-/// serves, one row at a
-/// time is in memory. Another sort holds as many rows as the limit, or all, and what is more than
-/// its share of memory on disk.
+/// Executes the cheapest plan of a query. If there is no sort, or an index provides the order, only
+/// one row is in memory at a time. Other sorts buffer rows up to the query's limit and spill to
+/// disk when they exceed their memory budget.
 ///
 /// Used by one thread. Must be closed.
 final class PlannedRows implements Results {

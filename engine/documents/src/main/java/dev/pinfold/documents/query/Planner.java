@@ -191,7 +191,7 @@ final class Planner {
   /// @param text for display
   private record Head(byte[] bytes, String text) {}
 
-  /// Tells whether every document that satisfies the filter has entries. A sparse index has none
+  /// Returns whether every document that satisfies the filter has entries. A sparse index has none
   /// for documents that lack one of its paths, an index over members none for documents without
   /// members.
   private boolean isCovered(IndexDefinition index, List<Filter> conjuncts) {
@@ -278,7 +278,7 @@ final class Planner {
         index, ranges, sorted && down[0], sorted, mayRepeat(index) || ranges.size() > 1, estimate);
   }
 
-  /// Tells whether a document may have several entries with one prefix. Any path of the index can
+  /// Returns whether a document may have several entries with one prefix. Any path of the index can
   /// cause that, also one that the filter does not mention.
   private boolean mayRepeat(IndexDefinition index) {
     for (Path path : index.paths()) {
@@ -300,8 +300,8 @@ final class Planner {
     return ranges;
   }
 
-  /// A member of a map that every matching document has: preferably one with an equality condition,
-  /// else any with a condition. Null if there is none.
+  /// Returns a map field that every matching document has, preferring one with an equality
+  /// condition over one with any other condition. Returns null if there is no such field.
   private static @Nullable Path memberOf(Path wildcard, List<Filter> conjuncts) {
     Path member = null;
     for (Filter conjunct : conjuncts) {
@@ -453,7 +453,7 @@ final class Planner {
     return ranges;
   }
 
-  /// Tells whether an index range with a fixed prefix is already in sort order. Arrays are allowed
+  /// Returns whether an index range with a fixed prefix is already in sort order. Arrays are allowed
   /// in the prefix, not in the sorted part.
   private boolean ordersBy(IndexDefinition index, int fixed, int heads, boolean[] down) {
     List<Sort.Field> fields = query.sort().fields();

@@ -14,8 +14,8 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Queries as bytes, for the way to a shard. Prepared transactions store them: codes are never
-/// reused.
+/// Serializes queries for sending to a shard. Prepared transactions store this format, so codes are
+/// never reused.
 public final class QueryCodec {
   private static final int AND = 1;
   private static final int OR = 2;

@@ -10,11 +10,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// What stands at a path in a packed value, as MongoDB's conditions see it.
+/// Finds the values at a path in a packed value, following MongoDB's rules for query conditions.
 ///
-/// A name behind an array is looked for in each element that is an object; a number is also the
-/// position of an element. Where an object, or a value that is no array, lacks the rest of the
-/// path, [#MISSING] stands there; elements that are no objects have nothing there, not even that.
+/// A field name after an array is looked up in each element that is an object; a numeric name also
+/// selects the element at that position. If an object or a scalar lacks the rest of the path, the
+/// result is [#MISSING]. Array elements that are not objects yield no result at all.
 final class Reach {
 
   /// The position of a value that is missing.
@@ -25,7 +25,7 @@ final class Reach {
 
   private static final int POSITIONS_MAX = 16;
 
-  /// Receives what stands there.
+  /// Receives each value found at the path.
   interface Visitor {
     /// Returns true to stop.
     boolean visit(int pos, int node);
@@ -204,8 +204,8 @@ final class Reach {
     return false;
   }
 
-  /// Goes on from the element whose position a name is. At the end of the path it counts as a
-  /// whole.
+  /// Continues from the element that a numeric name selects. At the end of the path, that element
+  /// is treated as a single value.
   private boolean atPosition(int at, int element, int i) {
     return i + 1 == segments.size()
         ? visitor.visit(at, element)
@@ -227,10 +227,10 @@ final class Reach {
     return at < 0 ? missing() : walk(at, names.findElement(node), i + 1);
   }
 
-  /// Tells whether a path may name an element by its position. Indexes have elements without their
-  /// positions, so they do not serve it.
+  /// Returns whether a path may select an array element by position. Indexes do not store
+  /// positions, so they cannot serve such a path.
   ///
-  /// @param mayHaveArrays tells whether arrays may stand at a path or above it
+  /// @param mayHaveArrays tests whether a path or one of its ancestors may contain an array
   static boolean isPositional(Path path, Predicate<Path> mayHaveArrays) {
     List<Path.Segment> segments = path.segments();
     for (int i = 0; i < segments.size(); i++) {

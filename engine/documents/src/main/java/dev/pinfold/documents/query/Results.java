@@ -1,6 +1,6 @@
 package dev.pinfold.documents.query;
 
-/// The rows of a query, as a source gives them. Used by one thread. Must be closed.
+/// The rows that a source returns for a query. Not thread-safe. Must be closed.
 public interface Results extends AutoCloseable {
   /// Moves to the next row; the first call moves to the first.
   boolean next();
@@ -10,10 +10,10 @@ public interface Results extends AutoCloseable {
   /// The order that the rows come in.
   Order order();
 
-  /// Where the current row stands in that.
+  /// Returns the sort position of the current row.
   byte[] place();
 
-  /// The plan, with the figures so far.
+  /// Returns the plan with the execution statistics so far.
   Explanation explain();
 
   @Override

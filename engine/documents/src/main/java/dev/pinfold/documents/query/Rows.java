@@ -3,9 +3,9 @@ package dev.pinfold.documents.query;
 import dev.pinfold.documents.value.JsonWriter;
 import dev.pinfold.documents.value.NodeNames;
 
-/// Results of a query, streamed. Without a sort, or with one that an index serves, one row at a
-/// time is in memory. Another sort holds as many rows as the limit, or all, and what is more than
-/// its share of memory on disk.
+/// Streams the results of a query. If there is no sort, or an index provides the order, only one
+/// row is in memory at a time. Other sorts buffer rows up to the query's limit and spill to disk
+/// when they exceed their memory budget.
 ///
 /// Used by one thread. Must be closed.
 public final class Rows implements AutoCloseable {
@@ -51,7 +51,7 @@ public final class Rows implements AutoCloseable {
     return results.order().token(query, results.place());
   }
 
-  /// The plan, with the figures so far.
+  /// Returns the plan with the execution statistics so far.
   public Explanation explain() {
     return results.explain();
   }

@@ -21,8 +21,8 @@ import java.util.PriorityQueue;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Rows in the order of their places. What is more than its share of memory goes to files that the
-/// system forgets with the process: sorted runs, which are merged when they are read.
+/// Sorts rows by their sort positions. Rows beyond the memory budget are spilled as sorted runs to
+/// temporary files, which are merged on reading and disappear when the process ends.
 ///
 /// Used by one thread. Must be closed.
 final class SortedRows implements AutoCloseable {

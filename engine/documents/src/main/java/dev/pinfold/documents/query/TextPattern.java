@@ -6,8 +6,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/// A regular expression of `$regex`. Looking for it takes time that grows with the text and the
-/// pattern, whatever they are; so it has neither look-around nor back references.
+/// A regular expression of `$regex`. Matching takes time linear in the text and the pattern, so
+/// lookaround and backreferences are not supported.
 public final class TextPattern {
 
   private static final int CHARS_MAX = 10_000;
@@ -62,7 +62,7 @@ public final class TextPattern {
     }
   }
 
-  /// Tells whether it is found in a text.
+  /// Returns whether the pattern matches anywhere in a string.
   public boolean isIn(String where) {
     return pattern.matcher(where).find();
   }
@@ -120,7 +120,7 @@ public final class TextPattern {
         : prefix.toString();
   }
 
-  /// Tells whether it is neither a letter nor a digit.
+  /// Returns whether the character is neither a letter nor a digit.
   private static boolean isMark(char c) {
     return c < 0x80 && !Character.isLetterOrDigit(c);
   }

@@ -13,9 +13,9 @@ import java.util.Collections;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Times in documents: texts with a date, a time and a zone, as RFC 3339 has them
-/// (`2027-01-31T18:00:00Z`, `2027-01-31 19:00+01:00`). Numbers are none, as nothing tells seconds
-/// from milliseconds. Stateless.
+/// Reads timestamps from documents. A timestamp is an RFC 3339 string with a date, a time and a
+/// zone (`2027-01-31T18:00:00Z`, `2027-01-31 19:00+01:00`). Numbers are not timestamps, because
+/// seconds cannot be distinguished from milliseconds. Stateless.
 final class TimeAt {
 
   /// Length of the shortest, `2027-01-31T18:00Z`.
@@ -28,7 +28,7 @@ final class TimeAt {
 
   private TimeAt() {}
 
-  /// The first of the times at a path, also in arrays; null if there is none.
+  /// Returns the earliest timestamp at a path, including those in arrays, or null if none exists.
   static @Nullable Instant first(byte[] packed, Path path, NodeNames names) {
     List<Instant> times = new ArrayList<>(1);
     IndexedReach.values(

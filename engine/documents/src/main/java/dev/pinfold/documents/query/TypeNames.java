@@ -5,8 +5,8 @@ import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
 
-/// The types that `$type` names, by MongoDB's aliases, its numbers, or the labels of [ValueType].
-/// All integers are of one type, and so are all other numbers.
+/// Resolves the type names of `$type`: MongoDB's aliases and numbers, and the labels of
+/// [ValueType]. All integers have one type, and all other numbers have another.
 final class TypeNames {
 
   /// What it knows, for messages.

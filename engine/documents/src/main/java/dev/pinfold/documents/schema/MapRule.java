@@ -4,17 +4,18 @@ import dev.pinfold.documents.value.ValueType;
 import java.util.HashSet;
 import java.util.Set;
 
-/// Tells whether an object is a map: its names are data, such as versions, users or languages.
+/// Decides whether an object is a map, meaning that its field names are data such as versions,
+/// users or languages.
 ///
-/// Counts of committed documents tell it late: an import encodes thousands of documents ahead, and
-/// one document can have more names than a schema has room for. So the names themselves are looked
-/// at, too.
+/// The counts of committed documents reveal this too late: an import encodes thousands of documents
+/// ahead, and a single document can exceed the schema's size limit. The rule therefore also
+/// inspects the names themselves.
 final class MapRule {
 
   /// Minimum number of names of a map.
   static final int NAMES_MIN = 64;
 
-  /// Names are rare if one occurs, on average, in fewer than one of so many objects.
+  /// Names are rare if, on average, each occurs in fewer than one in this many objects.
   static final int RARITY = 8;
 
   /// From so many names on, an object is always a map.

@@ -26,11 +26,12 @@ import org.jspecify.annotations.Nullable;
 /// A path becomes a node when the first document that has it is encoded, before that document
 /// commits. The committer writes new nodes with its next commit. If that never happens (the
 /// transaction was aborted, then the process ended), nothing on disk refers to them, and their
-/// numbers are given again.
+/// numbers are reused.
 ///
 /// An object with many rarely repeated names is a map ([MapRule]). From then on new names below it
-/// are stored in the documents and share the node `{*}`, so that data cannot blow up the schema.
-/// Names that have a node keep it. The decision is made when a name would get a node.
+/// are stored in the documents and share the node `{*}`, so that data cannot grow the schema
+/// without limit. Names that have a node keep it. The decision is made when a name would get a
+/// node.
 ///
 /// Safe for use by many threads; see [SchemaNode].
 public final class Schema implements NodeAllocator {
@@ -86,7 +87,7 @@ public final class Schema implements NodeAllocator {
     return node;
   }
 
-  /// Tells whether a node with that number exists.
+  /// Returns whether a node with that number exists.
   public boolean has(int id) {
     @Nullable SchemaNode[] now = byId;
     return id > 0 && id < now.length && now[id] != null;
@@ -281,10 +282,11 @@ public final class Schema implements NodeAllocator {
     };
   }
 
-  /// Refuses a value with more new paths than there is room for, before any of them gets a node.
+  /// Rejects a value whose new paths would exceed the schema's size limit, before any node is
+  /// allocated.
   ///
-  /// @param other a schema of that value alone
-  /// @param node where the value will be
+  /// @param other the schema of that value alone
+  /// @param node the node at which the value will be stored
   /// @throws ProblemException `schema_nodes_exceeded`
   public void checkRoom(Schema other, int node) {
     int missing = missing(other.root(), node(node));

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /// A path of a collection's schema.
 ///
 /// Readers need no lock: children are published by replacing immutable arrays. Writers hold the
-/// schema's monitor. Counts change in commit order only, under the committer's lead; readers may
-/// see them a commit early or late.
+/// schema's monitor. Only the group commit leader changes counts, in commit order; readers may see
+/// them a commit early or late.
 public final class SchemaNode {
 
   /// Relation of a node to its parent. Codes are on disk: explicit, never reused.
@@ -90,7 +90,7 @@ public final class SchemaNode {
     return quotedName;
   }
 
-  /// Tells whether it is a map, whose new members share `{*}`.
+  /// Returns whether it is a map, whose new members share `{*}`.
   public boolean isMap() {
     return entry != null;
   }
@@ -175,12 +175,12 @@ public final class SchemaNode {
     }
   }
 
-  /// Tells whether a value of `type` was ever here, even in a deleted document.
+  /// Returns whether a value of `type` was ever here, even in a deleted document.
   public boolean hasSeen(ValueType type) {
     return (seen & (1 << type.code())) != 0;
   }
 
-  /// Tells whether the path was seen with more than one of scalar, object and array.
+  /// Returns whether the path was seen with more than one of scalar, object and array.
   public boolean isUnion() {
     int kinds = hasSeen(ValueType.OBJECT) ? 1 : 0;
     kinds += hasSeen(ValueType.ARRAY) ? 1 : 0;

@@ -2,7 +2,7 @@
 /// the types seen there, and their counts. It only widens, and is written in the same commit as the
 /// document that widened it.
 ///
-/// This package does not read documents, and does not know locks.
+/// This package does not read documents or use locks.
 @NullMarked
 package dev.pinfold.documents.schema;
 

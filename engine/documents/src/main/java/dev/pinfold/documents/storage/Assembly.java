@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Assembles a spread value from its records, which one scan reads. Not safe for use by several
-/// threads.
+/// Reassembles a value that is spread over several records, which it reads in one scan. Not
+/// thread-safe.
 final class Assembly {
 
   private final byte[] prefix;

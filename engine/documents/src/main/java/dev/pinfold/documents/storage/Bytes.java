@@ -2,7 +2,7 @@ package dev.pinfold.documents.storage;
 
 import java.util.Arrays;
 
-/// Numbers and strings in records of RocksDB, one after the other.
+/// Sequentially decodes the numbers and strings in a RocksDB record.
 ///
 /// Not safe for use by several threads.
 final class Bytes {

@@ -14,15 +14,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The manifest that is in force: the file `CURRENT` names it.
+/// The active RocksDB manifest, which the file `CURRENT` names.
 ///
-/// RocksDB takes most damage of a manifest's end for a crash while it was being written, forgets
-/// the edits behind it, and deletes the files that they name. So it is read before.
+/// RocksDB treats most damage at the end of a manifest as a torn write: it discards the later edits
+/// and deletes the files that they name. Pinfold therefore validates the manifest first.
 ///
 /// @param file the manifest
-/// @param content what it says
-/// @param end where its last edit ends
-/// @param isTorn whether an edit behind that was being written at a crash
+/// @param content the parsed manifest
+/// @param end the offset at which its last edit ends
+/// @param isTorn whether a crash left a partial edit after that offset
 record CurrentManifest(Path file, Manifest content, long end, boolean isTorn) {
 
   static final String CURRENT = "CURRENT";

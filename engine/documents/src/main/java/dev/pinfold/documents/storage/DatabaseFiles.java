@@ -21,8 +21,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.SstFileReader;
 
-/// The files of a database: whether all that was synced is in them. RocksDB itself takes some
-/// damage for the end that a crash leaves, and opens without what was behind it.
+/// Verifies that a database's files contain everything that was synced. RocksDB mistakes some
+/// damage for a torn write and opens without the data that follows it.
 final class DatabaseFiles {
 
   private final Path directory;
@@ -55,7 +55,7 @@ final class DatabaseFiles {
 
   private LogSurvey survey(CurrentManifest manifest) throws IOException {
     LogSurvey log = new LogSurvey(directory, manifest.content());
-    // RocksDB would make the missing tables anew, and leave out what the log has of them.
+    // RocksDB would recreate the missing column families and skip their writes in the log.
     if (manifest.content().families() < Table.values().length && log.hasWrites()) {
       throw CurrentManifest.damaged(manifest.file(), "does not have all tables");
     }
@@ -74,9 +74,8 @@ final class DatabaseFiles {
     }
   }
 
-  /// The last commit that is in the tables; 0 if there is none, or they are damaged.
-  /// RocksDB is shown no log, and only what is whole of the manifest: on some damage it never
-  /// returns.
+  /// Returns the last commit in the table files, or 0 if they are empty or damaged. RocksDB is
+  /// given no log and only the intact part of the manifest, because some damage makes it hang.
   private long commitInTables(CurrentManifest manifest) throws IOException {
     Path noLog = Files.createTempDirectory("no-log");
     List<ColumnFamilyHandle> handles = new ArrayList<>();
@@ -103,8 +102,8 @@ final class DatabaseFiles {
     }
   }
 
-  /// Gives up what a damaged log had behind the damage, so that the database opens with all commits
-  /// before it. Damaged files are kept under other names. The [DirectoryLock] is held.
+  /// Discards the log after the point of damage, so that the database opens with all earlier
+  /// commits. Damaged files are renamed and kept. The caller must hold the [DirectoryLock].
   ///
   /// @throws ProblemException `storage_corrupt` if other files are damaged; nothing is changed then
   Recovery recover() throws IOException {
@@ -130,7 +129,8 @@ final class DatabaseFiles {
       kept.add(copy);
       cut(part.log(), part.end());
     }
-    // Last: while it is there, the damage is told again, so an interrupted recovery is repeated.
+    // Delete this last. While it exists the damage is reported again, so an interrupted recovery is
+    // repeated.
     Files.deleteIfExists(directory.resolve(SyncMark.NAME));
     return new Recovery(damage, kept);
   }

@@ -9,11 +9,11 @@ import java.nio.file.StandardOpenOption;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The right to change a database's files: RocksDB's own lock, held from before RocksDB opens them
-/// until after it has closed them.
+/// The exclusive lock on a database directory. It uses RocksDB's lock file, and is held from before
+/// RocksDB opens the database until after it has closed it.
 ///
-/// Such a lock belongs to the process, and is gone as soon as anybody in the process closes a
-/// handle of its file. So the second one here is refused before it opens that file.
+/// A file lock belongs to the process and is released as soon as any handle to the file is closed.
+/// A second attempt in the same process is therefore rejected before it opens the file.
 ///
 /// Safe for use by many threads.
 final class DirectoryLock implements AutoCloseable {

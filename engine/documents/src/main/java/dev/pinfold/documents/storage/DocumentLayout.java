@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The layout of documents in records: laying out, reading whole or in part, and the record edits
-/// of a change. Stateless.
+/// Maps documents to records: splits a document into records, reads all or part of it, and computes
+/// the record edits of a change. Stateless.
 ///
 /// A document of up to [#RECORD_BYTES_TARGET] bytes is its first record. The first record of a
 /// larger one holds a tag. A container above that size has its members in *runs* of 32 neighbours
@@ -18,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 /// [#MEMBER_BYTES_MAX] bytes has its own record, and a tag in its run. Records grow by edits; a
 /// document with a record above [#RECORD_BYTES_MAX] is laid out again under an exclusive lock.
 ///
-/// Costs: one get for a small document; for a place in a spread one, one get for each spread level
+/// Costs: one get for a small document; for a path in a spread one, one get for each spread level
 /// and one for the first record; for a whole spread one, one scan.
 ///
-/// [SpreadWriter] lays out, [Located] finds, [Assembly] reads whole values.
+/// [SpreadWriter] splits values, [Located] finds them, and [Assembly] reassembles them.
 public final class DocumentLayout {
 
   /// Maximum size of a document, or of a container in a spread one, in one record when it is laid
@@ -94,7 +94,7 @@ public final class DocumentLayout {
     return puts;
   }
 
-  /// The whole document as one packed value, or null if there is none.
+  /// Returns the whole document as one packed value, or null if it does not exist.
   ///
   /// @param records must be a snapshot if the document may be spread and others write to it
   public static byte @Nullable [] read(Records records, byte[] document) {
@@ -102,7 +102,7 @@ public final class DocumentLayout {
     return first == null ? null : whole(records, document, first);
   }
 
-  /// Tells whether a document with this first record has further ones.
+  /// Returns whether a document with this first record has further ones.
   public static boolean isSpread(byte[] first) {
     return isSpread(first[0]);
   }
@@ -130,10 +130,10 @@ public final class DocumentLayout {
 
   // ---- reading a part
 
-  /// Reads a field of the document itself if one record holds it.
+  /// Reads a top-level field if a single record contains it.
   ///
   /// @param spreadLikely whether to look into the field's run before the first record
-  /// @return null if there is none, an empty array if one record does not tell
+  /// @return null if the field does not exist; an empty array if more records are needed
   public static byte @Nullable [] readMember(
       Records records, byte[] document, int child, boolean spreadLikely) {
     if (spreadLikely) {
@@ -159,12 +159,12 @@ public final class DocumentLayout {
     return pos < 0 ? null : isMark(b[pos]) ? NOTHING : Packed.copy(b, pos);
   }
 
-  /// Tells whether a tag refers to other records.
+  /// Returns whether a tag refers to other records.
   private static boolean isMark(byte tag) {
     return tag == Packed.ELSEWHERE || isSpread(tag);
   }
 
-  /// The whole value at the steps' end, or null if there is none.
+  /// Returns the whole value at the path `steps`, or null if it does not exist.
   ///
   /// @param spreadLikely whether to look into the first step's run before the first record
   public static byte @Nullable [] readPart(
@@ -190,8 +190,8 @@ public final class DocumentLayout {
     return at.isSpread() ? new Assembly(records, at.prefix()).value(value) : value;
   }
 
-  /// The type of the value at the steps' end, or null if there is none. Reads only the records on
-  /// the way.
+  /// Returns the type of the value at the path `steps`, or null if it does not exist. Reads only
+  /// the records along the path.
   public static @Nullable ValueType typeAt(Records records, byte[] document, List<Step> steps) {
     Located at = Located.find(records, document, steps, steps.size());
     return at == null ? null : at.type();

@@ -5,24 +5,24 @@ import dev.pinfold.base.ProblemException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/// What every entry of the journal ends with: what it is, and behind which one it belongs.
+/// The trailer of a journal entry. It identifies the entry and its predecessor.
 ///
 /// ```
 /// database:8 branch:8 number:8 first:8 last:8 time:8 before:4 checksum:4 kind:1 least:1 version:1
 /// ```
 ///
-/// It is the end of the last value that the entry writes: the record of its last commit, or the
-/// catalog's record of the journal. So it costs no write of its own, and the database has the last
-/// one in it, of the same moment as all else.
+/// It is appended to the last value that the entry writes: the record of its last commit, or the
+/// catalog's record of the journal. It therefore needs no extra write, and the database always
+/// contains the trailer of its last entry.
 ///
 /// @param version of the format it was written in
-/// @param least the format that a reader has to know
+/// @param least the lowest format version that can read the entry
 /// @param database the identity of the database
-/// @param branch the history it belongs to: see [Store#continuesHere]
-/// @param number its own, one more than that of the entry before
+/// @param branch the entry's timeline; see [Store#continuesHere]
+/// @param number the entry's number, one more than its predecessor's
 /// @param first the first commit in it
 /// @param last the last commit in it, `first - 1` if it has none
-/// @param time in milliseconds since 1970; it never goes back
+/// @param time in milliseconds since 1970; it never decreases
 /// @param before the checksum of the entry before, 0 for the first one
 /// @param checksum of all the rest of the entry
 public record Envelope(
@@ -46,7 +46,7 @@ public record Envelope(
     HOUSEKEEPING(2),
     /// All later entries may use a later format of the database.
     FORMAT(3),
-    /// Another history begins: what followed the entry before was lost or taken back.
+    /// Starts a new timeline, because what followed the previous entry was lost or rolled back.
     BRANCH(4);
 
     private final int code;

@@ -7,10 +7,10 @@ import java.util.HexFormat;
 import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
 
-/// A digest of all records of a database at one moment. Two copies with the same have the same in
-/// every table, however their files differ.
+/// A digest of all records in a snapshot of a database. Two replicas with equal digests have the
+/// same records in every table, even if their files differ.
 ///
-/// @param last the last entry of the journal at that moment; null if there was none
+/// @param last the last journal entry in the snapshot; null if the journal was empty
 public record Fingerprint(@Nullable Envelope last, long records, String sha256) {
 
   /// Behind the keys of all tables.

@@ -7,7 +7,7 @@ import dev.pinfold.documents.value.NodeNames;
 import dev.pinfold.documents.value.Packed;
 import dev.pinfold.documents.value.Step;
 
-/// A record that holds values of a document: its key, and what its bytes are.
+/// Describes a record that contains values of a document: its key and how to interpret its bytes.
 ///
 /// @param node the node of the record's value; for a run of members the node before its first
 record Holder(byte[] key, Form form, int node) {

@@ -5,9 +5,8 @@ import java.util.Arrays;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// An entry of the journal: a group of commits, or something else that was written at once. All
-/// that is ever written to a database is in an entry, and who applies all entries to a copy has the
-/// same database.
+/// A journal entry: a group of commits or another atomic write. Every write to a database is part
+/// of an entry, so applying all entries to a copy reproduces the database.
 ///
 /// ```
 /// write…      as in a batch, see WriteBuffer; the last ends with an envelope

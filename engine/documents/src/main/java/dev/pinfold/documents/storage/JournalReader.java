@@ -12,13 +12,13 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the journal of an open database, entry by entry, as far as it is on the device. The log is
-/// the journal; logs whose commits are in tables are kept for readers, up to a size.
+/// Reads the synced journal entries of an open database in order. The journal is RocksDB's
+/// write-ahead log; logs that were already flushed are retained for readers, up to a size limit.
 ///
-/// RocksDB's own reader of logs passes over what is missing. This one knows which entry has to come
-/// next, and stops.
+/// RocksDB's own log reader silently skips gaps. This reader knows which entry must come next and
+/// fails instead.
 ///
-/// For one thread, beside others that write.
+/// Used by one thread, concurrently with writers.
 public final class JournalReader implements AutoCloseable {
 
   private final Path directory;
@@ -35,9 +35,11 @@ public final class JournalReader implements AutoCloseable {
   /// Whether the last read ended at an entry that is not synced yet, and not at the log's end.
   private boolean waiting;
 
-  /// @param synced RocksDB's number of the last write that is on the device
-  /// @param end the last entry of the database, also one that is not synced; null if there is none
-  /// @param after the entry to read on behind
+  /// Creates a reader that starts after a given entry.
+  ///
+  /// @param synced RocksDB's sequence number of the last synced write
+  /// @param end the database's last entry, synced or not; null if the journal is empty
+  /// @param after the entry after which to start
   /// @throws ProblemException `journal_gone`
   JournalReader(
       Path directory, LongSupplier synced, Supplier<@Nullable Envelope> end, Envelope after) {
@@ -100,9 +102,9 @@ public final class JournalReader implements AutoCloseable {
 
   /// Reads the next entry.
   ///
-  /// @return null if there is none yet
-  /// @throws ProblemException `journal_gone` if it is no longer kept, or if another history has
-  ///     taken the place of the one that was read; `journal_newer`, `journal_damaged`
+  /// @return null if no further entry is available yet
+  /// @throws ProblemException `journal_gone` if the entry is no longer retained or another timeline
+  ///     has replaced the one being read; `journal_newer`, `journal_damaged`
   public @Nullable JournalEntry next() {
     long limit = synced.getAsLong();
     while (true) {
@@ -139,7 +141,8 @@ public final class JournalReader implements AutoCloseable {
     }
   }
 
-  /// Frees the room of the logs that were read to their end. For the only reader of a database.
+  /// Deletes the logs that were read completely. Call this only if the database has no other
+  /// reader.
   public void release() {
     KeptLogs.dropBefore(directory, log);
   }
@@ -196,7 +199,7 @@ public final class JournalReader implements AutoCloseable {
     return null;
   }
 
-  /// Lets the next read begin behind the last entry, in what the log has by then.
+  /// Makes the next read reopen the log and start after the last entry.
   private void rewind() {
     close();
     in = null;

@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Logs that RocksDB does not need itself, and keeps for readers of the journal.
+/// The write-ahead logs that RocksDB no longer needs but retains for journal readers.
 final class KeptLogs {
 
   private KeptLogs() {}

@@ -2,8 +2,8 @@ package dev.pinfold.documents.storage;
 
 import java.util.Arrays;
 
-/// Sorts keys as unsigned bytes: a radix sort from the front, five bytes at a time. Keys of an
-/// index share long prefixes, which a sort by comparisons would read again at each one.
+/// Sorts keys as unsigned bytes with an MSD radix sort, five bytes at a time. Index keys share long
+/// prefixes, which a comparison sort would read again in every comparison.
 public final class KeyOrder {
 
   /// A sorted number has a digit of the key, and the key's place in so many bits.

@@ -18,7 +18,7 @@ import java.util.Arrays;
 /// Ids and names are UTF-8 with `00` escaped as `00 FF`; `FF` never follows their closing `00`. So
 /// no document's key is a prefix of another document's records, whatever its id.
 ///
-/// A *prefix* is what the keys of all records of a value begin with.
+/// A value's *prefix* is the common prefix of the keys of all its records.
 public final class Keys {
 
   private static final int RUN = 0x10;

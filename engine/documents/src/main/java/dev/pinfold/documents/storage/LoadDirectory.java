@@ -14,17 +14,17 @@ import java.util.Properties;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Where a new database is made until it is whole: beside its place, under that name with
+/// The working directory of a bulk load. It has the target directory's name with the suffix
 /// `.loading`.
 ///
 /// ```
-/// database/   takes its place in the end
-/// runs/       sorted runs of what was put
-/// scratch/    what is made of those, anew at each try
-/// mark        how far it is durable
+/// database/   the new database, moved to the target at the end
+/// runs/       sorted runs of the input
+/// scratch/    derived files, recreated on each attempt
+/// mark        the last durable input position
 /// ```
 ///
-/// Used by one thread; others may ask for paths and the mark.
+/// Used by one thread; other threads may read the paths and the mark.
 public final class LoadDirectory implements AutoCloseable {
 
   private static final String MARK = "mark";
@@ -135,7 +135,7 @@ public final class LoadDirectory implements AutoCloseable {
     return work.resolve("scratch");
   }
 
-  /// The last mark, also of an earlier try; empty if there is none.
+  /// Returns the last mark, possibly from an earlier attempt; empty if none was set.
   public Map<String, String> marked() {
     return marked;
   }
@@ -170,7 +170,7 @@ public final class LoadDirectory implements AutoCloseable {
     }
   }
 
-  /// Deletes all of it, unless a later try can go on with it.
+  /// Deletes the directory, unless a later attempt can resume from it.
   @Override
   public void close() {
     try (DirectoryLock _ = lock) {

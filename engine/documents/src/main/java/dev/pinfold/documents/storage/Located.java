@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// @param prefix of the keys of all further records of the value
 record Located(Holder holder, int depth, byte[] bytes, int pos, byte[] prefix) {
 
-  /// The document itself, or null if there is none.
+  /// Locates the document's root; returns null if the document does not exist.
   static @Nullable Located document(Records records, byte[] document) {
     byte[] first = records.get(document);
     return first == null
@@ -28,8 +28,8 @@ record Located(Holder holder, int depth, byte[] bytes, int pos, byte[] prefix) {
             new Holder(document, DocumentLayout.Form.VALUE, NodeNames.ROOT), 0, first, 0, document);
   }
 
-  /// The value behind the first `count` steps, or null if there is none. Reads the records on the
-  /// way, no others.
+  /// Locates the value after the first `count` steps; returns null if it does not exist. Reads only
+  /// the records along the path.
   static @Nullable Located find(Records records, byte[] document, List<Step> steps, int count) {
     Located at = document(records, document);
     return at == null ? null : at.follow(records, steps, 0, count);
@@ -109,7 +109,7 @@ record Located(Holder holder, int depth, byte[] bytes, int pos, byte[] prefix) {
     return Packed.type(bytes, pos);
   }
 
-  /// Tells whether this is a container with its members in further records.
+  /// Returns whether this is a container with its members in further records.
   boolean isSpread() {
     return DocumentLayout.isSpread(bytes[pos]);
   }

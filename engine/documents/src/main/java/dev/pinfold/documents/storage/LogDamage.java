@@ -5,14 +5,14 @@ import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Damage of the log: what was synced cannot be read any more.
+/// Describes damage to the write-ahead log that makes synced data unreadable.
 ///
-/// @param file the log in which it shows; null if no log is left
-/// @param kind how it shows
-/// @param place the byte from which on the file cannot be used
-/// @param before the last commit of the log before it; 0 if there is none
-/// @param behind the last commit that is known to have been behind it; 0 if none is
-/// @param readable how many of those can still be read
+/// @param file the damaged log file; null if no log file is left
+/// @param kind the kind of damage
+/// @param place the offset of the first unusable byte
+/// @param before the last commit before the damage; 0 if none
+/// @param behind the last commit known to have followed the damage; 0 if none
+/// @param readable the number of commits after the damage that are still readable
 record LogDamage(
     @Nullable Path file, Kind kind, long place, long before, long behind, long readable) {
 

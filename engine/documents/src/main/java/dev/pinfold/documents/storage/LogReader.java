@@ -16,7 +16,7 @@ import java.util.zip.CRC32C;
 /// fragment  checksum:4 length:2 kind:1 bytes     kind: 1 whole, 2 first, 3 middle, 4 last
 /// ```
 ///
-/// RocksDB has further kinds, for logs that are used again. Pinfold never asks for such logs.
+/// RocksDB defines further kinds for recycled logs, which Pinfold does not enable.
 ///
 /// Used by one thread.
 final class LogReader implements AutoCloseable {
@@ -108,7 +108,7 @@ final class LogReader implements AutoCloseable {
     return (block[at + 4] & 0xFF) | (block[at + 5] & 0xFF) << 8;
   }
 
-  /// The kind of the fragment here; 0 if there is none, or a damaged one.
+  /// Returns the kind of the fragment at the current position; 0 if it is absent or damaged.
   private int kind() {
     int kind = block[at + 6];
     int bytes = fragmentLength();
@@ -137,9 +137,9 @@ final class LogReader implements AutoCloseable {
     at += HEADER + bytes;
   }
 
-  /// Goes on behind what is no record.
+  /// Skips damaged bytes up to the next record.
   ///
-  /// @return false if no record is there
+  /// @return false if no further record exists
   boolean nextReadable() throws IOException {
     // The length may be right, and is not to be trusted.
     if (limit - at >= HEADER && HEADER + fragmentLength() <= limit - at) {
@@ -201,12 +201,12 @@ final class LogReader implements AutoCloseable {
     return end;
   }
 
-  /// Where the reader stands: behind the last record, or at the first byte that belongs to none.
+  /// Returns the current offset: the end of the last record, or the first damaged byte.
   long place() {
     return blockStart + at;
   }
 
-  /// Whether nothing is behind the last record, once [#next] has returned false.
+  /// Returns whether the file ends with its last record. Valid once [#next] has returned false.
   boolean isComplete() {
     long read = blockStart + limit;
     return end == read || (read % BLOCK == 0 && read - end < HEADER);
@@ -214,7 +214,7 @@ final class LogReader implements AutoCloseable {
 
   /// Whether the file ends within the fragment here, as after a crash during a write.
   boolean isCutOff() {
-    // Others may be writing behind it.
+    // Another thread may be appending to the file.
     return blockStart + limit >= size
         && (limit - at < HEADER || HEADER + fragmentLength() > limit - at);
   }

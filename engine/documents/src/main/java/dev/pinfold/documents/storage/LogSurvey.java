@@ -10,14 +10,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the whole log before RocksDB does, and tells damage from the end that a crash leaves.
+/// Reads the whole write-ahead log before RocksDB does, and distinguishes damage from a torn write.
 ///
-/// RocksDB numbers all writes, without gaps. The manifest has the number up to which they are in
-/// tables, the log goes on from there, and [SyncMark] has the number that it must reach. What is
-/// missing before that, or in front of what can be read, is damage. What cannot be read behind it
-/// is a write that a crash interrupted: nobody was told that it is done.
+/// RocksDB numbers all writes consecutively. The manifest records the last flushed write, the log
+/// continues from there, and [SyncMark] records the last synced write. A gap before that write, or
+/// before any readable record, is damage. Unreadable data after it is a write that a crash
+/// interrupted and that was never acknowledged.
 ///
-/// Used by one thread.
+/// Not thread-safe.
 final class LogSurvey {
 
   private static final Pattern LOG = Pattern.compile("\\d+\\.log");

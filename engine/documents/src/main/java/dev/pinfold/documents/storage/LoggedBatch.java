@@ -1,19 +1,21 @@
 package dev.pinfold.documents.storage;
 
-/// A batch of writes in the log, as [WriteBuffer] makes them.
+/// A write batch in the log, in the format of [WriteBuffer].
 ///
 /// @param first RocksDB's number of its first write
-/// @param next the number behind its last write
+/// @param next the number after its last write
 /// @param firstCommit the first commit in it; 0 if it has none
 /// @param lastCommit the last commit in it; 0 if it has none
-/// @param writes how many there are
+/// @param writes the number of writes
 /// @param lastTable the greatest number of a table that it writes to
 record LoggedBatch(
     long first, long next, long firstCommit, long lastCommit, int writes, long lastTable) {
 
   private static final int SEQUENCE_BYTES = 8;
 
-  /// @throws IllegalArgumentException if it is no batch that Pinfold writes
+  /// Parses a log record.
+  ///
+  /// @throws IllegalArgumentException if the record is not a batch that Pinfold writes
   static LoggedBatch read(byte[] record, int length) {
     Bytes in = new Bytes(record, length);
     long first = in.fixed(8);

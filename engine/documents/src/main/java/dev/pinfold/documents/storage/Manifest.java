@@ -7,9 +7,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// What RocksDB's manifest says: which files the tables have, and which logs hold what is in none
-/// of them. It is a list of edits (`db/version_edit.cc`), of which some are in force together or
-/// not at all.
+/// A parsed RocksDB manifest: the files of each table, and the logs that contain unflushed writes.
+/// A manifest is a list of edits (`db/version_edit.cc`), some of which form atomic groups.
 ///
 /// Not safe for use by several threads.
 final class Manifest {

@@ -5,9 +5,9 @@ import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What was done to a damaged database so that it opens.
+/// The result of repairing a damaged database.
 ///
-/// @param damage what was wrong; null if nothing was
+/// @param damage the damage that was found; null if the database was intact
 /// @param kept the damaged files, under their new names
 public record Recovery(@Nullable Problem damage, List<Path> kept) {
 

@@ -5,12 +5,12 @@ import dev.pinfold.base.ProblemException;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
-/// Applies the journal of a database to a copy of it, entry by entry. The copy then has what the
-/// database had at that moment, in every table.
+/// Applies a database's journal to a copy, entry by entry. After each entry, every table of the
+/// copy equals that of the original at the same point.
 ///
-/// Who opens the copy as a database, and writes, begins a branch.
+/// Opening the copy as a database and writing to it starts a new timeline.
 ///
-/// For one thread.
+/// Not thread-safe.
 public final class Replay implements AutoCloseable {
 
   private final Store store;

@@ -25,7 +25,7 @@ import org.rocksdb.TablePropertiesCollectorFactory;
 import org.rocksdb.TickerType;
 import org.rocksdb.WALRecoveryMode;
 
-/// How RocksDB is to store the tables. Owns the native handles of its parts.
+/// The RocksDB options of the tables. Owns their native handles.
 final class RocksOptions implements AutoCloseable {
 
   /// Block size of documents. Blocks are compressed one by one, so larger ones take less room, and
@@ -38,9 +38,10 @@ final class RocksOptions implements AutoCloseable {
   /// 150 bytes: this is as many commits as fill those of documents.
   private static final long SMALL_BUFFER = 32 << 20;
 
-  /// Window of the tombstone-triggered compaction of index files: a file is compacted soon if
-  /// [#DELETIONS] of so many consecutive entries are tombstones, or [#DELETIONS_OF_FILE] of all.
-  /// Readers of a drained queue would otherwise step over them.
+  /// Window of the tombstone-triggered compaction of index files: a file is scheduled for
+  /// compaction if a window of this many consecutive entries contains [#DELETIONS] tombstones, or
+  /// if their share of the file reaches [#DELETIONS_OF_FILE]. Readers of a drained queue would
+  /// otherwise step over them.
   private static final long DELETIONS_AMONG = 4_096;
 
   private static final long DELETIONS = 2_048;
@@ -85,8 +86,8 @@ final class RocksOptions implements AutoCloseable {
                 .setParanoidChecks(true)
                 // LogSurvey has cut off what a crash left. All else that cannot be read is damage.
                 .setWalRecoveryMode(WALRecoveryMode.AbsoluteConsistency)
-                // The files of all tables are of one moment, so the log behind it can be cut
-                // anywhere.
+                // All tables are flushed together, so the log after a flush can be truncated at any
+                // point.
                 .setAtomicFlush(true)
                 .setMaxBackgroundJobs(Math.max(2, Runtime.getRuntime().availableProcessors()))
                 .setBytesPerSync(1 << 20)

@@ -14,7 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/// Sorted runs of records, one behind the other in a file.
+/// A file of consecutive sorted runs of records.
 ///
 /// ```
 /// run      length:4 block…
@@ -22,7 +22,7 @@ import java.util.zip.CRC32C;
 /// record   shared rest length (varints), the rest of the key, the value
 /// ```
 ///
-/// A key shares its first bytes with the one before it. Safe for use by many threads.
+/// Keys are prefix-compressed against the previous key. Safe for use by many threads.
 final class RunFile implements AutoCloseable {
 
   /// What a reader holds of its run.

@@ -4,10 +4,10 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
-/// Gives each id its slot: the first 24 bits of a keyed hash.
+/// Maps each id to its slot, which is the first 24 bits of a keyed hash.
 ///
-/// @param placed whether an id that begins with `{key}` has the slot of that *placement key*, as on
-/// shards
+/// @param placed whether an id that starts with `{key}` uses the slot of that hash tag, as on
+///     shards
 public record SlotHash(long k0, long k1, boolean placed) {
   private static final int KEY_BYTES = 2 * Long.BYTES;
 

@@ -13,11 +13,12 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BiConsumer;
 
-/// Sorts more records than memory holds: an external merge sort with one pass. Runs grow with their
-/// number, so memory grows with the square root of the records, in writing and in merging.
+/// An external merge sort with a single merge pass. Runs get longer as their number increases, so
+/// memory use grows with the square root of the number of records, both while writing and while
+/// merging.
 ///
-/// After a failed write everything is refused, as others' records were lost with it. Safe for use
-/// by many threads; the one that fills a run sorts it.
+/// After a failed write, all calls fail, because the write may have lost other threads' records.
+/// Thread-safe; the thread that fills a run also sorts it.
 public final class Sorter implements AutoCloseable {
 
   /// What a record takes in memory beside its bytes.
@@ -36,10 +37,10 @@ public final class Sorter implements AutoCloseable {
   /// Set when records were taken that may be nowhere now.
   private volatile boolean lossy;
 
-  /// Begins, or goes on with what was synced.
+  /// Starts a sort, or resumes one from its last sync.
   ///
-  /// @param kept what [#sync] gave; 0 to begin
-  /// @param runBytesMin of memory for the first runs
+  /// @param kept the value that [#sync] returned; 0 for a new sort
+  /// @param runBytesMin the memory for the first runs, in bytes
   public Sorter(Path path, long kept, long runBytesMin) {
     this.path = path;
     this.runBytesMin = runBytesMin;
@@ -182,7 +183,7 @@ public final class Sorter implements AutoCloseable {
     return Arrays.compareUnsigned(a.key(), b.key()) < 0;
   }
 
-  /// Closes it, and frees the room of its file.
+  /// Closes the sorter and deletes its file.
   public void delete() {
     close();
     try {

@@ -47,7 +47,7 @@ final class SpreadOrder {
     return nextId;
   }
 
-  /// Tells whether the ids are 0, 1, 2, … up to the next id.
+  /// Returns whether the ids are 0, 1, 2, … up to the next id.
   boolean isSequence() {
     return runs.isEmpty()
         ? nextId == 0

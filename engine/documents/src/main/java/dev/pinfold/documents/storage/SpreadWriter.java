@@ -14,11 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/// Writer of values that are too large for one record. A call returns the replacement of the value
-/// for the record of its container; whatever does not fit there goes to [#puts].
+/// Writes values that are too large for one record. Each call returns what replaces the value in
+/// its container's record, and adds the remaining records to [#puts].
 ///
-/// A `prefix` is what the keys of all records of the value begin with. Not safe for use by several
-/// threads.
+/// A `prefix` is the common prefix of the keys of all records of the value. Not thread-safe.
 final class SpreadWriter {
 
   private final NodeNames names;

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/// The problems that failures of RocksDB and of the file system are.
+/// Converts RocksDB and file system failures to problems.
 final class StorageFailure {
 
   private StorageFailure() {}

@@ -38,9 +38,9 @@ import org.rocksdb.WriteOptions;
 
 /// Owner of the RocksDB instance and of every native handle.
 ///
-/// The store fails closed: after the first failed write every further write is refused with that
+/// The store fails closed: after the first failed write every further write is rejected with that
 /// first cause. The effects of the failed write are unknown, and a later success would hide it.
-/// Reads go on.
+/// Reads remain possible.
 ///
 /// Safe for use by many threads. Calls are native and block the carrier of a virtual thread.
 public final class Store implements Tables, AutoCloseable {
@@ -161,8 +161,8 @@ public final class Store implements Tables, AutoCloseable {
     return CurrentManifest.isIn(directory);
   }
 
-  /// Gives up what a damaged log had behind the damage, so that the database opens. Damaged files
-  /// are kept under other names.
+  /// Discards the log after the point of damage, so that the database opens. Damaged files are
+  /// renamed and kept.
   ///
   /// @throws ProblemException `directory_in_use`, `storage_corrupt` if more than the log is damaged
   public static Recovery recover(Path directory) {
@@ -173,10 +173,9 @@ public final class Store implements Tables, AutoCloseable {
     }
   }
 
-  /// Whether the history of the database goes on where it ended. It does not if its files are a
-  /// copy, if they were taken back to an earlier moment, or if commits may have been lost that were
-  /// not synced. Somebody may know then of commits that are not there, so what is written next
-  /// begins a *branch*.
+  /// Returns whether the database continues its previous timeline. It does not if its files are a
+  /// copy, were rolled back, or may have lost unsynced commits. A client may then know of commits
+  /// that no longer exist, so the next write starts a new timeline (*branch*).
   public boolean continuesHere() {
     return mark.isAtHome();
   }
@@ -199,7 +198,7 @@ public final class Store implements Tables, AutoCloseable {
     }
   }
 
-  /// The envelope of the journal's last entry; null if there is none yet.
+  /// Returns the trailer of the last journal entry, or null if the journal is empty.
   public @Nullable Envelope lastEntry() {
     try (View view = view()) {
       return lastEntry(view);
@@ -703,7 +702,7 @@ public final class Store implements Tables, AutoCloseable {
     }
   }
 
-  /// Figures of the cache of blocks by name.
+  /// Returns the block cache's statistics by name.
   public Map<String, Long> cacheFigures() {
     open();
     return rocks.cache();

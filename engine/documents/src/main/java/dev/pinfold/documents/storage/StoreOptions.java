@@ -2,8 +2,8 @@ package dev.pinfold.documents.storage;
 
 /// Memory limits of the storage.
 ///
-/// @param blockCacheBytes cache of blocks, their indexes and filters
-/// @param writeBufferBytes size of one memory table; up to four of each large table may exist
+/// @param blockCacheBytes size of the block cache, including index and filter blocks
+/// @param writeBufferBytes size of one memtable; up to four of each large table may exist
 public record StoreOptions(long blockCacheBytes, long writeBufferBytes) {
 
   public static final StoreOptions DEFAULT = new StoreOptions(256L << 20, 64L << 20);

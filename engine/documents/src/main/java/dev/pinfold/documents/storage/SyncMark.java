@@ -9,20 +9,21 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.zip.CRC32C;
 
-/// How far the log was synced, in a file of its own beside it: the end of a log can otherwise not
-/// be told from a log that was cut. And whether the database goes on in this directory.
+/// A small file that records how far the write-ahead log was synced, without which a truncated log
+/// would look complete. It also records whether the database continues its timeline in this
+/// directory.
 ///
 /// ```
 /// sequence:8 commit:8 checksum:4 (file:8 device:8 boot:16 open:1 checksum:4)
 /// ```
 ///
-/// The first part is written after each sync, and not synced itself. So it is exact after a killed
-/// process, and may be half a minute behind after a loss of power; it is never ahead. A database
+/// The first part is written after each sync, and not synced itself. It is therefore exact after a
+/// process crash and may lag by half a minute after a power failure; it is never ahead. A database
 /// without the file opens, and gets one.
 ///
-/// The second part is there once a database has been written here. It names the file that it is in,
-/// so a copy is known as one, and the boot of the machine in which the database was open, so
-/// commits that were not synced are known to be lost with it.
+/// The second part exists once the database has been written in this directory. It identifies its
+/// own file, which reveals a copy, and the boot during which the database was open, which reveals
+/// that a reboot may have lost unsynced commits.
 ///
 /// Safe for use by many threads.
 final class SyncMark implements AutoCloseable {
@@ -63,7 +64,7 @@ final class SyncMark implements AutoCloseable {
     writeHome(true);
   }
 
-  /// The mark in a directory; nothing is marked if there is none.
+  /// Reads the mark in a directory. A missing file yields an empty mark.
   static Position read(Path directory) throws IOException {
     return position(content(directory.resolve(NAME)));
   }

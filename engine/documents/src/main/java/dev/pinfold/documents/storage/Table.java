@@ -2,7 +2,8 @@ package dev.pinfold.documents.storage;
 
 import java.util.Locale;
 
-/// Tables of a database, each a RocksDB column family. Names are on disk: explicit, never reused.
+/// The tables of a database, each a RocksDB column family. Their names are stored on disk and must
+/// never be reused.
 public enum Table {
   /// Format, keys of hashes, collections, schema nodes, index definitions, counts.
   CATALOG("default"),

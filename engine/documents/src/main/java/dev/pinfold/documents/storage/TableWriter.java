@@ -9,7 +9,7 @@ import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileWriter;
 
-/// Writes records in ascending order to files as the last level of a table has them, for
+/// Writes records in ascending order to SST files in the format of a table's last level, for
 /// [Store#ingest].
 ///
 /// Used by one thread; holds native memory until closed.

@@ -12,10 +12,10 @@ import org.rocksdb.Env;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileManager;
 
-/// Deletes files piece by piece. Where a file system tells its device of free blocks, deleting a
-/// log at once holds up all syncs for 0.1 to 0.2 s.
+/// Deletes files gradually. On a file system that discards freed blocks (TRIM), deleting a log at
+/// once stalls all syncs for 0.1 to 0.2 s.
 ///
-/// A file with another link, as in a checkpoint, only loses its name.
+/// A file that has another hard link, as in a checkpoint, is only unlinked.
 final class Trash {
 
   private static final String SUFFIX = ".trash";
@@ -30,8 +30,8 @@ final class Trash {
 
   private Trash() {}
 
-  /// Has RocksDB delete so, on a thread of its own. It renames files to `*.trash` first, leaves
-  /// those when it is closed, and goes on with them when it is opened.
+  /// Makes RocksDB delete files gradually on a background thread. It first renames them to
+  /// `*.trash`; files that remain at shutdown are deleted after the next start.
   static SstFileManager ofRocks() {
     try {
       return new SstFileManager(Env.getDefault(), null, BYTES_A_SECOND, SHARE_MAX, PIECE_BYTES);

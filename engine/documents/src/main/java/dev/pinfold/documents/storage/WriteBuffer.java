@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// 0E family begin end     delete range
 /// ```
 ///
-/// family is a varint, key and value are a varint length and bytes; family 0 has tags of its own
-/// (01, 00, 0F) and no number. What follows the count is an entry of the journal, if it ends with
-/// an [Envelope]. Not safe for use by several threads.
+/// family is a varint, key and value are a varint length and bytes; family 0 has separate tags (01,
+/// 00, 0F) and no number. What follows the count is an entry of the journal, if it ends with an
+/// [Envelope]. Not safe for use by several threads.
 public final class WriteBuffer {
 
   static final int HEADER = 12;
@@ -80,7 +80,9 @@ public final class WriteBuffer {
     string(text, 0);
   }
 
-  /// @param room that is left behind it, and belongs to it
+  /// Appends a length-prefixed string.
+  ///
+  /// @param room the number of extra bytes to reserve at its end, which count toward its length
   private void string(byte[] text, int room) {
     int rest = text.length + room;
     while ((rest & ~0x7F) != 0) {
@@ -106,7 +108,7 @@ public final class WriteBuffer {
     return this;
   }
 
-  /// The last commit whose change record is in it; 0 if there is none.
+  /// Returns the last commit whose change record is in this batch, or 0.
   long lastCommit() {
     return change == null ? 0 : new Bytes(change, change.length).bigEndian(Long.BYTES);
   }

@@ -3,11 +3,11 @@ package dev.pinfold.documents.transaction;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The histories that a database has had. A branch begins where commits were lost or taken back.
-/// Its numbers begin far behind theirs, so no number ever means two commits, and who knows of a
-/// lost one can be told.
+/// The timelines of a database. A new timeline (branch) starts where commits were lost or rolled
+/// back. Its sequence numbers start far above the lost ones, so no number ever identifies two
+/// commits, and a client that refers to a lost commit can be detected.
 ///
-/// @param all in their order
+/// @param all the timelines, oldest first
 record Branches(List<Branch> all) {
 
   /// Numbers that a new branch leaves out: more than anybody takes back, and few enough for

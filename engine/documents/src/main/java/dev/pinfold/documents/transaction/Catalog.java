@@ -48,11 +48,11 @@ import java.util.function.Consumer;
 /// | `60` | the envelope of the journal's last entry without commits |
 /// | `61` first:8 | a branch: its id, the last commit before it, the time, each of 8 bytes |
 ///
-/// The numbers are on disk: never reused.
+/// These numbers are stored on disk and must never be reused.
 ///
-/// Format 2 added counters and sparse indexes, format 3 objects whose members keep an order of
-/// their own, unique indexes and lifetimes, format 4 the journal. Everything in an earlier format
-/// means the same in a later one.
+/// Format 2 added counters and sparse indexes, format 3 objects with an explicit field order,
+/// unique indexes and TTL indexes, format 4 the journal. Everything in an earlier format means the
+/// same in a later one.
 final class Catalog {
 
   /// The format version that this code writes. A database with a later one is refused.
@@ -274,7 +274,7 @@ final class Catalog {
     return ByteBuffer.wrap(value).getLong();
   }
 
-  /// The value of a counter; 0 if there is none.
+  /// Returns the value of a counter; 0 if it does not exist.
   long counter(byte[] name) {
     byte[] key = counterKey(name);
     byte[] value = tables.get(Table.CATALOG, key);

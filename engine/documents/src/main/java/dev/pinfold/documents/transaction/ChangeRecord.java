@@ -13,9 +13,9 @@ import java.util.List;
 /// value  time changes (collection kind id path)… count-groups (collection count (code change)…)…
 /// ```
 ///
-/// That of the last commit of an entry of the journal has an [Envelope] behind it. Numbers are
-/// varints, `change` and differences of `code` zigzag; texts have a varint length.
-/// Recovery replays the counts, from the last persisted counts of the schema up to the last commit.
+/// The record of the last commit in a journal entry is followed by an [Envelope]. Numbers are
+/// varints, `change` and differences of `code` zigzag; strings have a varint length. Recovery
+/// replays the counts, from the last persisted counts of the schema up to the last commit.
 ///
 /// Not safe for use by several threads.
 final class ChangeRecord {

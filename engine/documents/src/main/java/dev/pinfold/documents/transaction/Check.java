@@ -20,15 +20,17 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
-/// Consistency check of a database, on a snapshot, while others write:
+/// The consistency check of a database. It runs on a snapshot, concurrently with writers, and
+/// verifies that:
 ///
 /// 1. every record belongs to a document of a known collection and is referenced from it;
-/// 2. every document lies in the slot that the hash of its id gives;
+/// 2. every document is in the slot that the hash of its id determines;
 /// 3. every value has a schema node, and the schema's counts are those of the documents;
-/// 4. every complete index has exactly the entries of its documents, a unique one no two alike;
-/// 5. the sequence numbers of commits have no gaps but those before a branch;
+/// 4. every complete index has exactly the entries of its documents, and a unique index has no
+///    duplicates;
+/// 5. the sequence numbers of commits have no gaps, except before a new timeline;
 /// 6. the records of counters are readable, and none is 0;
-/// 7. on request, every file is whole on the disk: each block of each table, the manifest, the log.
+/// 7. on request, every file is intact on disk: all table blocks, the manifest and the log.
 public final class Check {
 
   /// Maximum number of findings reported.

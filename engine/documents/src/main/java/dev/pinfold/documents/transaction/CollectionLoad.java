@@ -25,16 +25,16 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
-/// Fills an empty collection without transactions: its documents and index entries are sorted, and
-/// written as files that the tables take in whole.
+/// Bulk-loads an empty collection without transactions. Documents and index entries are sorted and
+/// written to SST files, which RocksDB ingests.
 ///
 /// ```
 /// put ─▶ a sorter for each part of the slots ─writePart─▶ files of documents
 ///                                                └─▶ a sorter for each index ─writeIndex─▶ files
 /// ```
 ///
-/// Entries and counts are made of the documents that stay, so one that is replaced leaves nothing.
-/// Safe for use by many threads, one step after the other.
+/// Index entries and counts are computed after deduplication, so a replaced document leaves no
+/// trace. Each step may use many threads, but the steps must run in order.
 public final class CollectionLoad implements AutoCloseable {
 
   /// So many threads can write documents at once.

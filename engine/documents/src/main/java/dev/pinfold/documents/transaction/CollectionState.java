@@ -87,7 +87,7 @@ public final class CollectionState {
     name = newName;
   }
 
-  /// Whether its documents are gone for good, and none may come.
+  /// Returns whether the collection was dropped, so that it no longer accepts documents.
   public boolean isDropped() {
     return dropped;
   }

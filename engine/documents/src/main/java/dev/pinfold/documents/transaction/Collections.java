@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Changes of whole collections, under an exclusive lock.
+/// Drops, empties and renames collections under an exclusive lock.
 public final class Collections {
 
   private final Engine engine;
@@ -32,7 +32,7 @@ public final class Collections {
         });
   }
 
-  /// Begins the schema of a collection without documents anew. Its indexes stay.
+  /// Resets the schema of an empty collection and keeps its indexes.
   public void renewIfEmpty(CollectionState collection) {
     exclusively(
         collection,

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The writes of one transaction, on their way through the committer.
+/// The buffered writes of one transaction, which are passed to the committer.
 ///
 /// Filled by one thread, then handed over. The results are published to the waiting thread through
 /// `state`.
@@ -27,10 +27,10 @@ final class Commit {
   record Counts(CollectionState collection, TypeCounts added, TypeCounts removed) {}
 
   /// An edit of one record, with its outcome on the version that the transaction read. The outcome
-  /// is valid if nobody has written the record since.
+  /// is valid if the record has not been written since.
   ///
   /// @param readSequence the last commit before the read, or an earlier one
-  /// @param outcome null if there is none worth keeping
+  /// @param outcome the edited record; null if it was not kept
   record Edited(RecordEdit edit, long readSequence, byte @Nullable [] outcome) {}
 
   static final int WAITING = 0;

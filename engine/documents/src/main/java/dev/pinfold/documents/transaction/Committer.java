@@ -24,10 +24,10 @@ import org.jspecify.annotations.Nullable;
 
 /// The only writer of the database: group commit. Threads that commit queue up. The first becomes
 /// the leader: it takes the queue as a group, writes it as one batch with one sync, acknowledges
-/// every commit of it, and passes the lead to the next in the queue. So a commit costs a share of a
-/// sync, and a single writer pays no hand-over.
+/// every commit of it, and passes leadership to the next thread in the queue. Concurrent commits
+/// thus share one sync, and a single writer needs no thread handoff.
 ///
-/// Invariants, under the lead, which one thread holds at a time:
+/// The leader, of which there is one at a time, maintains these invariants:
 ///
 /// 1. Commits get consecutive sequence numbers, in the order of the batch.
 /// 2. Transactions of one group do not conflict: each holds its locks until it is acknowledged. Two
@@ -36,14 +36,15 @@ import org.jspecify.annotations.Nullable;
 ///    from a record read at or after that commit is the record's next version.
 /// 4. A schema node is written in or before the first batch whose documents use it.
 /// 5. Counts in memory are those of the last commit. On disk they are those of `countsSequence`;
-///    the change records behind it hold the rest.
+///    later change records contain the remaining differences.
 /// 6. Counters are written as absolute values, in the batch of the commits that add to them, see
 ///    [Counters].
 /// 7. Each batch is an entry of the [Journal].
 /// 8. A pause queues like a commit, and is never part of a group: commits before it are
-///    acknowledged when it begins, commits behind it are written after it.
-/// 9. On a replica the lead passes on when a batch is proposed, so several groups are under way.
-///    Each is acknowledged when it is applied. Who has to read what they write waits for them.
+///    acknowledged when it begins, later commits are written after it.
+/// 9. On a replica, leadership passes on as soon as a batch is proposed, so several groups are in
+///    flight. Each is acknowledged when it is applied. A leader that must read their writes waits
+///    for them.
 ///
 /// Safe for use by many threads.
 final class Committer {
@@ -391,8 +392,8 @@ final class Committer {
     dirtyCounts.addAll(collections);
   }
 
-  /// Persists the counts, so that the next start has nothing to replay. Called after the last
-  /// commit.
+  /// Persists the counts, so that the next start does not need to replay them. Called after the
+  /// last commit.
   void writeCounts() {
     synchronized (monitor) {
       if (led || !journal.isBegun() || store.failure() != null || dirtyCounts.isEmpty()) {

@@ -2,8 +2,8 @@ package dev.pinfold.documents.transaction;
 
 import java.util.concurrent.CompletableFuture;
 
-/// Where the engine of a replica sends the entries of its journal. It writes none itself: they
-/// reach its database as they reach all others, once a majority has them.
+/// Receives the journal entries of a replicated engine. The engine does not write them itself;
+/// every replica, including this one, applies them once a majority has stored them.
 public interface Consensus {
 
   /// Proposes the next entry. For one thread at a time.

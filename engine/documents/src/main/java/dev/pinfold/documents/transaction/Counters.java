@@ -9,8 +9,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Counters: numbers beside the documents, which many transactions increment at once. Reads each
-/// counter that a group touches once, and puts its new value into the group's batch once.
+/// Named counters that many transactions can increment concurrently. Each counter that a commit
+/// group touches is read once and written once, in the group's batch.
 ///
 /// Invariants:
 ///

@@ -43,8 +43,8 @@ import java.util.function.LongFunction;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// An open database without its queries: collections, locks, the committer, and the execution of
-/// transactions.
+/// The core of an open database, without the query layer. It manages collections, locks and the
+/// committer, and runs transactions.
 ///
 /// Safe for use by many threads. Calls block, some of them in native code.
 public final class Engine implements AutoCloseable {
@@ -159,8 +159,8 @@ public final class Engine implements AutoCloseable {
     }
   }
 
-  /// Whether it is one of the shards of a cluster. Then ids may have placement keys, indexes have
-  /// the ids that they are given, and whether values are unique is not its own to say.
+  /// Returns whether this database is a shard. On a shard, ids may have hash tags, index ids are
+  /// assigned externally, and uniqueness is checked across the cluster.
   public boolean isShard() {
     return hash.placed();
   }
@@ -189,7 +189,7 @@ public final class Engine implements AutoCloseable {
     lastCollection.accumulateAndGet(collection.id(), Math::max);
   }
 
-  /// Recovers the schema counts: the persisted ones, and the change records behind them.
+  /// Recovers the schema counts from the persisted counts and the later change records.
   private Committer recover(Clock clock, byte[] hashKey, RandomGenerator random) {
     long countsSequence = catalog.countsSequence();
     long last = countsSequence;
@@ -348,7 +348,7 @@ public final class Engine implements AutoCloseable {
     }
   }
 
-  /// Puts another collection in the place of one that is dropped.
+  /// Replaces a dropped collection with another one, or with none.
   void replace(CollectionState dropped, @Nullable CollectionState with) {
     synchronized (byId) {
       byId.remove(dropped.id());
@@ -622,8 +622,8 @@ public final class Engine implements AutoCloseable {
   ///
   /// @param after the last known sequence number; 0 for the first retained commit
   /// @return the next commits, in order and without gaps
-  /// @throws ProblemException `changes_gone` if commits behind `after` are no longer retained, or
-  ///     it was lost or taken back
+  /// @throws ProblemException `changes_gone` if the commits after `after` are no longer retained,
+  ///     or that commit was lost or rolled back
   public List<CommittedChanges> changes(long after, int max) {
     List<CommittedChanges> commits = new ArrayList<>();
     changes(after, max, commits::add);
@@ -681,7 +681,7 @@ public final class Engine implements AutoCloseable {
     committer.beginJournal(known);
   }
 
-  /// The database's identity: random, and the same in all copies.
+  /// Returns the database's random id, which replicas and backups share.
   public String identity() {
     return String.format("%016x", identityHash());
   }

@@ -10,8 +10,8 @@ import java.time.Duration;
 /// @param idBytesMax bytes of a document's id in UTF-8
 /// @param schemaNodesMax paths of one collection
 /// @param changesRetained commits that the feed retains; fewer if they take more than 256 MiB, but
-///     at least 10,000, as they also carry the schema's counts over a crash
-/// @param lockTimeout last guard of a wait for a lock
+///     at least 10,000, because crash recovery replays the schema counts from them
+/// @param lockTimeout the longest wait for a lock, as a last resort
 /// @param triesMax attempts of a transaction before it fails
 /// @param store memory of the storage
 public record EngineOptions(

@@ -19,8 +19,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// Deletes documents when their time has come, as the indexes with a lifetime say: every few
-/// seconds, in a thread of its own.
+/// A background thread that deletes expired documents every few seconds, using the TTL indexes.
 public final class Expiry implements AutoCloseable {
 
   private static final System.Logger LOG = System.getLogger(Expiry.class.getName());
@@ -63,7 +62,7 @@ public final class Expiry implements AutoCloseable {
     } while (awaitNext());
   }
 
-  /// Waits for the next round, and tells whether there is one.
+  /// Waits for the next round; returns false if the task was closed.
   private boolean awaitNext() {
     try {
       return !closing.await(EVERY.toSeconds(), TimeUnit.SECONDS);
@@ -122,7 +121,7 @@ public final class Expiry implements AutoCloseable {
         });
   }
 
-  /// Ends it, and waits for the deletion under way.
+  /// Stops the task and waits for a deletion in progress.
   @Override
   public void close() {
     closing.countDown();

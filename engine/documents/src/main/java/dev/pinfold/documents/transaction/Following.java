@@ -14,10 +14,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/// The consensus of an engine that only reads: it takes nothing. Keeps what such an engine has in
-/// memory in step with the entries that are applied below it.
+/// The [Consensus] of a read-only replica, which rejects all proposals. It also updates the
+/// engine's in-memory state as journal entries are applied to the store.
 ///
-/// For the thread that applies them, while others read.
+/// Used by the thread that applies entries, concurrently with readers.
 public final class Following implements Consensus {
 
   /// Applies an entry. Schema nodes are known before a document uses them, and an index is read

@@ -7,10 +7,11 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 
-/// One attempt of a transaction whose steps come from elsewhere: a shard's part in one over
-/// several. Whoever gets a [Restart] from it closes it, and begins another with the same age.
+/// One attempt of a transaction that a remote caller drives step by step, such as a shard's part of
+/// a cross-shard transaction. On [Restart], the caller closes it and starts another with the same
+/// age.
 ///
-/// Used by one thread, but for [#wound].
+/// Not thread-safe, except for [#wound].
 public final class HeldTransaction implements AutoCloseable {
   private final Engine engine;
   private final LockOwner owner;

@@ -12,7 +12,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The member `_id`: a document's id in its JSON text. It is not stored in the document.
+/// Handles the `_id` field, which represents a document's id in JSON but is not stored in the
+/// document.
 public final class IdMember {
 
   static final String NAME = "_id";
@@ -55,9 +56,9 @@ public final class IdMember {
     };
   }
 
-  /// Removes the member; returns the same array if there is none.
+  /// Removes the `_id` field; returns the same array if the field is absent.
   ///
-  /// @throws ProblemException `invalid_id` if the member names another id
+  /// @throws ProblemException `invalid_id` if the field differs from `id`
   public static byte[] strip(byte[] packed, String id, NodeNames names) {
     String named = read(packed, names);
     if (named == null) {
@@ -69,7 +70,7 @@ public final class IdMember {
     return without(packed, names);
   }
 
-  /// The document without the member, whatever that is; the same array if there is none.
+  /// Removes the `_id` field without checking its value; returns the same array if it is absent.
   public static byte[] without(byte[] packed, NodeNames names) {
     return find(packed, names) < 0
         ? packed

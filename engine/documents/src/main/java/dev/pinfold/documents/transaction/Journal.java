@@ -12,13 +12,12 @@ import java.util.concurrent.CompletionException;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/// The end of the journal at which entries are added. Everything that is written to a database is
-/// in one.
+/// Appends entries to the journal. Every write to a database is part of an entry.
 ///
-/// Opening a database changes nothing. What its first entry here needs comes before that one: an
-/// entry behind which a later format may be used, and one that begins a branch.
+/// Opening a database writes nothing. Entries that upgrade the format or start a new timeline are
+/// written just before the first regular entry.
 ///
-/// Used by the committer's leader. Its branches are for all threads.
+/// Used by the group commit leader. The list of timelines is thread-safe.
 final class Journal {
 
   private static final CompletableFuture<?> WRITTEN = CompletableFuture.completedFuture(true);
@@ -35,10 +34,12 @@ final class Journal {
   private boolean formatDue;
   private @Nullable Branch due;
 
-  /// @param consensus null if the database is no replica
-  /// @param hashKey of the slots
-  /// @param before the envelope of the last entry; null if there is none
-  /// @param lastCommit that is there
+  /// Continues the journal after its last entry.
+  ///
+  /// @param consensus null if the database is not replicated
+  /// @param hashKey the key of the slot hash
+  /// @param before the trailer of the last entry; null if the journal is empty
+  /// @param lastCommit the last commit in the database
   Journal(
       Store store,
       @Nullable Consensus consensus,
@@ -72,7 +73,7 @@ final class Journal {
     return branches;
   }
 
-  /// Lets the branch that is due begin far behind a commit of another history, too.
+  /// Makes the pending timeline also start far above a commit of another timeline.
   void avoid(long commit) {
     if (due != null && commit >= due.first() - 1) {
       long first = due.first() + Branches.GAP * ((commit - due.first() + 1) / Branches.GAP + 2);
@@ -132,10 +133,10 @@ final class Journal {
     return newest;
   }
 
-  /// Waits until one more entry may be under way. Meanwhile its group grows.
+  /// Waits until another entry may be in flight. Its commit group keeps growing meanwhile.
   void awaitRoom() {
     while (consensus != null && underWay.size() >= consensus.underWayMax()) {
-      // Its own group is told of a failure, and all behind it fail too.
+      // A failure is reported to the entry's own group, and all later groups fail too.
       underWay.remove().handle((_, _) -> true).join();
     }
   }

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// The prefix of a path that can be locked without reading the document. It ends before the first
-/// position, which means another element after every insertion; the lock on the prefix covers the
-/// rest.
+/// array position, because an insertion changes which element a position refers to; the lock on the
+/// prefix covers the rest.
 ///
 /// @param steps outermost first
 record LockPath(List<PathStep> steps) {

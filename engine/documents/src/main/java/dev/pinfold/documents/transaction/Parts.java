@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Resolves paths to places in a document.
+/// Resolves paths to the values in a document.
 final class Parts {
 
   /// From so many top-level fields on, documents are probably spread: runs are read first.
@@ -23,7 +23,7 @@ final class Parts {
 
   private Parts() {}
 
-  /// Reads the part at `path`, or null if there is none.
+  /// Reads the value at `path`; returns null if it does not exist.
   static @Nullable Part read(Records records, byte[] document, Path path, Schema schema) {
     List<Step> steps = steps(records, document, path, schema);
     if (steps == null) {
@@ -43,7 +43,7 @@ final class Parts {
     return part == NOT_SHALLOW;
   }
 
-  /// Reads a top-level member from one record, or null if there is none.
+  /// Reads a top-level field from a single record; returns null if it does not exist.
   ///
   /// @return [#NOT_SHALLOW] if further records are needed
   static @Nullable Part readShallow(Records records, byte[] document, Path path, Schema schema) {

@@ -1,6 +1,6 @@
 package dev.pinfold.documents.transaction;
 
-/// Aborts an attempt of a transaction that must be retried. Leaves the engine only from a
+/// Aborts a transaction attempt that must be retried. It propagates out of the engine only from a
 /// [HeldTransaction].
 public final class Restart extends RuntimeException {
 

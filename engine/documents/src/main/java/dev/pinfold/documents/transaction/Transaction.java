@@ -26,10 +26,10 @@ import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// One attempt of a transaction: reads and writes documents under locks that it acquires as it
-/// goes, and buffers its writes for the commit. It sees its own writes.
+/// One attempt of a transaction. It reads and writes documents, acquires locks on demand, and
+/// buffers its writes until the commit. It sees its own writes.
 ///
-/// Used by one thread, and only inside the body it was given to.
+/// Use it from one thread, and only inside the transaction body that received it.
 public final class Transaction {
 
   /// Maximum bytes written by one transaction.
@@ -85,7 +85,7 @@ public final class Transaction {
 
   // ---- reading
 
-  /// The whole document as a packed value, or null if there is none.
+  /// Returns the whole document as a packed value, or null if it does not exist.
   public byte @Nullable [] get(CollectionState collection, String id) {
     byte[] idBytes = engine.idBytes(id);
     byte[] key = engine.documentKey(collection, idBytes);
@@ -95,7 +95,7 @@ public final class Transaction {
     return first == null ? null : DocumentLayout.whole(records, key, first);
   }
 
-  /// A part of a document as a packed value with its schema node, or null if there is none.
+  /// Returns the packed value at a path with its schema node, or null if it does not exist.
   public @Nullable Part get(CollectionState collection, String id, Path path) {
     byte[] idBytes = engine.idBytes(id);
     byte[] key = engine.documentKey(collection, idBytes);
@@ -234,9 +234,10 @@ public final class Transaction {
     return true;
   }
 
-  /// Writes a whole document that it has locked: records, counts, index entries, change.
+  /// Writes a whole document, which must be locked, with its counts, index entries and change
+  /// record.
   ///
-  /// @param first the first record of the old document, or null if there is none
+  /// @param first the first record of the old document, or null for a new document
   /// @param packed the new document, or null to delete it
   private void replace(
       CollectionState collection,
@@ -447,11 +448,11 @@ public final class Transaction {
     return new Locked(collection, idBytes, key, path, indexes, readSequence);
   }
 
-  /// Writes a part of a document: records, counts, index entries, change.
+  /// Writes part of a document, with its counts, index entries and change record.
   ///
-  /// @param old the value that goes, at `node`; null if there is none
+  /// @param old the replaced value, at `node`; null if the value is new
   /// @param added the counts of the new value
-  /// @param change what happens to the records
+  /// @param change the edit of the records
   private void change(
       Locked part,
       byte @Nullable [] old,

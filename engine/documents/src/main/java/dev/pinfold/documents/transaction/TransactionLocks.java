@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/// Locks that one attempt of a transaction acquires as it goes. They are released by whoever runs
-/// the transaction, after its commit: strict two-phase locking.
+/// The locks that one transaction attempt acquires on demand. The code that runs the transaction
+/// releases them after the commit (strict two-phase locking).
 ///
 /// An attempt that loses a lock to an older transaction ends with [Restart]. Not safe for use by
 /// several threads.

@@ -16,16 +16,17 @@ import java.util.List;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
-/// What unique indexes demand of a transaction: no other document has the values that it gives one.
+/// Enforces unique indexes for a transaction.
 ///
-/// Who gives a document values locks them, until it has committed. So of two transactions that give
-/// the same ones, the second sees the entry of the first. The lock is that of a document in a
-/// collection which stands for the index, so the protocol's proof holds for it.
+/// A transaction that writes indexed values locks those values until it commits. If two
+/// transactions write the same values, the second therefore sees the first one's entry. The lock is
+/// a document lock in a virtual collection that represents the index, so the proof of the lock
+/// protocol covers it.
 ///
-/// Who takes values away locks nothing: until that is committed, the entry is there, and whoever
-/// wants them is refused as if it had come before.
+/// Removing values takes no lock. The entry exists until the removal commits, and a concurrent
+/// writer of those values is rejected as if it had run first.
 ///
-/// Not safe for use by several threads.
+/// Not thread-safe.
 public final class UniqueValues {
 
   private static final String DUPLICATE = "duplicate_value";
@@ -50,7 +51,7 @@ public final class UniqueValues {
     this.locks = locks;
   }
 
-  /// Tells whether a unique index has refused a write.
+  /// Returns whether the problem is a unique index violation.
   public static boolean isDuplicate(ProblemException e) {
     return e.problem().code().equals(DUPLICATE);
   }

@@ -1,13 +1,13 @@
 /// Transactions over documents: strict two-phase locking on documents, paths and schema nodes,
-/// group commit, the change feed, index maintenance, and the catalog. `DESIGN.md` beside this file
-/// shows the way of a commit.
+/// group commit, the change feed, index maintenance, and the catalog. `DESIGN.md` in this directory
+/// describes how a commit proceeds.
 ///
 /// Guarantees. Transactions are serializable, in commit order: a transaction holds every lock until
 /// its commit is durable, and a snapshot shows the state after a whole number of commits. A commit
-/// acknowledged under [Durability#SYNCED] survives the loss of the process and of power. After a
+/// acknowledged under [Durability#SYNCED] survives a process crash and a power failure. After a
 /// failed write nothing more is written.
 ///
-/// This package does not evaluate queries. Of them it knows [IndexDefinition] only.
+/// This package does not evaluate queries. It uses only [IndexDefinition] from the query layer.
 @NullMarked
 package dev.pinfold.documents.transaction;
 

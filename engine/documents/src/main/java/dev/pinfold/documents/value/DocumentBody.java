@@ -1,6 +1,6 @@
 package dev.pinfold.documents.value;
 
-/// A document in a program's own form, which can write itself.
+/// An application object that can write itself as a document.
 @FunctionalInterface
 public interface DocumentBody {
 

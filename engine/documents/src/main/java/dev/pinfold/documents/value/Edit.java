@@ -3,9 +3,9 @@ package dev.pinfold.documents.value;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An edit of one place in a packed value. Edits of disjoint places commute. That is why
-/// transactions with locks on different paths of one document can commit in any order; new members
-/// of one object stand in the order of their commits.
+/// An edit of one path in a packed value. Edits of disjoint paths commute, so transactions that
+/// lock different paths of one document can commit in any order. New fields of an object appear in
+/// commit order.
 public sealed interface Edit {
 
   /// Sets the value at a place. All containers on the way exist.

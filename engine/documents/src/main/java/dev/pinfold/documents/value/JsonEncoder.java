@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 /// path.
 ///
 /// Accepts exactly RFC 8259 in UTF-8, except what is ambiguous: duplicate names and lone surrogates
-/// are refused. Numbers keep their exact value: 64-bit integers as such, every other number as its
-/// literal. Cost: the parser's, one growing buffer, and for a document of known shape one look-up
-/// by position for each member.
+/// are rejected. Numbers keep their exact value: 64-bit integers as such, every other number as its
+/// literal. Besides parsing, it needs one growing buffer and, for a document of known shape, one
+/// positional lookup per field.
 ///
 /// Safe for use by many threads.
 public final class JsonEncoder {

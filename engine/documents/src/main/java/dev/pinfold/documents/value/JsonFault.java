@@ -3,8 +3,8 @@ package dev.pinfold.documents.value;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Says what is wrong with a JSON text, for people who do not know the parser: its own messages
-/// speak of tokens, features and sources.
+/// Translates the JSON parser's error messages, which refer to its tokens and features, into
+/// messages for users.
 final class JsonFault {
 
   private static final Pattern CHARACTER =

@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// The order of an object's members where it is not that of their nodes and names: taken off for an
-/// object that is spread over records, and put on again. It is the members as tag `0C` has them,
-/// without their values.
+/// The explicit field order of an object, where it differs from the order of schema nodes and
+/// names. It is extracted when the object is spread over records and reapplied when it is read. It
+/// is encoded like the fields of tag `0C`, without their values.
 public final class MemberOrder {
 
   private MemberOrder() {}
@@ -90,8 +90,7 @@ public final class MemberOrder {
     return out.toBytes();
   }
 
-  /// A whole object in an order that was taken off. Members that came since stand behind the
-  /// others.
+  /// Applies an extracted field order to an object. Fields added since then come last.
   public static byte[] with(byte[] packed, int object, byte[] order) {
     Map<Object, Member> left = new HashMap<>();
     List<Member> natural = members(packed, 0, object);

@@ -2,13 +2,13 @@ package dev.pinfold.documents.value;
 
 import java.util.Arrays;
 
-/// Where one member of a packed object stands, or that it is not there.
+/// The location of one field in a packed object, if it exists.
 ///
-/// @param start of the member, or -1
-/// @param value the position of its value, or -1
-/// @param node of the field itself; not used for a member of a map
-/// @param before the node that the member's distance is counted from
-/// @param last whether a new member may stand behind all others in the order of nodes and names
+/// @param start the offset of the field, or -1
+/// @param value the offset of its value, or -1
+/// @param node the field's schema node; unused for an entry of a map
+/// @param before the node from which the field's distance is counted
+/// @param last whether a new field would come last in the order of nodes and names
 record MemberPlace(Step step, int start, int value, int node, int before, boolean last) {
 
   /// Looks for the member that a step leads to.

@@ -228,12 +228,12 @@ public final class OrderedKey {
     return negative ? value.negate() : value;
   }
 
-  /// Tells whether a key is that of a missing value.
+  /// Returns whether a key is that of a missing value.
   public static boolean isMissing(byte[] key) {
     return key[0] == MISSING;
   }
 
-  /// Tells whether a key is that of a number.
+  /// Returns whether a key is that of a number.
   public static boolean isNumber(byte[] key) {
     return key[0] == NUMBER;
   }
@@ -267,7 +267,7 @@ public final class OrderedKey {
     return out.toBytes();
   }
 
-  /// Tells whether a key is shortened: different values may have it.
+  /// Returns whether a key is shortened: different values may have it.
   public static boolean isShortened(byte[] key) {
     return key.length > TEXT_BYTES_MAX;
   }

@@ -16,7 +16,7 @@ import java.util.Arrays;
 /// | `09` | reference to the value's own record |
 /// | `0A` n node | spread object, with its members in further records; n as above |
 /// | `0B` n next (id count)… | spread array; its order as ranges of consecutive ids |
-/// | `0C` n members | object whose members stand in an order of their own; n as above |
+/// | `0C` n members | object with an explicit field order; n as above |
 /// | `20`…`3F` | integers 0 to 31 |
 /// | `40`…`7F` | strings of 0 to 63 bytes |
 ///
@@ -25,7 +25,7 @@ import java.util.Arrays;
 /// map: a name (varint length and UTF-8), then the value. Those come last, in the byte order of
 /// their names. An object whose members were put in another order has tag `0C`, and its distances
 /// are zigzag varints. Varints are little-endian base 128. Tags `09` to `0B` occur only in records
-/// of documents too large for one; above the storage layer a value is always whole.
+/// of documents too large for one; above the storage layer a value is always complete.
 public final class Packed {
 
   static final byte NULL = 0x00;
@@ -47,7 +47,7 @@ public final class Packed {
   /// Tag of a spread array, with its elements in further records.
   public static final byte SPREAD_ARRAY = 0x0B;
 
-  /// Tag of an object whose members stand in an order of their own.
+  /// The tag of an object with an explicit field order.
   static final byte ORDERED_OBJECT = 0x0C;
 
   static final int SMALL_INTEGER = 0x20;
@@ -347,7 +347,7 @@ public final class Packed {
       return true;
     }
 
-    /// Tells whether this member belongs to a map, and has a name instead of a node.
+    /// Returns whether this member belongs to a map, and has a name instead of a node.
     public boolean isEntry() {
       return nameLength >= 0;
     }

@@ -6,11 +6,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Path to a part of a document: `meta.size`, `tags[0]`, `peers."a.b"[#7].state`,
-/// `placements.*.status`, `items[*].price`. The empty text is the whole document.
+/// `placements.*.status`, `items[*].price`. The empty string is the whole document.
 ///
-/// A name that holds `.`, `[`, `]` or `"`, is empty, or is `*`, is written as a JSON string. `[3]`
-/// is the element at that position (from 0) when the path is used, `[#3]` the element with that
-/// stable id, `[*]` every element, `.*` every member.
+/// A name that contains `.`, `[`, `]` or `"`, is empty, or is `*`, is written as a JSON string.
+/// `[3]` is the element at that position (from 0) when the path is used, `[#3]` the element with
+/// that stable id, `[*]` every element, `.*` every member.
 ///
 /// @param segments outermost first
 public record Path(List<Segment> segments) {
@@ -72,7 +72,7 @@ public record Path(List<Segment> segments) {
     return segments.isEmpty();
   }
 
-  /// Tells whether it names at most one place in a document.
+  /// Returns whether the path selects at most one value in a document.
   public boolean isConcrete() {
     for (Segment segment : segments) {
       if (segment instanceof AnyElement || segment instanceof AnyMember) {

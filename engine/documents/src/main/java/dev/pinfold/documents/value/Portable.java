@@ -2,8 +2,8 @@ package dev.pinfold.documents.value;
 
 import com.fasterxml.jackson.core.SerializableString;
 
-/// Packed values that need no schema, for the way from one database to another: each member has its
-/// name with it, as in a map. Unlike JSON they keep the ids of elements.
+/// Packed values that need no schema, for transfer between databases. Each field carries its name,
+/// as in a map. Unlike JSON, this form preserves element ids.
 public final class Portable {
   /// The names by which they are read.
   public static final NodeNames NAMES = new Nameless();

@@ -3,7 +3,7 @@ package dev.pinfold.documents.value;
 import java.nio.charset.StandardCharsets;
 
 /// A step from a container to one of its parts, in terms of the packed form. A list of steps is a
-/// stable address: it does not change while other parts of the document come and go.
+/// stable address: it does not change when other parts of the document are added or removed.
 public sealed interface Step {
 
   /// The schema node of the part.

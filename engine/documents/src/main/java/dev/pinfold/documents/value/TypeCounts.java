@@ -4,10 +4,11 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// Multiset of values that a write adds to a collection or removes from it: schema node and type of
-/// each. Large ones take memory for what is distinct only. Not safe for use by several threads.
+/// each. A large multiset uses memory only for distinct entries. Not safe for use by several
+/// threads.
 public final class TypeCounts {
 
-  /// From so many entries on, equal ones are merged before there is room for more.
+  /// At this number of entries, equal ones are merged before the buffer grows.
   private static final int MERGED_FROM = 4096;
 
   private int[] codes = new int[32];

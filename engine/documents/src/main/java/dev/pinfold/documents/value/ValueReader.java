@@ -3,8 +3,8 @@ package dev.pinfold.documents.value;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/// Reader of a value as it is stored, for a program that wants it in its own form: no JSON text is
-/// written and parsed, and what is not asked for is stepped over.
+/// Reads a stored value directly, without converting it to JSON. Parts that the caller does not
+/// request are skipped.
 ///
 /// ```java
 /// for (ValueReader member = document.children(); member.next(); ) {
@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 /// }
 /// ```
 ///
-/// Asking for another type than the value has throws IllegalStateException. A reader holds nothing
-/// of the database, and stays valid. Not safe for use by several threads.
+/// Requesting the wrong type throws IllegalStateException. A reader holds no database resources and
+/// remains valid indefinitely. Not safe for use by several threads.
 public final class ValueReader {
   private final byte[] b;
   private final NodeNames names;
@@ -23,7 +23,7 @@ public final class ValueReader {
   private final Packed.@Nullable Elements elements;
   private final int parent;
 
-  /// The position of the value; negative before the first child and behind the last.
+  /// The offset of the value; negative before the first child and after the last.
   private int at;
 
   /// A reader that stands at a whole document.

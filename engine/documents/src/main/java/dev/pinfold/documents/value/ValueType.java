@@ -1,6 +1,7 @@
 package dev.pinfold.documents.value;
 
-/// Types of values. Codes are on disk, in the schema's counts: explicit, never reused.
+/// The types of values. Their codes are stored on disk, in the schema counts, and must never be
+/// reused.
 public enum ValueType {
   NULL(0, "null"),
   BOOLEAN(1, "boolean"),

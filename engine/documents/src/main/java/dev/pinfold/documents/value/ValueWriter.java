@@ -5,8 +5,8 @@ import dev.pinfold.base.ProblemException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// Writer of packed values, for a program that has a document in its own form: no JSON text is
-/// written and parsed. Allocates a schema node for each new path.
+/// Writes a packed value directly from application data, without going through JSON. Allocates a
+/// schema node for each new path.
 ///
 /// ```java
 /// out.beginObject();
@@ -15,7 +15,7 @@ import java.util.Arrays;
 /// out.end();
 /// ```
 ///
-/// A refused value leaves the writer unusable. Cost: one growing buffer, and for a document of
+/// A rejected value leaves the writer unusable. Cost: one growing buffer, and for a document of
 /// known shape one look-up by position for each member. Not safe for use by several threads.
 public final class ValueWriter {
 
@@ -35,7 +35,7 @@ public final class ValueWriter {
   private static final int MEMBER_FROM = 7;
   private static final int FRAME = 8;
 
-  /// In the place of [#ORDERED]: it is an array, whose elements have their node in [#MEMBER].
+  /// Used instead of [#ORDERED] for an array, whose elements have their node in [#MEMBER].
   private static final int ARRAY = 2;
 
   private final ValueLimits limits;

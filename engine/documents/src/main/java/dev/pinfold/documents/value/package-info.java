@@ -2,8 +2,7 @@
 /// in place of member names. Encoding from JSON text, decoding, partial reads, partial edits, and
 /// the total order for comparing, sorting and indexing.
 ///
-/// This package does not know where bytes are stored, how node numbers are allocated, or what a
-/// lock is.
+/// This package does not depend on storage, schema node allocation or locks.
 @NullMarked
 package dev.pinfold.documents.value;
 

@@ -13,11 +13,11 @@ import java.util.Arrays;
 /// path         number:4 02 id 00 step…    step: 10 name 00 | 20 element:4
 /// ```
 ///
-/// In names and ids `00` is escaped as `01 01` and `01` as `01 02`. That keeps the order; `00` ends
-/// them and never occurs inside, so no step is a prefix of another. (With the usual `00 FF` for
-/// `00`, the key of `"a"` is a prefix of the key of `"a\0b"`, and a lock on one would seem to cover
-/// the other.) Names are UTF-8; a lone surrogate is encoded as if it were a character, so different
-/// names have different keys.
+/// In names and ids `00` is escaped as `01 01` and `01` as `01 02`. This encoding preserves the
+/// order. `00` terminates them and never occurs inside, so no step is a prefix of another. (With
+/// the usual `00 FF` for `00`, the key of `"a"` is a prefix of the key of `"a\0b"`, and a lock on
+/// one would seem to cover the other.) Names are UTF-8; a lone surrogate is encoded as if it were a
+/// character, so different names have different keys.
 ///
 /// Immutable. Granules of one chain share one array.
 public final class Granule implements Comparable<Granule> {
@@ -64,7 +64,7 @@ public final class Granule implements Comparable<Granule> {
     return differ < 0 ? length : differ;
   }
 
-  /// Tells whether this is `other` or one of its ancestors.
+  /// Returns whether this is `other` or one of its ancestors.
   public boolean isAtOrAbove(Granule other) {
     return length <= other.length && Arrays.equals(key, 0, length, other.key, 0, length);
   }
@@ -103,12 +103,12 @@ public final class Granule implements Comparable<Granule> {
         | (key[3] & 0xFF);
   }
 
-  /// Tells whether it is a whole collection.
+  /// Returns whether it is a whole collection.
   public boolean isCollection() {
     return length == COLLECTION_LENGTH;
   }
 
-  /// Tells whether it is a whole document, not a collection, a column or a path.
+  /// Returns whether it is a whole document, not a collection, a column or a path.
   public boolean isDocument() {
     if (isCollection() || key[COLLECTION_LENGTH] != DOCUMENTS) {
       return false;

@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /// Builder of a chain of granules, from a collection down to a column, a document or a path. A
-/// chain costs one array: the key of the deepest granule, which its ancestors share. Used by one
-/// thread, once.
+/// chain costs one array: the key of the deepest granule, which its ancestors share. Single use;
+/// not thread-safe.
 final class GranuleChain {
 
   private byte[] key = new byte[80];

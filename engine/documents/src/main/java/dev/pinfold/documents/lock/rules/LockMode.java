@@ -1,7 +1,7 @@
 package dev.pinfold.documents.lock.rules;
 
-/// Lock modes of multiple granularity locking (Gray et al. 1976). The intention modes announce
-/// locks of the other kind further below.
+/// The lock modes of multiple granularity locking (Gray et al. 1976). An intention mode announces a
+/// shared or exclusive lock on a descendant.
 public enum LockMode {
   /// Intention shared: reads some descendants.
   IS,
@@ -50,8 +50,7 @@ public enum LockMode {
     return bits;
   }
 
-  /// Compatibility: tells whether `requested` may be granted to one transaction while another holds
-  /// this mode.
+  /// Returns whether `requested` is compatible with this mode when another transaction holds it.
   public boolean admits(LockMode requested) {
     return COMPATIBLE[ordinal()][requested.ordinal()];
   }
@@ -71,12 +70,12 @@ public enum LockMode {
     return JOIN[ordinal()][other.ordinal()];
   }
 
-  /// Tells whether this mode is at least as strong as `other`.
+  /// Returns whether this mode is at least as strong as `other`.
   public boolean covers(LockMode other) {
     return join(other) == this;
   }
 
-  /// Tells whether this mode on an ancestor implies `other` on a descendant.
+  /// Returns whether this mode on an ancestor implies `other` on a descendant.
   public boolean coversBelow(LockMode other) {
     return switch (this) {
       case X -> true;

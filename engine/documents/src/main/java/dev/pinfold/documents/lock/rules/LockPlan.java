@@ -10,8 +10,8 @@ import java.util.Set;
 
 /// The locks of a transaction, each granule once, in the global lock order.
 ///
-/// A plan has the intention modes on all ancestors, and for each granule the join of all its uses.
-/// Locks that an ancestor's lock implies are left out. Immutable.
+/// A plan includes intention locks on all ancestors. Each granule gets the weakest mode that covers
+/// all of its uses. Locks that an ancestor's lock implies are omitted. Immutable.
 public final class LockPlan implements LockSet {
 
   /// A lock of a plan.

@@ -31,7 +31,7 @@ public interface LockSet {
     return low - 1;
   }
 
-  /// Tells whether these locks imply one on `granule`, by a lock on it or on an ancestor.
+  /// Returns whether these locks imply one on `granule`, by a lock on it or on an ancestor.
   default boolean gives(Granule granule, LockMode mode) {
     // An ancestor that is in the set is a prefix of all between it and the granule. So each floor
     // that is not an ancestor bounds the length of those that can still come.
@@ -54,7 +54,7 @@ public interface LockSet {
     return false;
   }
 
-  /// Tells whether these locks imply all of `wanted`.
+  /// Returns whether these locks imply all of `wanted`.
   default boolean covers(LockSet wanted) {
     for (int i = 0; i < wanted.size(); i++) {
       if (!gives(wanted.granule(i), wanted.mode(i))) {

@@ -1,6 +1,7 @@
 package dev.pinfold.documents.lock.rules;
 
-/// A step of a path in the lock hierarchy: by name, whether or not the schema has a node for it.
+/// One step of a path in the lock hierarchy. Steps are identified by name, whether or not the
+/// schema has a node for them.
 public sealed interface PathStep {
 
   /// To the member of that name.

@@ -1,8 +1,8 @@
 package dev.pinfold.documents.lock.rules;
 
 /// Conflict resolution: wound-wait (Rosenkrantz, Stearns, Lewis 1978) for requests out of the
-/// global lock order, plain waiting for those in order. Ages are timestamps of transactions, kept
-/// over their attempts: a smaller one is older.
+/// global lock order, plain waiting for those in order. A transaction's age is a timestamp that it
+/// keeps across attempts; a smaller value is older.
 public final class WaitRules {
 
   /// Decisions about a request that cannot be granted now.
@@ -39,9 +39,9 @@ public final class WaitRules {
     return age < oldestInTheWay ? Decision.WOUND : Decision.RESTART;
   }
 
-  /// Tells whether a request can be granted now: the holders admit it, and nobody waits ahead of
-  /// it. Only earlier conversions are ahead of a conversion; all waiters are ahead of any other
-  /// request.
+  /// Returns whether a request can be granted now: it is compatible with the holders, and no request
+  /// is queued ahead of it. Only earlier conversions are ahead of a conversion; all waiters are
+  /// ahead of any other request.
   ///
   /// @param heldByOthers the modes in which others hold the granule, as a set of [LockMode#bit()]
   /// @param ahead number of waiters ahead

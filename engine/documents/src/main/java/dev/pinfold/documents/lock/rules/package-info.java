@@ -1,7 +1,7 @@
 /// The lock protocol: modes, granules, plans, and wound-wait.
 ///
-/// This package does not know threads, clocks, randomness, or where locks are kept: models for a
-/// checker are generated from it.
+/// This package uses no threads, clocks or randomness and stores no locks, so models for a model
+/// checker can be generated from it.
 ///
 /// Granules form Gray's directed acyclic graph: a collection has a tree of *columns* (the nodes of
 /// its schema) and a tree for each *document* (its paths). A record is below both its document and
@@ -38,24 +38,24 @@
 ///    of it.
 /// 7. *In order.* A request for a granule greater than all that its transaction holds just waits.
 /// 8. *Out of order: wound-wait.* Any other request (only a transaction with unplanned locks makes
-///    one) waits for younger transactions only, and wounds them. If an older one is in its way, its
+///    one) waits for younger transactions only, and wounds them. If an older one blocks it, its
 ///    transaction is aborted: it releases everything, and its next attempt plans the locks known by
 ///    then. When a conversion overtakes a waiter that is out of order, the younger of these two is
 ///    wounded.
 /// 9. *Wounded.* A wounded transaction is aborted where it waits, or at its next request for a lock
-///    that it lacks. One that needs no more locks runs to its end, and ends soon. The release of
-///    all locks heals the wound.
+///    that it lacks. One that needs no more locks runs to completion. Releasing all locks clears
+///    the wound.
 ///
 /// *No deadlock.* Say A waits for B if B holds the granule in a mode that does not admit A's, or is
 /// ahead of A in its queue. By 8, a transaction that waits out of order waits for wounded ones
-/// only, also later, when those ahead of it have become holders; and by 9 a wounded one does not go
-/// on waiting. So no lasting cycle contains a wait out of order. Along waits in order, A for the
+/// only, also later, when those ahead of it have become holders; and by 9 a wounded one stops
+/// waiting. So no lasting cycle contains a wait out of order. Along waits in order, A for the
 /// granule g and B for h: if B holds g, then h > g, because B waits in order too; if B is ahead of
 /// A in g's queue, then h = g and B's place is smaller. So a step goes to a later granule, or
 /// forward in the same queue, and no cycle consists of such steps alone.
 ///
-/// *No starvation.* Ages are kept over attempts, so each transaction becomes the oldest that is
-/// left, and the oldest is never wounded and never aborted. While it waits, only conversions
+/// *No starvation.* Ages are kept across attempts, so each transaction eventually becomes the
+/// oldest, and the oldest is never wounded and never aborted. While it waits, only conversions
 /// overtake it: those of transactions that held the granule or waited ahead of it when it came.
 /// Each of these converts at most three times, because modes only grow: IS, S, SIX or U, X.
 ///
