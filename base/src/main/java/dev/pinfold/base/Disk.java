@@ -71,10 +71,10 @@ public final class Disk {
   /// A failure in words: Java names only the file for the most common ones.
   public static String reason(IOException failure) {
     return switch (failure) {
-      case AccessDeniedException e -> "this user may not use " + e.getFile();
-      case NoSuchFileException e -> e.getFile() + " is not there";
-      case FileAlreadyExistsException e -> e.getFile() + " is in the way";
-      case NotDirectoryException e -> e.getFile() + " is no directory";
+      case AccessDeniedException e -> "permission denied: " + e.getFile();
+      case NoSuchFileException e -> e.getFile() + " does not exist";
+      case FileAlreadyExistsException e -> e.getFile() + " already exists";
+      case NotDirectoryException e -> e.getFile() + " is not a directory";
       default -> Objects.requireNonNullElse(failure.getMessage(), failure.toString());
     };
   }

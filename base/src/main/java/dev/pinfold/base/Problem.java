@@ -63,7 +63,7 @@ public record Problem(String code, Kind kind, String message, Map<String, Object
     Objects.requireNonNull(message, "message");
     if (!CODE.matcher(code).matches()) {
       throw new IllegalArgumentException(
-          "A problem code matches " + CODE + ", this one does not: \"" + code + "\"");
+          "A problem code must match " + CODE + ", but was \"" + code + "\"");
     }
     // Not Map.copyOf: it forgets the order.
     details = Collections.unmodifiableMap(new LinkedHashMap<>(details));

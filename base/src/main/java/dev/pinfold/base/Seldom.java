@@ -54,6 +54,6 @@ public final class Seldom {
       }
       kinds.put(kind, new Said(now, 0));
     }
-    message.accept(left == 0 ? "" : " (and " + left + " more like it before)");
+    message.accept(left == 0 ? "" : " (and " + left + " similar messages were suppressed)");
   }
 }

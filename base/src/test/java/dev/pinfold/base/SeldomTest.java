@@ -22,7 +22,7 @@ class SeldomTest {
     assertEquals(List.of("a", "b"), said);
     nanos.addAndGet(Duration.ofMinutes(1).toNanos());
     seldom.say("a", more -> said.add("a" + more));
-    assertEquals("a (and 499 more like it before)", said.getLast());
+    assertEquals("a (and 499 similar messages were suppressed)", said.getLast());
     nanos.addAndGet(Duration.ofMinutes(1).toNanos());
     seldom.say("a", more -> said.add("a" + more));
     assertEquals("a", said.getLast());

@@ -80,11 +80,9 @@ final class CoordinatorTlsTest {
 
   @Test
   void whatIsWrongIsSaidInWords() {
+    assertEquals("its certificate is not signed by a trusted CA", cause("https://127.0.0.1", null));
     assertEquals(
-        "no authority that is trusted here vouches for its certificate",
-        cause("https://127.0.0.1", null));
-    assertEquals(
-        "its certificate is for other names than this one", cause("https://localhost", trusting));
+        "its certificate does not match the host name", cause("https://localhost", trusting));
     assertEquals(
         "the response is not HTTP; if the server uses TLS, start its address with https://",
         cause("http://127.0.0.1", trusting));

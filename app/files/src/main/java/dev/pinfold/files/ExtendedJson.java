@@ -108,7 +108,7 @@ public final class ExtendedJson {
       // Who encodes it says what is wrong, and where.
       return json;
     } catch (IOException e) {
-      throw new UncheckedIOException("an array cannot fail", e);
+      throw new UncheckedIOException("unexpected I/O error on a byte array", e);
     }
   }
 

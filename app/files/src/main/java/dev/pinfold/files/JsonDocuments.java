@@ -227,7 +227,8 @@ public final class JsonDocuments {
   private Document document(Scan scan, boolean isText, @Nullable String member) {
     byte[] bytes = kept();
     if (tooLong) {
-      throw problem(TOO_LONG, "This is longer than it may be.", begin, "allowed", documentBytesMax);
+      throw problem(
+          TOO_LONG, "The document exceeds the size limit.", begin, "allowed", documentBytesMax);
     }
     if (scan == Scan.CUT) {
       throw cutOff();
@@ -239,7 +240,11 @@ public final class JsonDocuments {
   private ProblemException cutOff() {
     around.clear();
     return problem(
-        CUT_OFF, "The input ends inside of a JSON document.", begin, "ended_on_line", lines());
+        CUT_OFF,
+        "The input ends in the middle of a JSON document.",
+        begin,
+        "ended_on_line",
+        lines());
   }
 
   // ---- lists

@@ -146,9 +146,7 @@ public final class PlainInput extends InputStream {
   private ProblemException compressed(String command) {
     return new ProblemException(
         Problem.of(
-                Problem.Kind.INVALID,
-                COMPRESSED,
-                "The file is compressed in a way that is not read here.")
+                Problem.Kind.INVALID, COMPRESSED, "The file's compression format is not supported.")
             .with("next", command + " FILE | " + reader));
   }
 
@@ -222,8 +220,8 @@ public final class PlainInput extends InputStream {
         ended = true;
         if (nextFile()) {
           throw refused(
-              "The archive has several files; the first one was read.",
-              "unzip it, and import the others by themselves");
+              "The archive contains several files, and only the first was read.",
+              "unzip the archive and import the other files separately");
         }
       }
       return count;
@@ -234,7 +232,7 @@ public final class PlainInput extends InputStream {
         String name = entry.getName();
         if (name.equals("[Content_Types].xml") || name.equals("mimetype")) {
           throw refused(
-              "This is a workbook of a spreadsheet program.", "save its sheet as CSV in UTF-8");
+              "Spreadsheet workbooks are not supported.", "save the sheet as CSV in UTF-8");
         }
         if (!entry.isDirectory() && !name.startsWith("__MACOSX/") && !name.endsWith(".DS_Store")) {
           return true;

@@ -91,7 +91,7 @@ public final class TableDocuments {
       name = name.equalsIgnoreCase("_id") ? "_id" : name;
       List<String> path = name.isEmpty() ? List.of() : List.of(name.split("\\.", -1));
       if (!path.isEmpty() && names.contains(path)) {
-        throw invalid("invalid_header", row.line(), "two columns are called " + name);
+        throw invalid("invalid_header", row.line(), "duplicate column name " + name);
       }
       names.add(path.contains("") ? List.of(name) : path);
     }
@@ -121,7 +121,7 @@ public final class TableDocuments {
       }
       List<String> path = i < header.size() ? header.get(i) : List.of();
       if (path.isEmpty()) {
-        throw invalidRow("cell " + (i + 1) + " has a value, and no name in the header");
+        throw invalidRow("cell " + (i + 1) + " has a value but no column name in the header");
       }
       put(document, path, cell);
     }
@@ -131,7 +131,7 @@ public final class TableDocuments {
       }
       return out.toByteArray();
     } catch (IOException e) {
-      throw new UncheckedIOException("an array cannot fail", e);
+      throw new UncheckedIOException("unexpected I/O error on a byte array", e);
     }
   }
 
@@ -146,12 +146,17 @@ public final class TableDocuments {
       Object below = at.computeIfAbsent(name, _ -> new LinkedHashMap<String, Object>());
       if (!(below instanceof Map<?, ?> object)) {
         throw invalidRow(
-            "column " + String.join(".", path) + " is inside of " + name + ", which has a value");
+            "column "
+                + String.join(".", path)
+                + " is nested in column "
+                + name
+                + ", which also has a value");
       }
       at = (Map<String, Object>) object;
     }
     if (at.putIfAbsent(path.getLast(), cell) != null) {
-      throw invalidRow("column " + String.join(".", path) + " has further columns inside of it");
+      throw invalidRow(
+          "column " + String.join(".", path) + " has a value, but other columns are nested in it");
     }
   }
 

@@ -99,7 +99,7 @@ public final class Authority {
     try {
       return new Authority(known, own.getPublicKey(), pair(own.getEncoded(), known));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("what was read can be written", e);
+      throw new IllegalStateException("cannot encode the CA certificate", e);
     }
   }
 
@@ -169,7 +169,7 @@ public final class Authority {
       signature.update(signed);
       return sequence(signed, ECDSA_WITH_SHA256, Der.element(BITS, new byte[1], signature.sign()));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("Every Java signs so", e);
+      throw new IllegalStateException("cannot sign the certificate", e);
     }
   }
 
@@ -192,7 +192,7 @@ public final class Authority {
       generator.initialize(new ECGenParameterSpec("secp256r1"), RANDOM);
       return generator.generateKeyPair();
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("Every Java has this curve", e);
+      throw new IllegalStateException("this Java runtime lacks the required elliptic curve", e);
     }
   }
 
@@ -200,7 +200,7 @@ public final class Authority {
     try {
       return MessageDigest.getInstance("SHA-1").digest(key.getEncoded());
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("Every Java has SHA-1", e);
+      throw new IllegalStateException("this Java runtime does not support SHA-1", e);
     }
   }
 

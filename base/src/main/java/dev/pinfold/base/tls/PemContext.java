@@ -54,7 +54,7 @@ public final class PemContext {
       context.init(shown, trusted, null);
       return context;
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("Every Java has TLS", e);
+      throw new IllegalStateException("this Java runtime does not support TLS", e);
     }
   }
 
@@ -66,7 +66,7 @@ public final class PemContext {
     PrivateKey key = privateKey(keyFile);
     try {
       if (!belongs(key, chain.getFirst())) {
-        throw unusable(keyFile, "the key is not that of the certificate", null);
+        throw unusable(keyFile, "the private key does not match the certificate", null);
       }
       KeyStore store = empty();
       store.setKeyEntry("own", key, new char[0], chain.toArray(Certificate[]::new));
@@ -113,7 +113,7 @@ public final class PemContext {
               CertificateFactory.getInstance("X.509")
                   .generateCertificates(new ByteArrayInputStream(pem)));
       if (chain.isEmpty()) {
-        throw unusable(file, "it holds no certificate", null);
+        throw unusable(file, "the file contains no PEM certificate", null);
       }
       return chain;
     } catch (GeneralSecurityException e) {
@@ -125,20 +125,21 @@ public final class PemContext {
   static PrivateKey privateKey(Path file) {
     Matcher block = KEY.matcher(new String(read(file), StandardCharsets.US_ASCII));
     if (!block.find()) {
-      throw unusable(file, "it holds no private key", null);
+      throw unusable(file, "the file contains no PEM private key", null);
     }
     byte[] der;
     try {
       der = Base64.getMimeDecoder().decode(block.group(2));
     } catch (IllegalArgumentException e) {
-      throw unusable(file, "its text is not base64", e);
+      throw unusable(file, "the PEM content is not valid base64", e);
     }
     String form = block.group(1) == null ? "" : block.group(1);
     byte[] pkcs8 =
         switch (form) {
           case "RSA " -> Der.wrapRsaKey(der);
           case "EC " -> Der.wrapEcKey(der);
-          case "ENCRYPTED " -> throw unusable(file, "the key is encrypted", null);
+          case "ENCRYPTED " ->
+              throw unusable(file, "the key is encrypted; provide an unencrypted key", null);
           default -> der;
         };
     for (String algorithm : ALGORITHMS) {
@@ -147,7 +148,7 @@ public final class PemContext {
         return key;
       }
     }
-    throw unusable(file, "it is no key of " + ALGORITHMS, null);
+    throw unusable(file, "the key is invalid or its algorithm is not one of " + ALGORITHMS, null);
   }
 
   private static @Nullable PrivateKey key(String algorithm, byte[] pkcs8) {
@@ -156,7 +157,7 @@ public final class PemContext {
     } catch (InvalidKeySpecException e) {
       return null;
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("Every Java has " + algorithm, e);
+      throw new IllegalStateException("this Java runtime does not support " + algorithm, e);
     }
   }
 
@@ -188,7 +189,7 @@ public final class PemContext {
   private static byte[] read(Path file) {
     try {
       if (Files.size(file) > FILE_BYTES_MAX) {
-        throw unusable(file, "it is too large to be one", null);
+        throw unusable(file, "the file is too large to be a certificate or key", null);
       }
       return Files.readAllBytes(file);
     } catch (IOException e) {
@@ -199,9 +200,7 @@ public final class PemContext {
   private static ProblemException unusable(Path file, String reason, @Nullable Throwable cause) {
     return new ProblemException(
         Problem.of(
-                Problem.Kind.INVALID,
-                "unusable_tls_files",
-                "A certificate or a key cannot be used.")
+                Problem.Kind.INVALID, "unusable_tls_files", "Cannot load a TLS certificate or key.")
             .with("file", file.toString())
             .with("reason", reason),
         cause);

@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
 /// exception messages.
 public enum TlsFailure {
   /// The other side does not speak TLS.
-  PLAIN("it speaks HTTP without TLS"),
+  PLAIN("it uses plain HTTP, not TLS"),
   /// The peer's certificate was not issued by a trusted CA.
-  UNTRUSTED("no authority that is trusted here vouches for its certificate"),
-  OTHER_NAME("its certificate is for other names than this one"),
-  EXPIRED("its certificate is no longer valid"),
-  NOT_YET_VALID("its certificate is not valid yet: one of the two clocks is wrong"),
-  OTHER("TLS fails");
+  UNTRUSTED("its certificate is not signed by a trusted CA"),
+  OTHER_NAME("its certificate does not match the host name"),
+  EXPIRED("its certificate has expired"),
+  NOT_YET_VALID("its certificate is not valid yet; check the clocks of both machines"),
+  OTHER("the TLS handshake failed");
 
   private static final String NO_TLS = "Unsupported or unrecognized SSL message";
 

@@ -97,9 +97,7 @@ public abstract class Database implements AutoCloseable {
     if (!isIn(directory)) {
       throw new ProblemException(
           Problem.of(
-                  Problem.Kind.NOT_FOUND,
-                  "database_not_found",
-                  "there is no database in " + directory)
+                  Problem.Kind.NOT_FOUND, "database_not_found", "no database found in " + directory)
               .with("directory", directory.toString()));
     }
   }
@@ -329,7 +327,7 @@ public abstract class Database implements AutoCloseable {
     Map<String, Long> figures = statistics().get(group);
     Long figure = figures == null ? null : figures.get(name);
     if (figure == null) {
-      throw new IllegalArgumentException("no figure " + group + "." + name);
+      throw new IllegalArgumentException("unknown statistic " + group + "." + name);
     }
     return figure;
   }

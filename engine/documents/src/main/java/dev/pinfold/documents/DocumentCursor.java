@@ -30,7 +30,7 @@ public final class DocumentCursor implements AutoCloseable {
 
   private void check() {
     if (!at || closed) {
-      throw new IllegalStateException("the cursor is at no document");
+      throw new IllegalStateException("the cursor is not positioned on a document");
     }
   }
 

@@ -320,12 +320,12 @@ public final class Importer {
     int node = NodeNames.ROOT;
     for (Path.Segment segment : path.segments()) {
       if (!(segment instanceof Path.Name(String name))) {
-        throw noId("an id stands at a path of names, not at " + path);
+        throw noId("invalid id path " + path + ": only field names are allowed");
       }
       int child = destination.names().findField(node, name);
       int entry = destination.names().findEntry(node);
       if (child == NodeNames.NONE && entry == NodeNames.NONE) {
-        throw noId("nothing stands at " + path);
+        throw noId("field \"" + path + "\" is missing");
       }
       Step step = child != NodeNames.NONE ? new Step.Field(child) : new Step.Entry(entry, name);
       steps.add(step);
@@ -333,14 +333,15 @@ public final class Importer {
     }
     int at = Edit.find(packed, 0, NodeNames.ROOT, steps);
     if (at < 0) {
-      throw noId("nothing stands at " + path);
+      throw noId("field \"" + path + "\" is missing");
     }
     return IdMember.text(packed, at, path.toString());
   }
 
   private static ProblemException noId(String what) {
     return new ProblemException(
-        Problem.of(Problem.Kind.INVALID, "invalid_id", what + "; every line needs an id there"));
+        Problem.of(
+            Problem.Kind.INVALID, "invalid_id", what + "; every line must have an id field"));
   }
 
   /// Generates an id that grows with time (UUID version 7, RFC 9562).

@@ -34,7 +34,7 @@ public final class IndexCursor implements AutoCloseable {
 
   private byte[] entry() {
     if (entry.length == 0) {
-      throw new IllegalStateException("the cursor is at no entry");
+      throw new IllegalStateException("the cursor is not positioned on an entry");
     }
     return entry;
   }

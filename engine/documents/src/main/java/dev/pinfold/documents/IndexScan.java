@@ -82,11 +82,18 @@ public final class IndexScan {
   /// distinguished by a hash.
   public IndexScan equal(Object... values) {
     if (bounded) {
-      throw wrong("a value that is fixed comes before one with bounds");
+      throw wrong("equal() must be called before setting a bound");
     }
     int count = equal + values.length;
     if (count > index.fields()) {
-      throw wrong("index " + index.name() + " has " + index.fields() + " values, not " + count);
+      throw wrong(
+          "index "
+              + index.name()
+              + " has "
+              + index.fields()
+              + " fields, but "
+              + count
+              + " values were given");
     }
     byte[] longer = head;
     for (Object value : values) {
@@ -124,7 +131,7 @@ public final class IndexScan {
 
   private IndexScan between(byte[] from, byte[] to) {
     if (equal == index.fields()) {
-      throw wrong("all values of index " + index.name() + " are fixed: there is none to bound");
+      throw wrong("cannot set a bound: all fields of index " + index.name() + " are already fixed");
     }
     return new IndexScan(
         entries,
@@ -163,7 +170,7 @@ public final class IndexScan {
   /// the same order, such as the time behind an owner and a tag, and behind an owner and a status.
   public int count(int max, List<IndexScan> with, List<IndexScan> without) {
     if (Stream.concat(with.stream(), without.stream()).anyMatch(o -> !o.free().equals(free()))) {
-      throw wrong("scans that are counted together leave the same paths free");
+      throw wrong("scans that are counted together must leave the same paths unconstrained");
     }
     try (Intersection intersection = new Intersection()) {
       return intersection.count(this, max, with, without);
@@ -213,9 +220,9 @@ public final class IndexScan {
     byte[] key = key(value);
     if (OrderedKey.value(key, 0) == OrderedKey.Special.SHORTENED) {
       throw wrong(
-          "a string that bounds a scan has up to "
+          "a string bound must not exceed "
               + OrderedKey.TEXT_BYTES_MAX
-              + " bytes: the rest of longer ones has no order");
+              + " bytes, because longer strings are not fully ordered");
     }
     return key;
   }
@@ -228,7 +235,7 @@ public final class IndexScan {
       case Boolean truth -> OrderedKey.ofBoolean(truth);
       case OrderedKey.Special special when special != OrderedKey.Special.SHORTENED ->
           OrderedKey.of(special);
-      default -> throw wrong("a value is a string, an integer or a boolean, not " + value);
+      default -> throw wrong("a value must be a string, an integer or a boolean, not " + value);
     };
   }
 

@@ -37,7 +37,7 @@ final class Intersection implements AutoCloseable {
     return opened.getLast();
   }
 
-  /// Advances all cursors to the next common tail; returns false if there is none.
+  /// Advances all cursors to the next common tail; returns false at the end.
   private static boolean agree(Tails lead, List<Tails> others) {
     int agreeing = 0;
     while (!lead.ended && agreeing < others.size()) {

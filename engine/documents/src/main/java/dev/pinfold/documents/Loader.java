@@ -129,7 +129,7 @@ public final class Loader implements AutoCloseable {
   /// @throws ProblemException what a transaction refuses of the document itself, `not_loadable`
   public void put(String collection, String id, long rank, DocumentBody body) {
     if (ended.contains(collection)) {
-      throw new IllegalStateException("collection " + collection + " is written already");
+      throw new IllegalStateException("collection " + collection + " is already finished");
     }
     if (!sealed.contains(collection)) {
       load(collection).put(id, rank, body);
@@ -141,7 +141,7 @@ public final class Loader implements AutoCloseable {
   /// @param position where a later try is to go on
   public void mark(String position) {
     if (!ended.isEmpty()) {
-      throw new IllegalStateException("marks come before collections are ended");
+      throw new IllegalStateException("mark() cannot be called after a collection has been ended");
     }
     mark(POSITION, position);
   }

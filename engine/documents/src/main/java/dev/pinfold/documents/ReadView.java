@@ -87,7 +87,7 @@ public abstract class ReadView implements AutoCloseable {
   /// @throws ProblemException `invalid_id`
   public DocumentCursor scan(String collection, int fromSlot, int toSlot, @Nullable String after) {
     if (fromSlot < 0 || fromSlot > toSlot || toSlot > SLOTS) {
-      throw new IllegalArgumentException("there are no slots " + fromSlot + " to " + toSlot);
+      throw new IllegalArgumentException("invalid slot range " + fromSlot + " to " + toSlot);
     }
     DocumentSource source = source(collection);
     return new DocumentCursor(

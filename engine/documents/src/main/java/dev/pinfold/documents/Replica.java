@@ -88,7 +88,9 @@ public final class Replica implements AutoCloseable {
           Problem.of(
               Problem.Kind.CONFLICT,
               "database_replicated",
-              "the database in " + directory + " is a replica, which only its cluster may change"));
+              "the database in "
+                  + directory
+                  + " is a replica and can be modified only through its cluster"));
     }
   }
 

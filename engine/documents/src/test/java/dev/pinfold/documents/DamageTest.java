@@ -77,7 +77,7 @@ class DamageTest {
               entry[entry.length - 2] ^= 1;
               writes.put(Table.INDEXES, entry, new byte[0]);
             });
-    assertFound(findings, "index n of docs has 52 entries, its documents make 51");
+    assertFound(findings, "index n of docs has 52 entries, but its documents require 51");
   }
 
   @Test
@@ -85,7 +85,7 @@ class DamageTest {
     List<String> findings =
         findingsAfter(
             (store, writes) -> writes.delete(Table.INDEXES, key(store, Table.INDEXES, 10)));
-    assertFound(findings, "index n lacks an entry of document docs:");
+    assertFound(findings, "index n is missing an entry for document docs:");
   }
 
   @Test
@@ -119,7 +119,7 @@ class DamageTest {
     List<String> findings =
         findingsAfter(
             (store, writes) -> writes.delete(Table.CHANGES, key(store, Table.CHANGES, 20)));
-    assertFound(findings, "are not in the feed");
+    assertFound(findings, "are missing from the change feed");
   }
 
   private void flipABitOfEachTable() throws IOException {

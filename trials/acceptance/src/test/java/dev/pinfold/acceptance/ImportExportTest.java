@@ -320,7 +320,7 @@ class ImportExportTest {
     try (ServerProcess server = server("cut")) {
       Programs.Ended ended = importing(server, cut.toString());
       assertNotEquals(0, ended.status(), ended::toString);
-      assertTrue(ended.errors().contains("ends inside of a JSON document"), ended::toString);
+      assertTrue(ended.errors().contains("ends in the middle of a JSON document"), ended::toString);
       assertTrue(ended.errors().contains("--skip 99"), ended::toString);
       assertExported(lines.subList(0, 99), server);
     }

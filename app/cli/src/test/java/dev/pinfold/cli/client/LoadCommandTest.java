@@ -128,7 +128,7 @@ class LoadCommandTest {
     ProblemException early =
         assertThrows(ProblemException.class, () -> RunningServer.start(data(), Map.of(), 0));
     assertEquals("load_unfinished", early.problem().code());
-    assertSays(4, "a load of something else", CommandRun.of(words(export)));
+    assertSays(4, "an interrupted load of different input", CommandRun.of(words(export)));
 
     CommandRun run = CommandRun.of(words(export, later, table));
     assertSays(3, "resuming an interrupted load", run);

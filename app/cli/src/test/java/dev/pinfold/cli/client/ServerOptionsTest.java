@@ -157,11 +157,9 @@ class ServerOptionsTest {
     assertEquals(0, with(profiles, "owner", "ls").code());
     // The profile's credentials and CA must not be used for another server.
     assertTold(
-        "no authority that is trusted here",
-        "--ca FILE",
-        with(profiles, "pin", "ls", "--host", cluster));
+        "not signed by a trusted CA", "--ca FILE", with(profiles, "pin", "ls", "--host", cluster));
     assertTold(
-        "no authority that is trusted here",
+        "not signed by a trusted CA",
         "--ca FILE",
         with(profiles, "--profile", "other", "pin", "ls"));
     assertTold(
@@ -179,7 +177,7 @@ class ServerOptionsTest {
         "--host " + cluster,
         with(trusting, "pin", "ls", "--host", plain));
     assertTold(
-        "its certificate is for other names",
+        "its certificate does not match the host name",
         "use a host name from the server's certificate",
         with(trusting, "pin", "ls", "--host", cluster.replace("127.0.0.1", "localhost")));
     assertTold(
@@ -197,7 +195,7 @@ class ServerOptionsTest {
     assertTold(
         "connection refused", "pinfold serve", with(trusting, "pin", "ls", "--host", ":" + free));
     assertTold(
-        "it speaks HTTP without TLS",
+        "it uses plain HTTP, not TLS",
         "--host http://127.0.0.1",
         with(
             trusting,

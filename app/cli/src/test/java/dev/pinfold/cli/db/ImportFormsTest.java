@@ -88,11 +88,11 @@ class ImportFormsTest {
     String[][] wrong = {
       {"[1,\n2]", "line 1: a document must be a JSON object"},
       {ANN + "\n5\n", "line 2: a document must be a JSON object"},
-      {ANN + "\n{\"a\":NaN}\n", "line 2: not valid JSON: JSON has no number NaN"},
-      {"[" + ANN + ",\n{'a':1}]", "line 2: not valid JSON: names and strings stand in straight"},
-      {"{\"a\":1,}", "line 1: not valid JSON: a comma stands before }"},
+      {ANN + "\n{\"a\":NaN}\n", "line 2: not valid JSON: NaN is not a JSON number"},
+      {"[" + ANN + ",\n{'a':1}]", "line 2: not valid JSON: names and strings must be in straight"},
+      {"{\"a\":1,}", "line 1: not valid JSON: a trailing comma before }"},
       {"{\n\"a\":1\n\"b\":2}", "line 3: not valid JSON: a comma is missing before"},
-      {"{\"a\":1 // one\n}", "JSON has no comments"},
+      {"{\"a\":1 // one\n}", "JSON does not allow comments"},
       {"{\"a\":[1,2", "line 1: the file ends inside this document"},
       {"```json\n" + ANN + "\n```", "line 1: a document must be a JSON object"},
     };

@@ -26,7 +26,7 @@ final class Hold {
   LockedGranule locked() {
     LockedGranule held = locked;
     if (held == null) {
-      throw new IllegalStateException("not held");
+      throw new IllegalStateException("the lock is not held");
     }
     return held;
   }
@@ -34,7 +34,7 @@ final class Hold {
   Granule granule() {
     Granule held = granule;
     if (held == null) {
-      throw new IllegalStateException("not held");
+      throw new IllegalStateException("the lock is not held");
     }
     return held;
   }

@@ -47,7 +47,7 @@ public final class LockOwner implements LockSet {
   /// @throws IllegalStateException if it holds a lock
   public LockOwner begin(long age, String label) {
     if (size > 0) {
-      throw new IllegalStateException("it still holds " + size + " locks");
+      throw new IllegalStateException("the lock owner still holds " + size + " locks");
     }
     this.age = age;
     this.label = label;
@@ -119,7 +119,7 @@ public final class LockOwner implements LockSet {
   Hold hold(int at) {
     Hold hold = holds[at];
     if (hold == null) {
-      throw new IllegalStateException("not held");
+      throw new IllegalStateException("the lock is not held");
     }
     return hold;
   }

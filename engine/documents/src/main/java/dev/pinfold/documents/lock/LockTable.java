@@ -86,7 +86,7 @@ public final class LockTable {
   /// @throws ProblemException `lock_timeout`, `cancelled`; nothing is held then
   public void acquire(LockOwner owner, LockPlan plan) {
     if (owner.size() > 0) {
-      throw new IllegalStateException("a plan is acquired first");
+      throw new IllegalStateException("a lock plan must be acquired before any other lock");
     }
     boolean done = false;
     try {
@@ -351,8 +351,8 @@ public final class LockTable {
     return Problem.of(
             Problem.Kind.BUSY,
             "lock_timeout",
-            "A lock was not granted in time: a transaction that does not end holds its locks for ever."
-                + " Try again, or end the holder.")
+            "Timed out waiting for a lock that another transaction holds."
+                + " Retry, or end the transaction that holds the lock.")
         .with("granule", describe(locked.granule()))
         .with("mode", waiter.mode.toString())
         .with("transaction", waiter.owner().toString())

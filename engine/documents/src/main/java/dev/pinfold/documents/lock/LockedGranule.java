@@ -37,7 +37,7 @@ final class LockedGranule {
   Granule granule() {
     Granule locked = granule;
     if (locked == null) {
-      throw new IllegalStateException("not in the table");
+      throw new IllegalStateException("the granule is not in the lock table");
     }
     return locked;
   }

@@ -48,7 +48,7 @@ public interface DocumentSource {
   /// Scans likewise, from `fromSlot` (inclusive) to `toSlot` (exclusive), what is seldom read
   /// again. Queries do not ask for it, so a source without slots can do without.
   default RecordCursor documents(int fromSlot, int toSlot, byte @Nullable [] after) {
-    throw new UnsupportedOperationException("this source has no slots");
+    throw new UnsupportedOperationException("this source does not support slot ranges");
   }
 
   /// Starts a query. Where the documents lie elsewhere, it goes to them.

@@ -17,7 +17,7 @@ final class ExpressionParser {
     Map<String, Given> members = given.isObject() ? given.members() : Map.of();
     if (members.size() != 1) {
       throw FilterParser.wrong(
-          "$expr takes one comparison like {\"$gt\": [\"$spent\", \"$budget\"]}, not "
+          "$expr requires one comparison such as {\"$gt\": [\"$spent\", \"$budget\"]}, not "
               + given.literal());
     }
     Map.Entry<String, Given> only = members.entrySet().iterator().next();
@@ -35,11 +35,13 @@ final class ExpressionParser {
       case "$not" -> {
         List<Filter> parts = parts(operands);
         if (parts.size() != 1) {
-          throw FilterParser.wrong("$not in $expr takes one comparison");
+          throw FilterParser.wrong("$not in $expr requires one comparison");
         }
         yield new Filter.Not(parts.getFirst());
       }
-      default -> throw FilterParser.wrong(operator + " is not taken in $expr; taken are " + KNOWN);
+      default ->
+          throw FilterParser.wrong(
+              operator + " is not supported in $expr; supported operators: " + KNOWN);
     };
   }
 
@@ -55,7 +57,7 @@ final class ExpressionParser {
     List<Given> sides = operands.isArray() ? operands.elements() : List.of();
     if (sides.size() != 2) {
       throw FilterParser.wrong(
-          operator + " in $expr takes two values like [\"$spent\", \"$budget\"]");
+          operator + " in $expr requires two values such as [\"$spent\", \"$budget\"]");
     }
     return new Filter.Expression(operand(sides.getFirst()), comparison, operand(sides.getLast()));
   }
@@ -65,7 +67,8 @@ final class ExpressionParser {
     if (text != null && text.startsWith("$")) {
       Path path = text.startsWith("$$") ? Path.ROOT : Path.parse(text.substring(1));
       if (path.isRoot() || !path.segments().stream().allMatch(Path.Name.class::isInstance)) {
-        throw FilterParser.wrong("$expr takes paths of names like \"$a.b\", not \"" + text + "\"");
+        throw FilterParser.wrong(
+            "$expr requires field paths such as \"$a.b\", not \"" + text + "\"");
       }
       return new Operand.At(path);
     }
@@ -78,7 +81,7 @@ final class ExpressionParser {
       for (String name : members.keySet()) {
         if (name.startsWith("$")) {
           throw FilterParser.wrong(
-              name + " is not taken in $expr: each side is a path or a constant");
+              name + " is not supported in $expr: each operand must be a path or a constant");
         }
       }
     }

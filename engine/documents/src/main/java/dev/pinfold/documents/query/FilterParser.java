@@ -58,7 +58,7 @@ public final class FilterParser {
   public static Filter parse(String json) {
     Given given = Given.parse(json, FILTER_BYTES_MAX);
     if (!given.isObject()) {
-      throw wrong("a filter is an object like {\"size\": {\"$gt\": 10}}");
+      throw wrong("a filter must be an object such as {\"size\": {\"$gt\": 10}}");
     }
     return new FilterParser().document(given, true);
   }
@@ -73,7 +73,7 @@ public final class FilterParser {
 
   private void count() {
     if (++conditions > CONDITIONS_MAX) {
-      throw wrong("a filter has at most " + CONDITIONS_MAX + " conditions");
+      throw wrong("a filter may have at most " + CONDITIONS_MAX + " conditions");
     }
   }
 
@@ -96,7 +96,8 @@ public final class FilterParser {
                     parts.add(new Filter.Not(new Filter.Or(filters(name, value, whole))));
                 case "$expr" -> {
                   if (!whole) {
-                    throw wrong("$expr is about whole documents and cannot stand in $elemMatch");
+                    throw wrong(
+                        "$expr applies to whole documents and is not allowed in $elemMatch");
                   }
                   parts.add(ExpressionParser.parse(value));
                 }
@@ -114,13 +115,13 @@ public final class FilterParser {
 
   private static ProblemException notTaken(String name) {
     if (OPERATORS.contains(name)) {
-      return wrong(name + " belongs to a path, like {\"size\": {\"" + name + "\": …}}");
+      return wrong(name + " must be applied to a path, as in {\"size\": {\"" + name + "\": …}}");
     }
     return wrong(
         name
-            + " is not taken in the place of a path; taken are "
+            + " is not supported at the top level of a filter; supported operators: "
             + String.join(" ", LOGICAL)
-            + ". A member of that name is written \"\\\""
+            + ". To match a field with that name, write \"\\\""
             + name
             + "\\\"\"");
   }
@@ -129,24 +130,24 @@ public final class FilterParser {
     return wrong(
         at(path)
             + name
-            + " is not taken; taken are "
+            + " is not supported; supported operators: "
             + String.join(" ", OPERATORS)
-            + ", and an object that has names with $ is compared by $eq");
+            + ". To match an object whose field names start with $, use $eq");
   }
 
   private List<Filter> filters(String operator, Given given, boolean whole) {
     if (!given.isArray()) {
-      throw wrong(operator + " takes an array of filters, not " + given.kind());
+      throw wrong(operator + " requires an array of filters, not " + given.kind());
     }
     List<Filter> filters = new ArrayList<>();
     for (Given part : given.elements()) {
       if (!part.isObject()) {
-        throw wrong(operator + " takes filters, not " + part.kind());
+        throw wrong(operator + " requires filters, not " + part.kind());
       }
       filters.add(document(part, whole));
     }
     if (filters.isEmpty()) {
-      throw wrong(operator + " takes at least one filter");
+      throw wrong(operator + " requires at least one filter");
     }
     return filters;
   }
@@ -163,7 +164,7 @@ public final class FilterParser {
           if (!name.equals("$options")) {
             parts.add(operator(path, name, value, operators.get("$options")));
           } else if (!operators.containsKey("$regex")) {
-            throw wrong(at(path) + "$options belongs to a $regex");
+            throw wrong(at(path) + "$options requires $regex");
           }
         });
     return all(parts);
@@ -177,9 +178,9 @@ public final class FilterParser {
     long operators = names.stream().filter(name -> name.startsWith("$")).count();
     if (operators > 0 && operators < names.size()) {
       throw wrong(
-          "an object has either operators or names, not both; taken are "
+          "an object cannot mix operators and field names; supported operators: "
               + String.join(" ", OPERATORS)
-              + ", and an object that has names with $ is compared by $eq");
+              + ". To match an object whose field names start with $, use $eq");
     }
     return operators > 0;
   }
@@ -209,13 +210,13 @@ public final class FilterParser {
       case "$exists" -> {
         Boolean wanted = given.isTrue();
         if (wanted == null) {
-          throw wrong(at(path) + "$exists takes true or false, not " + given.kind());
+          throw wrong(at(path) + "$exists requires true or false, not " + given.kind());
         }
         yield wanted ? new Filter.Exists(path) : new Filter.Not(new Filter.Exists(path));
       }
       case "$not" -> {
         if (!hasOperators(given)) {
-          throw wrong(at(path) + "$not takes operators like {\"$gt\": 1}");
+          throw wrong(at(path) + "$not requires operators such as {\"$gt\": 1}");
         }
         yield new Filter.Not(condition(path, given));
       }
@@ -236,7 +237,7 @@ public final class FilterParser {
       case "$size" -> {
         Long size = given.integer();
         if (size == null || size < 0) {
-          throw wrong(at(path) + "$size takes an integer from 0, not " + given.literal());
+          throw wrong(at(path) + "$size requires a non-negative integer, not " + given.literal());
         }
         yield new Filter.Size(path, (int) Math.min(size, Integer.MAX_VALUE));
       }
@@ -248,7 +249,7 @@ public final class FilterParser {
 
   private Filter elementMatch(Path path, Given given) {
     if (!given.isObject()) {
-      throw wrong(at(path) + "$elemMatch takes a filter, not " + given.kind());
+      throw wrong(at(path) + "$elemMatch requires a filter, not " + given.kind());
     }
     Set<String> names = given.members().keySet();
     if (!names.isEmpty() && OPERATORS.contains(names.iterator().next())) {
@@ -262,7 +263,7 @@ public final class FilterParser {
 
   private Filter every(Path path, Given given) {
     if (!given.isArray()) {
-      throw wrong(at(path) + "$all takes an array of values, not " + given.kind());
+      throw wrong(at(path) + "$all requires an array of values, not " + given.kind());
     }
     List<Given> wanted = given.elements();
     boolean elementMatches =
@@ -272,7 +273,7 @@ public final class FilterParser {
       for (Given one : wanted) {
         Given part = one.isObject() ? one.members().get("$elemMatch") : null;
         if (part == null || one.members().size() > 1) {
-          throw wrong(at(path) + "$all takes either values or $elemMatch, not both");
+          throw wrong(at(path) + "$all cannot mix values and $elemMatch");
         }
         count();
         parts.add(elementMatch(path, part));
@@ -291,7 +292,9 @@ public final class FilterParser {
     Long remainder = numbers.size() == 2 ? numbers.getLast().integer() : null;
     if (divisor == null || remainder == null || divisor == 0) {
       throw wrong(
-          at(path) + "$mod takes a divisor and a remainder like [4, 0], not " + given.literal());
+          at(path)
+              + "$mod requires a divisor and a remainder such as [4, 0], not "
+              + given.literal());
     }
     return new Filter.Remainder(path, divisor, remainder);
   }
@@ -299,19 +302,20 @@ public final class FilterParser {
   private static String text(Path path, String operator, Given given) {
     String text = given.text();
     if (text == null) {
-      throw wrong(at(path) + operator + " takes a string, not " + given.kind());
+      throw wrong(at(path) + operator + " requires a string, not " + given.kind());
     }
     return text;
   }
 
   private static List<Literal> literals(Path path, String operator, Given given) {
     if (!given.isArray()) {
-      throw wrong(at(path) + operator + " takes an array of values, not " + given.kind());
+      throw wrong(at(path) + operator + " requires an array of values, not " + given.kind());
     }
     List<Literal> literals = new ArrayList<>();
     for (Given value : given.elements()) {
       if (value.isObject() && value.members().keySet().stream().anyMatch(OPERATORS::contains)) {
-        throw wrong(at(path) + operator + " takes values, not operators like " + value.literal());
+        throw wrong(
+            at(path) + operator + " requires values, not operators such as " + value.literal());
       }
       literals.add(value.literal());
     }
@@ -321,7 +325,7 @@ public final class FilterParser {
               + operator
               + " has "
               + literals.size()
-              + " values; "
+              + " values; at most "
               + VALUES_MAX
               + " are allowed");
     }
@@ -333,12 +337,12 @@ public final class FilterParser {
     for (Given one : given.isArray() ? given.elements() : List.of(given)) {
       Set<ValueType> named = TypeNames.types(one);
       if (named.isEmpty()) {
-        throw wrong(at(path) + "$type knows " + TypeNames.KNOWN + ", not " + one.literal());
+        throw wrong(at(path) + "$type supports " + TypeNames.KNOWN + ", not " + one.literal());
       }
       types.addAll(named);
     }
     if (types.isEmpty()) {
-      throw wrong(at(path) + "$type takes at least one type");
+      throw wrong(at(path) + "$type requires at least one type");
     }
     return types;
   }

@@ -35,10 +35,10 @@ public record IndexDefinition(int id, String name, List<Path> paths, boolean spa
   public IndexDefinition {
     paths = List.copyOf(paths);
     if (paths.isEmpty() || paths.size() > PATHS_MAX) {
-      throw invalid("an index has 1 to " + PATHS_MAX + " paths, not " + paths.size());
+      throw invalid("an index must have 1 to " + PATHS_MAX + " paths, not " + paths.size());
     }
     if (name.isEmpty() || name.getBytes(StandardCharsets.UTF_8).length > NAME_BYTES_MAX) {
-      throw invalid("the name of an index has 1 to " + NAME_BYTES_MAX + " bytes");
+      throw invalid("an index name must have 1 to " + NAME_BYTES_MAX + " bytes");
     }
     for (Path path : paths) {
       checkPath(path);
@@ -53,18 +53,18 @@ public record IndexDefinition(int id, String name, List<Path> paths, boolean spa
   private static void checkPath(Path path) {
     List<Path.Segment> segments = path.segments();
     if (segments.isEmpty()) {
-      throw invalid("an index is over parts of documents, not over whole ones");
+      throw invalid("an index path must not be empty");
     }
     for (int i = 0; i < segments.size(); i++) {
       switch (segments.get(i)) {
         case Path.Name _, Path.AnyElement _ -> {}
         case Path.AnyMember _ -> {
           if (i < segments.size() - 1) {
-            throw invalid("in the path of an index .* comes last: " + path);
+            throw invalid(".* is allowed only at the end of an index path: " + path);
           }
         }
         case Path.Position _, Path.ElementId _ ->
-            throw invalid("an index is over all elements of an array, not over one: " + path);
+            throw invalid("an index path cannot select a single array element: " + path);
       }
     }
   }
@@ -78,7 +78,8 @@ public record IndexDefinition(int id, String name, List<Path> paths, boolean spa
       if (!path.segments().isEmpty()
           && path.segments().getFirst() instanceof Path.Name(String name)
           && name.equals("_id")) {
-        throw invalid("documents are found by their ids without an index: " + path);
+        throw invalid(
+            "the document id is always indexed and cannot be part of another index: " + path);
       }
     }
   }
@@ -91,7 +92,7 @@ public record IndexDefinition(int id, String name, List<Path> paths, boolean spa
   public static void refusePositions(List<Path> paths, Predicate<Path> mayHaveArrays) {
     for (Path path : paths) {
       if (Reach.isPositional(path, mayHaveArrays)) {
-        throw invalid("an index is over all elements of an array, not over one: " + path);
+        throw invalid("an index path cannot select a single array element: " + path);
       }
     }
   }
@@ -179,7 +180,7 @@ public record IndexDefinition(int id, String name, List<Path> paths, boolean spa
                       "index_parallel_arrays",
                       "index "
                           + name
-                          + " cannot hold a document with many values both at "
+                          + " cannot index a document that has multiple values both at "
                           + many
                           + " and at "
                           + path)
@@ -198,7 +199,7 @@ public record IndexDefinition(int id, String name, List<Path> paths, boolean spa
                       + entries.size()
                       + " entries in index "
                       + name
-                      + ", more than the allowed "
+                      + ", which exceeds the limit of "
                       + ENTRIES_MAX)
               .with("index", name)
               .with("allowed", ENTRIES_MAX));

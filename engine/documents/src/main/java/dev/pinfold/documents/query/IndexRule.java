@@ -40,14 +40,14 @@ public record IndexRule(boolean unique, @Nullable Duration lifetime) {
       return;
     }
     if (lifetime.isNegative() || lifetime.compareTo(LIFETIME_MAX) > 0) {
-      throw invalid(
-          "documents end 0 to " + LIFETIME_MAX.toDays() + " days after the time that they have");
+      throw invalid("the TTL must be between 0 and " + LIFETIME_MAX.toDays() + " days");
     }
     if (index.paths().size() > 1
         || IndexDefinition.isWildcard(index.paths().getFirst())
         || index.sparse()
         || unique) {
-      throw invalid("an index by which documents end has one path, and is nothing else");
+      throw invalid(
+          "a TTL index must have exactly one path and cannot be unique, sparse or a wildcard index");
     }
   }
 

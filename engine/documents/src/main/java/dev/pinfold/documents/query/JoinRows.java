@@ -178,11 +178,11 @@ public final class JoinRows implements AutoCloseable {
         Problem.of(
                 Problem.Kind.LIMIT,
                 "join_too_large",
-                "the right side has more than "
+                "the right side of the join has more than "
                     + (size.isEmpty() ? HASHED_MAX + " " : size)
-                    + "documents; make an index on its path "
+                    + "documents; create an index on "
                     + query.rightPath()
-                    + ", filter it, or give more memory")
+                    + ", add a filter, or increase the heap size")
             .with("allowed", HASHED_MAX));
   }
 

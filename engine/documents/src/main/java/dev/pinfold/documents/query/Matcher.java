@@ -204,7 +204,7 @@ final class Matcher {
 
   private boolean matches(Filter.Expression expression) {
     if (id == null) {
-      throw new IllegalStateException("an expression is about a document, not an element");
+      throw new IllegalStateException("an expression cannot be evaluated on an array element");
     }
     byte[] left = expression.left().keyIn(id, b, names);
     byte[] right = expression.right().keyIn(id, b, names);

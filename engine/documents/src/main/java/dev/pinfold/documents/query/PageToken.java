@@ -49,7 +49,7 @@ record PageToken(int fingerprint, Mode mode, int index, byte[] position) {
           return mode;
         }
       }
-      throw invalid("it is of another version", null);
+      throw invalid("it was issued by another version of Pinfold", null);
     }
   }
 
@@ -79,16 +79,16 @@ record PageToken(int fingerprint, Mode mode, int index, byte[] position) {
     try {
       body = Base64.getUrlDecoder().decode(text);
     } catch (IllegalArgumentException e) {
-      throw invalid("it is not one that was given out", e);
+      throw invalid("it is malformed", e);
     }
     if (body.length < 14
         || body[0] != VERSION
         || ByteBuffer.wrap(body).getInt(body.length - 4) != crc(body, body.length - 4)) {
-      throw invalid("it is not one that was given out", null);
+      throw invalid("it is malformed", null);
     }
     ByteBuffer in = ByteBuffer.wrap(body);
     if (in.getInt(1) != query.fingerprint()) {
-      throw invalid("it belongs to a query with another filter or sort", null);
+      throw invalid("it belongs to a query with a different filter or sort", null);
     }
     return new PageToken(
         in.getInt(1),
@@ -107,7 +107,7 @@ record PageToken(int fingerprint, Mode mode, int index, byte[] position) {
         Problem.of(
             Problem.Kind.INVALID,
             "invalid_page_token",
-            "the page token cannot be used: " + why + "; begin with the first page");
+            "invalid page token: " + why + "; restart from the first page");
     return cause == null ? new ProblemException(problem) : new ProblemException(problem, cause);
   }
 
@@ -116,7 +116,7 @@ record PageToken(int fingerprint, Mode mode, int index, byte[] position) {
         Problem.of(
             Problem.Kind.INVALID,
             "stale_page_token",
-            "the page token is stale: the index that ordered the pages is gone; begin with the first"
+            "the page token is stale: the index that ordered the pages was dropped; restart from the first"
                 + " page"));
   }
 }

@@ -214,7 +214,7 @@ final class PlannedRows implements Results {
 
   private void addKeys(Plan of, NavigableSet<byte[]> keys) {
     switch (of) {
-      case Plan.Scan _ -> throw new IllegalStateException("a union has no scans");
+      case Plan.Scan _ -> throw new IllegalStateException("a union cannot contain a full scan");
       case Plan.Ids ids -> ids.ids().forEach(id -> keys.add(source.keyOf(id)));
       case Plan.Union union -> union.parts().forEach(part -> addKeys(part, keys));
       case Plan.IndexRanges ranges -> {
@@ -347,7 +347,7 @@ final class PlannedRows implements Results {
           : source.entries(ranges.index(), low, high, ranges.down());
     }
 
-    /// Deduplicates multikey entries: tells whether this is the document's first entry in the
+    /// Deduplicates multikey entries: returns whether this is the document's first entry in the
     /// ranges.
     private boolean isFirst(byte[] entry, byte[] packed) {
       byte[] values = IndexEntry.values(entry, fields);

@@ -324,7 +324,7 @@ final class Planner {
 
   private static List<Head> memberHeads(Path member, List<Head> heads) {
     if (!(member.segments().getLast() instanceof Path.Name(String name))) {
-      throw new IllegalStateException("a member has a name: " + member);
+      throw new IllegalStateException("expected a field name: " + member);
     }
     List<Head> longer = new ArrayList<>();
     for (Head head : heads) {
@@ -412,7 +412,7 @@ final class Planner {
           // An index orders objects by the names of their members.
           if (literal.type() != ValueType.OBJECT || literal.isWrappedIn(source.wrapper(path))) {
             switch (compare.comparison()) {
-              case EQ -> throw new IllegalStateException("equality is no range");
+              case EQ -> throw new IllegalStateException("equality is not a range condition");
               case LT -> high = literal.key();
               case LTE -> high = Plan.end(literal.key());
               case GT -> low = Plan.end(literal.key());
@@ -453,7 +453,8 @@ final class Planner {
     return ranges;
   }
 
-  /// Returns whether an index range with a fixed prefix is already in sort order. Arrays are allowed
+  /// Returns whether an index range with a fixed prefix is already in sort order. Arrays are
+  /// allowed
   /// in the prefix, not in the sorted part.
   private boolean ordersBy(IndexDefinition index, int fixed, int heads, boolean[] down) {
     List<Sort.Field> fields = query.sort().fields();

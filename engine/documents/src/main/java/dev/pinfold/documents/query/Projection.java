@@ -65,7 +65,7 @@ public final class Projection {
         Flags.parse(
             json,
             "invalid_projection",
-            "a projection is an object like {\"name\": 1} or {\"x\": 0}");
+            "a projection must be an object such as {\"name\": 1} or {\"x\": 0}");
     Long id = flags.remove("_id");
     boolean includes =
         flags.isEmpty()
@@ -75,12 +75,13 @@ public final class Projection {
     flags.forEach(
         (name, flag) -> {
           if ((flag != 0) != includes) {
-            throw wrong("a projection either names what it wants (1) or what it leaves out (0)");
+            throw wrong("a projection cannot mix included (1) and excluded (0) paths");
           }
           Tree at = tree;
           for (Path.Segment segment : Path.parse(name).segments()) {
             if (!(segment instanceof Path.Name(String part)) || part.startsWith("$")) {
-              throw wrong("a projection's paths are of names and positions only: " + name);
+              throw wrong(
+                  "a projection path may contain only field names and array positions: " + name);
             }
             at = at.below.computeIfAbsent(part, _ -> new Tree());
           }
@@ -113,7 +114,7 @@ public final class Projection {
       }
       return out.toByteArray();
     } catch (IOException e) {
-      throw new UncheckedIOException("a byte array cannot fail", e);
+      throw new UncheckedIOException("unexpected I/O error on a byte array", e);
     }
   }
 

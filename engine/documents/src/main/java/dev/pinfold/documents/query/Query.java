@@ -19,7 +19,8 @@ public record Query(Filter filter, Sort sort, int limit, @Nullable String pageTo
   public Query {
     if (limit < 0) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.INVALID, "invalid_limit", "a limit is not negative: " + limit));
+          Problem.of(
+              Problem.Kind.INVALID, "invalid_limit", "the limit must not be negative: " + limit));
     }
   }
 

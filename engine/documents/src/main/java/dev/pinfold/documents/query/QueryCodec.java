@@ -164,7 +164,9 @@ public final class QueryCodec {
         case ELEMENT -> new Filter.ElementMatch(path(), filter());
         case EXPRESSION ->
             new Filter.Expression(operand(), Filter.Comparison.valueOf(text()), operand());
-        default -> throw FilterParser.wrong("a newer Pinfold has sent a condition of kind " + code);
+        default ->
+            throw FilterParser.wrong(
+                "unknown condition kind " + code + ", probably sent by a newer version of Pinfold");
       };
     }
 

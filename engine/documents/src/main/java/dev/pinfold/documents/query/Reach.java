@@ -257,7 +257,7 @@ final class Reach {
           Problem.of(
               Problem.Kind.INVALID,
               "invalid_path",
-              "a path has at most " + POSITIONS_MAX + " numbers in it: " + path));
+              "a path may have at most " + POSITIONS_MAX + " numeric segments: " + path));
     }
     return path;
   }

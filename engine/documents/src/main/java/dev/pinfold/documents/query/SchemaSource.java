@@ -10,7 +10,7 @@ import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// A document source that uses the collection's schema to tell which paths and types can occur.
+/// A document source that uses the collection's schema to infer which paths and types can occur.
 public abstract class SchemaSource implements DocumentSource {
   private final boolean uncounted;
 

@@ -26,7 +26,7 @@ public record Sort(List<Field> fields) {
   public Sort {
     fields = List.copyOf(fields);
     if (fields.size() > FIELDS_MAX) {
-      throw wrong("a sort has at most " + FIELDS_MAX + " paths");
+      throw wrong("a sort may have at most " + FIELDS_MAX + " paths");
     }
   }
 
@@ -42,11 +42,15 @@ public record Sort(List<Field> fields) {
   /// @throws ProblemException `invalid_sort`
   public static Sort parse(String json) {
     List<Field> fields = new ArrayList<>();
-    Flags.parse(json, "invalid_sort", "a sort is an object like {\"size\": -1}")
+    Flags.parse(json, "invalid_sort", "a sort must be an object such as {\"size\": -1}")
         .forEach(
             (name, value) -> {
               if (value != 1 && value != -1) {
-                throw wrong("at " + name + ": a sort takes 1 (ascending) or -1, not " + value);
+                throw wrong(
+                    "at "
+                        + name
+                        + ": the sort direction must be 1 (ascending) or -1 (descending), not "
+                        + value);
               }
               fields.add(new Field(Reach.checked(Path.parse(name)), value < 0));
             });

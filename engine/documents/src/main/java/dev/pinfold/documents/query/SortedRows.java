@@ -199,7 +199,7 @@ final class SortedRows implements AutoCloseable {
 
     private static UncheckedIOException failed(IOException e) {
       return new UncheckedIOException(
-          "a sort cannot use " + System.getProperty("java.io.tmpdir"), e);
+          "cannot write temporary sort files in " + System.getProperty("java.io.tmpdir"), e);
     }
 
     void write(byte[] at, Row written) {
@@ -232,7 +232,7 @@ final class SortedRows implements AutoCloseable {
     boolean next() {
       DataInputStream from = in;
       if (from == null) {
-        throw new IllegalStateException("the run is still written");
+        throw new IllegalStateException("the run is still being written");
       }
       try {
         from.mark(1);

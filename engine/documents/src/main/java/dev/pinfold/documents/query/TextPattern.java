@@ -36,11 +36,11 @@ public final class TextPattern {
   public static TextPattern parse(String regex, String options) {
     for (int i = 0; i < options.length(); i++) {
       if (KNOWN_OPTIONS.indexOf(options.charAt(i)) < 0) {
-        throw FilterParser.wrong("$options knows i, m, s, x and u, not " + options.charAt(i));
+        throw FilterParser.wrong("$options supports i, m, s, x and u, not " + options.charAt(i));
       }
     }
     if (regex.length() > CHARS_MAX) {
-      throw FilterParser.wrong("the pattern of $regex has more than " + CHARS_MAX + " characters");
+      throw FilterParser.wrong("the $regex pattern has more than " + CHARS_MAX + " characters");
     }
     Scanner scanner = new Scanner(regex, options.indexOf('m') >= 0, options.indexOf('x') >= 0);
     String translated = scanner.translated();
@@ -54,11 +54,11 @@ public final class TextPattern {
           flags == 0 && options.indexOf('x') < 0 ? prefix(regex) : "");
     } catch (PatternSyntaxException e) {
       throw FilterParser.wrong(
-          "$regex cannot read "
+          "invalid $regex pattern "
               + (e.getPattern() == null ? regex : e.getPattern())
               + " ("
               + e.getDescription()
-              + "); look-around and back references are not taken");
+              + "); lookaround and backreferences are not supported");
     }
   }
 
@@ -196,7 +196,7 @@ public final class TextPattern {
       group.size += size;
       if (group.size > SIZE_MAX) {
         throw FilterParser.wrong(
-            "the pattern of $regex repeats too much: it asks for more than "
+            "the $regex pattern has too many repetitions: it expands to more than "
                 + SIZE_MAX
                 + " characters");
       }
@@ -229,7 +229,7 @@ public final class TextPattern {
     private void open() {
       if (groups.size() >= DEPTH_MAX) {
         throw FilterParser.wrong(
-            "the pattern of $regex has more than " + DEPTH_MAX + " brackets in one another");
+            "the $regex pattern has more than " + DEPTH_MAX + " levels of nested groups");
       }
       boolean lines = group.lines;
       int end = at + 1;

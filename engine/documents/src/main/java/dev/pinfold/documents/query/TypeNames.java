@@ -11,7 +11,7 @@ final class TypeNames {
 
   /// What it knows, for messages.
   static final String KNOWN =
-      "null, bool, int, long, double, decimal, number, string, object and array, and their numbers";
+      "null, bool, int, long, double, decimal, number, string, object and array, and their BSON type numbers";
 
   private TypeNames() {}
 

@@ -81,7 +81,11 @@ public final class Schema implements NodeAllocator {
           Problem.of(
                   Problem.Kind.CORRUPT,
                   "schema_node_missing",
-                  "collection " + collection + " has no schema node " + id + "; run a check")
+                  "collection "
+                      + collection
+                      + " has no schema node "
+                      + id
+                      + "; run `pinfold db check`")
               .with("node", id));
     }
     return node;
@@ -145,7 +149,10 @@ public final class Schema implements NodeAllocator {
           Problem.of(
                   Problem.Kind.LIMIT,
                   "name_too_long",
-                  "a member name has " + bytes + " bytes, more than the allowed " + nameBytesMax)
+                  "a field name has "
+                      + bytes
+                      + " bytes, which exceeds the limit of "
+                      + nameBytesMax)
               .with("found", bytes)
               .with("allowed", nameBytesMax));
     }
@@ -197,9 +204,9 @@ public final class Schema implements NodeAllocator {
                 "schema_nodes_exceeded",
                 "collection "
                     + collection
-                    + " has the allowed "
+                    + " has reached the limit of "
                     + nodesMax
-                    + " paths; data that makes new names needs a map: put the names one level deeper"
+                    + " schema paths; if field names contain data, nest them in an object so that they are stored as a map,"
                     + " or raise the limit")
             .with("collection", collection)
             .with("allowed", nodesMax));
@@ -221,7 +228,7 @@ public final class Schema implements NodeAllocator {
   /// Aborts an encoding that would widen the schema. Has no stack trace, as it is always caught.
   public static final class NewPath extends RuntimeException {
     private NewPath() {
-      super("a path is new", null, false, false);
+      super("the path is not in the schema", null, false, false);
     }
   }
 
@@ -371,9 +378,9 @@ public final class Schema implements NodeAllocator {
                 "schema_node_missing",
                 "the schema of collection "
                     + collection
-                    + " ends at "
+                    + " ends at node "
                     + count
-                    + " and goes on at "
+                    + " but continues at node "
                     + id));
       }
       SchemaNode parent = node(above);
@@ -427,7 +434,7 @@ public final class Schema implements NodeAllocator {
         }
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("a byte array cannot fail", e);
+      throw new UncheckedIOException("unexpected I/O error on a byte array", e);
     }
     return bytes.toByteArray();
   }
@@ -521,7 +528,7 @@ public final class Schema implements NodeAllocator {
         }
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("a byte array cannot fail", e);
+      throw new UncheckedIOException("unexpected I/O error on a byte array", e);
     }
     return bytes.toByteArray();
   }
@@ -541,7 +548,9 @@ public final class Schema implements NodeAllocator {
     } catch (IOException e) {
       throw new ProblemException(
           Problem.of(
-              Problem.Kind.CORRUPT, "counts_corrupt", "the counts of " + collection + " end early"),
+              Problem.Kind.CORRUPT,
+              "counts_corrupt",
+              "the schema counts of collection " + collection + " are truncated"),
           e);
     }
   }

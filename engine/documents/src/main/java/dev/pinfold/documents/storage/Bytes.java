@@ -22,7 +22,7 @@ final class Bytes {
 
   private void need(long bytes) {
     if (bytes < 0 || bytes > end - at) {
-      throw new IllegalArgumentException("it ends early");
+      throw new IllegalArgumentException("the record is truncated");
     }
   }
 
@@ -56,7 +56,7 @@ final class Bytes {
         return value;
       }
     }
-    throw new IllegalArgumentException("a number has too many bytes");
+    throw new IllegalArgumentException("a varint is too long");
   }
 
   void skip(long bytes) {

@@ -86,7 +86,7 @@ record CurrentManifest(Path file, Manifest content, long end, boolean isTorn) {
       return corrupt(current, "does not name a manifest");
     }
     Path file = directory.resolve(name.strip());
-    return Files.exists(file) ? null : corrupt(file, "is missing, and CURRENT names it");
+    return Files.exists(file) ? null : corrupt(file, "is missing, although CURRENT refers to it");
   }
 
   /// Names the manifest again, if that is damaged and there is only one.
@@ -127,11 +127,11 @@ record CurrentManifest(Path file, Manifest content, long end, boolean isTorn) {
       long place = in.place();
       boolean torn = in.isUnwritten() || (in.isCutOff() && !in.hasFragmentBehind());
       if (in.nextReadable() || !torn) {
-        throw damaged(file, "has changed at byte " + place);
+        throw damaged(file, "is corrupt at byte " + place);
       }
       return new CurrentManifest(file, content, end, true);
     } catch (IllegalArgumentException e) {
-      throw damaged(file, "is no manifest: " + e.getMessage());
+      throw damaged(file, "is not a valid manifest: " + e.getMessage());
     }
   }
 

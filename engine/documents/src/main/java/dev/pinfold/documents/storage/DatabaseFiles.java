@@ -57,7 +57,7 @@ final class DatabaseFiles {
     LogSurvey log = new LogSurvey(directory, manifest.content());
     // RocksDB would recreate the missing column families and skip their writes in the log.
     if (manifest.content().families() < Table.values().length && log.hasWrites()) {
-      throw CurrentManifest.damaged(manifest.file(), "does not have all tables");
+      throw CurrentManifest.damaged(manifest.file(), "does not list all tables");
     }
     return log;
   }

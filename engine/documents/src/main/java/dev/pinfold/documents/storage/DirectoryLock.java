@@ -61,7 +61,7 @@ final class DirectoryLock implements AutoCloseable {
         Problem.of(
             Problem.Kind.BUSY,
             "directory_in_use",
-            "the database in " + directory + " is open already, here or in another process"));
+            "the database in " + directory + " is already open in this or another process"));
   }
 
   @Override

@@ -61,7 +61,7 @@ public record Envelope(
           return kind;
         }
       }
-      throw damaged("has kind " + code);
+      throw damaged("has the unknown kind " + code);
     }
   }
 
@@ -153,11 +153,11 @@ public record Envelope(
   /// @throws ProblemException `journal_newer`, `journal_damaged`
   static Envelope read(byte[] b, int at, int end) {
     if (end - at < BYTES) {
-      throw damaged("has no envelope");
+      throw damaged("has no valid trailer");
     }
     Envelope envelope = decode(b, end - BYTES);
     if (envelope.checksum != checksum(b, at, end)) {
-      throw damaged("is not as it was written");
+      throw damaged("does not match its checksum");
     }
     return envelope;
   }
@@ -167,7 +167,7 @@ public record Envelope(
   /// @throws ProblemException `journal_newer`, `journal_damaged`
   static Envelope read(byte[] value) {
     if (value.length < BYTES) {
-      throw damaged("has no envelope");
+      throw damaged("has no valid trailer");
     }
     return decode(value, value.length - BYTES);
   }
@@ -179,11 +179,11 @@ public record Envelope(
           Problem.of(
                   Problem.Kind.INVALID,
                   "journal_newer",
-                  "an entry of the journal has format "
+                  "a journal entry has format "
                       + least
-                      + ", this program knows formats up to "
+                      + ", but this version supports formats up to "
                       + VERSION
-                      + ": use a newer Pinfold")
+                      + "; upgrade Pinfold")
               .with("found", least)
               .with("known", VERSION));
     }
@@ -204,6 +204,6 @@ public record Envelope(
 
   static ProblemException damaged(String how) {
     return new ProblemException(
-        Problem.of(Problem.Kind.CORRUPT, "journal_damaged", "an entry of the journal " + how));
+        Problem.of(Problem.Kind.CORRUPT, "journal_damaged", "a journal entry " + how));
   }
 }

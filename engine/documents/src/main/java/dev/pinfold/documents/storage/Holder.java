@@ -28,7 +28,8 @@ record Holder(byte[] key, Form form, int node) {
           new Holder(Keys.run(prefix, child), Form.MEMBERS, Keys.beforeRun(child));
       case Step.Element(int _, int id) ->
           new Holder(Keys.run(prefix, id), Form.ELEMENTS, NodeNames.NONE);
-      case Step.Entry _ -> throw new IllegalStateException("a map's members stand alone");
+      case Step.Entry _ ->
+          throw new IllegalStateException("map entries are stored in separate records");
     };
   }
 

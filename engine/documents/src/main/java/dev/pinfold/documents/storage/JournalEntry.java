@@ -60,7 +60,7 @@ public final class JournalEntry {
     try {
       return new WriteBuffer(bytes);
     } catch (IllegalArgumentException e) {
-      throw Envelope.damaged("has a write that cannot be: " + e.getMessage());
+      throw Envelope.damaged("contains an invalid write: " + e.getMessage());
     }
   }
 

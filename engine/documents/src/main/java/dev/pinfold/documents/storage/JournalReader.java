@@ -210,9 +210,9 @@ public final class JournalReader implements AutoCloseable {
         Problem.of(
                 Problem.Kind.NOT_FOUND,
                 "journal_gone",
-                "what followed entry "
+                "the journal after entry "
                     + last.number()
-                    + " of the journal is no longer there: begin with a new checkpoint")
+                    + " is no longer available; start from a new checkpoint")
             .with("entry", last.number()));
   }
 

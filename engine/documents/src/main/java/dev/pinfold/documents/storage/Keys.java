@@ -143,7 +143,8 @@ public final class Keys {
         return Arrays.copyOf(end, i + 1);
       }
     }
-    throw new IllegalArgumentException("nothing is greater than " + prefix.length + " bytes FF");
+    throw new IllegalArgumentException(
+        "a prefix of " + prefix.length + " FF bytes has no upper bound");
   }
 
   /// The upper bound, exclusive, of all records of a document.

@@ -76,7 +76,7 @@ public final class LoadDirectory implements AutoCloseable {
           Problem.of(
                   Problem.Kind.CONFLICT,
                   "target_not_empty",
-                  "a load makes a new database, and " + target + " is there already")
+                  "cannot load into " + target + ": the directory must be absent or empty")
               .with("directory", target.toString()));
     }
   }
@@ -107,7 +107,7 @@ public final class LoadDirectory implements AutoCloseable {
             Problem.of(
                     Problem.Kind.CONFLICT,
                     "other_load",
-                    "a load of something else was broken off: finish that, or delete " + work)
+                    "an interrupted load of different input exists; resume it, or delete " + work)
                 .with("unfinished", read.getProperty(SOURCE, "")));
       }
     } else {

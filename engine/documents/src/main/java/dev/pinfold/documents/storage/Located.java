@@ -101,7 +101,9 @@ record Located(Holder holder, int depth, byte[] bytes, int pos, byte[] prefix) {
         Problem.of(
                 Problem.Kind.CORRUPT,
                 "record_missing",
-                "a record of document \"" + Keys.id(prefix) + "\" is not there; run a check")
+                "a record of document \""
+                    + Keys.id(prefix)
+                    + "\" is missing; run `pinfold db check`")
             .with("document", Keys.id(prefix)));
   }
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// @param kind the kind of damage
 /// @param place the offset of the first unusable byte
 /// @param before the last commit before the damage; 0 if none
-/// @param behind the last commit known to have followed the damage; 0 if none
+/// @param behind the last commit known to follow the damage; 0 if none
 /// @param readable the number of commits after the damage that are still readable
 record LogDamage(
     @Nullable Path file, Kind kind, long place, long before, long behind, long readable) {
@@ -37,13 +37,13 @@ record LogDamage(
         Problem.of(
                 Problem.Kind.CORRUPT,
                 "log_damaged",
-                "the log of the database in "
+                "the write-ahead log of the database in "
                     + directory
                     + " is damaged: "
                     + where()
                     + (intact > 0
                         ? ". Commits up to " + intact + " are intact"
-                        : ". None is intact")
+                        : ". No commit is intact")
                     + "; "
                     + lost(intact))
             .with("directory", directory.toString())
@@ -62,19 +62,19 @@ record LogDamage(
     }
     String name = file.getFileName().toString();
     return switch (kind) {
-      case CHANGED -> name + " was changed at byte " + place;
-      case GAP -> "what was written before " + name + " is missing";
-      case CUT -> name + " ends too early, at byte " + place + ", or the next log is missing";
+      case CHANGED -> name + " is corrupt at byte " + place;
+      case GAP -> "the data before " + name + " is missing";
+      case CUT -> name + " is truncated at byte " + place + ", or the next log is missing";
     };
   }
 
   private String lost(long intact) {
     if (behind <= intact) {
-      return "how many followed is not known";
+      return "the number of later commits is unknown";
     }
-    return "those up to "
+    return "later commits up to "
         + behind
-        + " followed"
-        + (readable > 0 ? ", of which " + readable + " can be read, but not used" : "");
+        + " are lost"
+        + (readable > 0 ? ", of which " + readable + " are readable but cannot be applied" : "");
   }
 }

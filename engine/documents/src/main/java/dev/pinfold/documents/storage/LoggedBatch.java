@@ -53,7 +53,7 @@ record LoggedBatch(
     return switch (tag) {
       case 0x00, 0x04 -> true;
       case 0x01, 0x05, 0x0E, 0x0F -> false;
-      default -> throw new IllegalArgumentException("there is no write of kind " + tag);
+      default -> throw new IllegalArgumentException("unknown write kind " + tag);
     };
   }
 }

@@ -88,7 +88,7 @@ final class Manifest {
         }
         default -> {
           if ((tag & SKIPPED) == 0) {
-            throw new IllegalArgumentException("there is no edit of kind " + tag);
+            throw new IllegalArgumentException("unknown edit kind " + tag);
           }
           in.skipString();
         }

@@ -35,7 +35,7 @@ public final class Replay implements AutoCloseable {
               "journal_missing",
               "the database in "
                   + store.directory()
-                  + " was last written before there was a journal"));
+                  + " has no journal, because it was last written by an older version"));
     }
     this.last = found;
   }
@@ -57,9 +57,9 @@ public final class Replay implements AutoCloseable {
                   "journal_out_of_order",
                   "entry "
                       + entry.envelope().number()
-                      + " of the journal does not belong behind entry "
+                      + " of the journal does not follow entry "
                       + last.number()
-                      + ", which is the last one here")
+                      + ", the last entry of this database")
               .with("entry", entry.envelope().number())
               .with("last", last.number()));
     }

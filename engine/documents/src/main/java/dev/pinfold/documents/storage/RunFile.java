@@ -139,7 +139,7 @@ final class RunFile implements AutoCloseable {
         Problem.of(
             Problem.Kind.CORRUPT,
             "storage_corrupt",
-            path + " is damaged: delete " + path.getParent() + ", and begin again"));
+            path + " is damaged: delete " + path.getParent() + " and restart the load"));
   }
 
   /// A reader for each run, before its first record.

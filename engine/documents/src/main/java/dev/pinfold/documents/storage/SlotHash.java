@@ -62,6 +62,6 @@ public record SlotHash(long k0, long k1, boolean placed) {
   /// Without the key, which would allow ids that collide.
   @Override
   public String toString() {
-    return placed ? "a hash with placement keys" : "a hash";
+    return placed ? "a slot hash with hash tags" : "a slot hash";
   }
 }

@@ -18,10 +18,10 @@ final class StorageFailure {
         Problem.of(
             Problem.Kind.UNAVAILABLE,
             "directory_unwritable",
-            "cannot write in the directory "
+            "cannot write to the directory "
                 + directory
                 + (cause == null ? "" : " (" + cause.getClass().getSimpleName() + ")")
-                + ": check that it is a directory, its owner and permissions");
+                + ": check that it is a directory, and check its owner and permissions");
     return cause == null ? new ProblemException(problem) : new ProblemException(problem, cause);
   }
 
@@ -32,7 +32,7 @@ final class StorageFailure {
           Problem.of(
               Problem.Kind.UNAVAILABLE,
               "directory_unwritable",
-              "cannot write in the directory " + directory + ": " + text),
+              "cannot write to the directory " + directory + ": " + text),
           e);
     }
     return of(e, "open the database in " + directory);
@@ -48,7 +48,9 @@ final class StorageFailure {
         || (status != null && status.getSubCode() == Status.SubCode.NoSpace)) {
       return new ProblemException(
           Problem.of(
-              Problem.Kind.UNAVAILABLE, "disk_full", text + "; free space, then open it again"),
+              Problem.Kind.UNAVAILABLE,
+              "disk_full",
+              text + "; free disk space, then reopen the database"),
           e);
     }
     return new ProblemException(Problem.of(Problem.Kind.UNAVAILABLE, "storage_failed", text), e);

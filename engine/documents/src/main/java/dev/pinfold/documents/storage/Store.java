@@ -316,9 +316,9 @@ public final class Store implements Tables, AutoCloseable {
         Problem.of(
                 Problem.Kind.UNAVAILABLE,
                 "engine_failed",
-                "writes are refused since one failed; the first cause was: "
+                "writes are rejected because an earlier write failed: "
                     + first.problem().message()
-                    + ". Mend it, then open the database again")
+                    + ". Fix the cause, then reopen the database")
             .with("cause", first.problem().code()),
         first);
   }
@@ -612,16 +612,16 @@ public final class Store implements Tables, AutoCloseable {
           Problem.of(
               Problem.Kind.INVALID,
               "checkpoint_exists",
-              "the checkpoint's directory " + target + " exists already; name a new one"));
+              "the checkpoint directory " + target + " already exists; choose a new directory"));
     }
     try (Checkpoint checkpoint = Checkpoint.create(open())) {
       byte[] reached = mark.content();
       checkpoint.createCheckpoint(target.toString());
       Files.write(target.resolve(SyncMark.NAME), reached);
     } catch (RocksDBException e) {
-      throw StorageFailure.of(e, "make a checkpoint in " + target);
+      throw StorageFailure.of(e, "create a checkpoint in " + target);
     } catch (IOException e) {
-      throw StorageFailure.of(e, "make a checkpoint in " + target);
+      throw StorageFailure.of(e, "create a checkpoint in " + target);
     }
   }
 
@@ -667,7 +667,7 @@ public final class Store implements Tables, AutoCloseable {
     try (IngestExternalFileOptions moving = new IngestExternalFileOptions().setMoveFiles(true)) {
       open().ingestExternalFile(handle(table), files.stream().map(Path::toString).toList(), moving);
     } catch (RocksDBException e) {
-      throw StorageFailure.of(e, "take files into " + directory);
+      throw StorageFailure.of(e, "ingest files into " + directory);
     }
   }
 
@@ -723,7 +723,7 @@ public final class Store implements Tables, AutoCloseable {
         figures.put(property[0], open().getLongProperty(handle(table), property[1]));
       }
     } catch (RocksDBException e) {
-      throw StorageFailure.of(e, "read figures of " + directory);
+      throw StorageFailure.of(e, "read the statistics of " + directory);
     }
     return figures;
   }

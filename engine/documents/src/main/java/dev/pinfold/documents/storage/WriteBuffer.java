@@ -36,7 +36,7 @@ public final class WriteBuffer {
     length = b.length;
     LoggedBatch read = LoggedBatch.read(b, length);
     if (read.lastTable() >= Table.values().length) {
-      throw new IllegalArgumentException("there is no table " + read.lastTable());
+      throw new IllegalArgumentException("unknown table " + read.lastTable());
     }
     count = read.writes();
     if (read.lastCommit() > 0) {

@@ -117,17 +117,16 @@ final class Catalog {
                       + directory
                       + " has format "
                       + found
-                      + ", this program knows formats up to "
+                      + ", but this version supports formats up to "
                       + FORMAT
-                      + ": use a newer Pinfold")
+                      + "; upgrade Pinfold")
               .with("found", found)
               .with("known", FORMAT));
     }
     byte[] hashKey = tables.get(Table.CATALOG, key(KEY_HASH));
     if (hashKey == null || !SlotHash.isKey(hashKey)) {
       throw new ProblemException(
-          Problem.of(
-              Problem.Kind.CORRUPT, "catalog_corrupt", "the key of the slots' hash is not there"));
+          Problem.of(Problem.Kind.CORRUPT, "catalog_corrupt", "the catalog has no slot hash key"));
     }
     return SlotHash.of(hashKey);
   }
@@ -312,7 +311,7 @@ final class Catalog {
             found.accept("the name of counter " + name + " is not valid Unicode");
           }
           if (counterValue(key, cursor.value()) == 0) {
-            found.accept("counter " + name + " is 0 and has a record");
+            found.accept("counter " + name + " is 0 but has a record");
           }
         } catch (ProblemException e) {
           found.accept(e.problem().message());
@@ -350,8 +349,7 @@ final class Catalog {
       }
     } catch (IOException e) {
       throw new ProblemException(
-          Problem.of(
-              Problem.Kind.CORRUPT, "catalog_corrupt", "the definition of an index ends early"),
+          Problem.of(Problem.Kind.CORRUPT, "catalog_corrupt", "an index definition is truncated"),
           e);
     }
     return indexes;
@@ -376,7 +374,7 @@ final class Catalog {
         out.writeLong(lifetime.toMillis());
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("a byte array cannot fail", e);
+      throw new UncheckedIOException("unexpected I/O error on a byte array", e);
     }
     batch.put(Table.CATALOG, key(KEY_INDEX, collection, index.id()), bytes.toByteArray());
   }

@@ -35,7 +35,7 @@ public record Change(String collection, String id, Kind kind, String path) {
           return kind;
         }
       }
-      throw new IllegalArgumentException("no kind of change has code " + code);
+      throw new IllegalArgumentException("unknown change kind " + code);
     }
   }
 }

@@ -112,7 +112,12 @@ public final class Check {
       while (changes.next()) {
         long sequence = ChangeRecord.sequence(changes.key());
         if (last != 0 && sequence != branches.next(last)) {
-          found("commits " + (last + 1) + " to " + (sequence - 1) + " are not in the feed");
+          found(
+              "commits "
+                  + (last + 1)
+                  + " to "
+                  + (sequence - 1)
+                  + " are missing from the change feed");
         }
         last = sequence;
       }
@@ -128,7 +133,7 @@ public final class Check {
       while (cursor.next()) {
         int id = Keys.collection(cursor.key());
         if (!collections.containsKey(id)) {
-          found("there are records of a collection number " + id + " that is not in the catalog");
+          found("records exist for collection number " + id + ", which is not in the catalog");
         }
         cursor.seek(Keys.after(Keys.collectionStart(id)));
       }
@@ -198,15 +203,15 @@ public final class Check {
           found(
               "document "
                   + name(collection, key)
-                  + " has a record of "
+                  + " has an unreferenced record with a key of "
                   + orphan.length
-                  + " key bytes that nothing leads to");
+                  + " bytes");
         }
       } else if (extra > 0) {
-        found("document " + name(collection, key) + " has " + extra + " records too many");
+        found("document " + name(collection, key) + " has " + extra + " surplus records");
       }
       if (Keys.slot(key) != Keys.slot(engine.documentKey(collection, Keys.id(key)))) {
-        found("document " + name(collection, key) + " lies in a slot that is not its own");
+        found("document " + name(collection, key) + " is stored in the wrong slot");
       }
       TypeCounts values = new TypeCounts();
       values.addAll(packed, 0, NodeNames.ROOT, collection.schema());
@@ -217,7 +222,7 @@ public final class Check {
                   + name(collection, key)
                   + " has a value at schema node "
                   + values.node(i)
-                  + ", which is not there");
+                  + ", which does not exist");
           return;
         }
         counts
@@ -233,7 +238,7 @@ public final class Check {
             found(
                 "index "
                     + indexes.get(i).name()
-                    + " lacks an entry of document "
+                    + " is missing an entry for document "
                     + name(collection, key));
           }
         }
@@ -258,7 +263,7 @@ public final class Check {
                   + type.label()
                   + " at \""
                   + node.path()
-                  + "\"; there are "
+                  + "\", but the documents have "
                   + actual[type.code()]);
         }
       }
@@ -292,7 +297,7 @@ public final class Check {
               + collection.name()
               + " has "
               + entries
-              + " entries, its documents make "
+              + " entries, but its documents require "
               + expected);
     }
   }

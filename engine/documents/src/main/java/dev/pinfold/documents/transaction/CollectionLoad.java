@@ -82,7 +82,7 @@ public final class CollectionLoad implements AutoCloseable {
           Problem.of(
                   Problem.Kind.INVALID,
                   "not_loadable",
-                  "a collection that is loaded has no documents yet, and no unique index")
+                  "a bulk load requires an empty collection without unique indexes")
               .with("collection", collection.name()));
     }
     boolean opened = false;

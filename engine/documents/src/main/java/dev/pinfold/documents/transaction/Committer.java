@@ -157,7 +157,8 @@ final class Committer {
 
   private void verifyNotPausing() {
     if (Thread.currentThread().equals(pausing)) {
-      throw new IllegalStateException("what runs in a pause must not write: it waits for itself");
+      throw new IllegalStateException(
+          "cannot write while commits are paused by the same thread: that would deadlock");
     }
   }
 
@@ -420,7 +421,7 @@ final class Committer {
         Problem.of(
                 Problem.Kind.LIMIT,
                 "transaction_too_large",
-                "the transaction writes " + bytes + " bytes, more than the allowed " + allowed)
+                "the transaction writes " + bytes + " bytes, which exceeds the limit of " + allowed)
             .with("found", bytes)
             .with("allowed", allowed));
   }

@@ -79,7 +79,7 @@ final class Counters {
         Problem.of(
                 Problem.Kind.INVALID,
                 "invalid_counter",
-                "a counter's name has 1 to "
+                "a counter name must have 1 to "
                     + NAME_BYTES_MAX
                     + " bytes of valid Unicode; this one has "
                     + bytes)

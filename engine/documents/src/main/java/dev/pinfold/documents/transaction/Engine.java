@@ -252,7 +252,7 @@ public final class Engine implements AutoCloseable {
                     Problem.of(
                         Problem.Kind.CORRUPT,
                         "catalog_corrupt",
-                        "there is no collection number " + number));
+                        "unknown collection number " + number));
               }
               collection.schema().apply(code, sign);
             });
@@ -322,7 +322,7 @@ public final class Engine implements AutoCloseable {
             Problem.of(
                 Problem.Kind.LIMIT,
                 "too_many_collections",
-                "there are " + COLLECTIONS_MAX + " collections, more are not allowed"));
+                "the database has reached the limit of " + COLLECTIONS_MAX + " collections"));
       }
       Schema schema = emptySchema(name);
       CollectionState made =
@@ -340,7 +340,7 @@ public final class Engine implements AutoCloseable {
           Problem.of(
                   Problem.Kind.INVALID,
                   "invalid_collection",
-                  "a collection's name has 1 to "
+                  "a collection name must have 1 to "
                       + COLLECTION_NAME_BYTES_MAX
                       + " bytes of valid Unicode; this one has "
                       + bytes)
@@ -377,7 +377,7 @@ public final class Engine implements AutoCloseable {
             Problem.of(
                     Problem.Kind.CONFLICT,
                     "collection_exists",
-                    "there is a collection " + name + " already")
+                    "collection " + name + " already exists")
                 .with("collection", name));
       }
       byName.remove(collection.name(), collection);
@@ -430,7 +430,7 @@ public final class Engine implements AutoCloseable {
           Problem.of(
                   Problem.Kind.INVALID,
                   "invalid_id",
-                  "a document's id has 1 to "
+                  "a document id must have 1 to "
                       + options.idBytesMax()
                       + " bytes of valid Unicode; this one has "
                       + utf8.length)
@@ -598,10 +598,10 @@ public final class Engine implements AutoCloseable {
                 "transaction_restarted",
                 "the transaction ("
                     + label
-                    + ") was begun "
+                    + ") was aborted "
                     + options.triesMax()
-                    + " times and each time gave way to an older one; try again, or declare what it"
-                    + " touches")
+                    + " times by lock conflicts with older transactions; retry, or declare its"
+                    + " accesses in advance")
             .with("tries", options.triesMax()));
   }
 
@@ -636,7 +636,9 @@ public final class Engine implements AutoCloseable {
     Branches branches = committer.branches();
     if (after >= branches.next(last) || branches.isLost(after)) {
       throw gone(
-          after, "commit " + after + " was lost or taken back, or never was", branches.next(last));
+          after,
+          "commit " + after + " was lost, was rolled back, or never existed",
+          branches.next(last));
     }
     long expected = branches.next(after);
     try (RecordCursor cursor =
@@ -661,7 +663,7 @@ public final class Engine implements AutoCloseable {
         Problem.of(
                 Problem.Kind.NOT_FOUND,
                 "changes_gone",
-                why + "; read all documents, then the changes from commit " + first + " on")
+                why + "; read all documents again, then resume the change feed at commit " + first)
             .with("after", after)
             .with("first", first));
   }

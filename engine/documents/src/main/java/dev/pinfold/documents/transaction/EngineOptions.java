@@ -35,7 +35,7 @@ public record EngineOptions(
 
   public EngineOptions {
     if (changesRetained < 10_000) {
-      throw new IllegalArgumentException("changesRetained is at least 10,000");
+      throw new IllegalArgumentException("changesRetained must be at least 10,000");
     }
   }
 

@@ -55,7 +55,9 @@ public final class Expiry implements AutoCloseable {
         // The next round tries it again.
         String message = String.valueOf(e.getMessage());
         if (!message.equals(told)) {
-          LOG.log(System.Logger.Level.WARNING, "Documents whose time has come stay: " + message);
+          LOG.log(
+              System.Logger.Level.WARNING,
+              "Cannot delete expired documents; will retry: " + message);
           told = message;
         }
       }

@@ -88,7 +88,7 @@ public final class Following implements Consensus {
         Problem.of(
             Problem.Kind.UNAVAILABLE,
             "not_leader",
-            "this replica only reads: transactions run on the leader"));
+            "this replica is read-only; run transactions on the leader"));
   }
 
   @Override

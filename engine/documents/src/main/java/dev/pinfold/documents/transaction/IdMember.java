@@ -52,7 +52,7 @@ public final class IdMember {
                   + place
                   + " is of type "
                   + Packed.type(b, pos).label()
-                  + "; an id is a string or an integer");
+                  + "; an id must be a string or an integer");
     };
   }
 
@@ -65,7 +65,7 @@ public final class IdMember {
       return packed;
     }
     if (!named.equals(id)) {
-      throw invalid("the document's member _id names \"" + named + "\", its id is \"" + id + "\"");
+      throw invalid("the document's _id field is \"" + named + "\", but its id is \"" + id + "\"");
     }
     return without(packed, names);
   }
@@ -81,7 +81,7 @@ public final class IdMember {
   /// Refuses a write to the member.
   static void refuse(Path path) {
     if (path.segments().getFirst() instanceof Path.Name(String name) && name.equals(NAME)) {
-      throw invalid("_id stands for the document's id, which cannot be changed");
+      throw invalid("_id is the document's id and cannot be changed");
     }
   }
 

@@ -86,7 +86,7 @@ public final class Indexes {
                   Problem.of(
                           Problem.Kind.CONFLICT,
                           "index_exists",
-                          "collection " + collection.name() + " has an index " + name + " already")
+                          "collection " + collection.name() + " already has an index named " + name)
                       .with("index", name));
             }
             made[0] = existing;

@@ -158,7 +158,8 @@ final class Parts {
             byte[] utf8 = name.getBytes(StandardCharsets.UTF_8);
             out.putByte(0).putVarint(utf8.length).putBytes(utf8);
           }
-          case Step.Element _ -> throw new IllegalStateException("no array can be made");
+          case Step.Element _ ->
+              throw new IllegalStateException("cannot create an array implicitly");
         }
         out.putBytes(wrapped);
         out.end(mark);
@@ -233,7 +234,7 @@ final class Parts {
         Problem.of(
                 Problem.Kind.CONFLICT,
                 "document_exists",
-                "collection " + collection.name() + " has a document \"" + id + "\" already")
+                "collection " + collection.name() + " already has a document \"" + id + "\"")
             .with("collection", collection.name())
             .with("id", id));
   }
@@ -262,7 +263,7 @@ final class Parts {
                     + (place.isEmpty() ? " the document" : " the value at " + place)
                     + " is of type "
                     + found.label()
-                    + ", and the path "
+                    + ", but the path "
                     + path
                     + " needs "
                     + needed
@@ -294,9 +295,9 @@ final class Parts {
                     + array
                     + " has "
                     + size
-                    + " elements; a new one can be put at 0 to "
+                    + " elements; the insert position must be between 0 and "
                     + size
-                    + ", not at "
+                    + ", not "
                     + position)
             .with("path", array.toString())
             .with("size", size));
@@ -309,9 +310,9 @@ final class Parts {
                 "element_not_found",
                 "the path "
                     + path
-                    + " needs the element "
+                    + " requires the array element "
                     + new Path(List.of(segment))
-                    + ", which is not there; set makes objects on its way, never elements")
+                    + ", which does not exist; set creates missing objects, but not array elements")
             .with("path", path.toString()));
   }
 
@@ -320,7 +321,9 @@ final class Parts {
         Problem.of(
                 Problem.Kind.INVALID,
                 "invalid_path",
-                "the path " + path + " names many places; reading and writing need one")
+                "the path "
+                    + path
+                    + " can select multiple values; reads and writes require a path without wildcards")
             .with("path", path.toString()));
   }
 }

@@ -5,6 +5,6 @@ package dev.pinfold.documents.transaction;
 public final class Restart extends RuntimeException {
 
   Restart() {
-    super("the transaction begins again", null, false, false);
+    super("the transaction must be retried", null, false, false);
   }
 }

@@ -305,7 +305,7 @@ public final class Transaction {
           Problem.of(
                   Problem.Kind.CONFLICT,
                   "collection_dropped",
-                  "collection " + collection.name() + " was dropped meanwhile")
+                  "collection " + collection.name() + " was dropped concurrently")
               .with("collection", collection.name()));
     }
     for (Commit.Counts counts : commit.counts()) {
@@ -460,7 +460,7 @@ public final class Transaction {
       TypeCounts added,
       DocumentLayout.@Nullable Change change) {
     if (change == null) {
-      throw new IllegalStateException("the place was there under the lock");
+      throw new IllegalStateException("a locked value has disappeared");
     }
     CollectionState collection = part.collection();
     boolean indexed = !part.indexes().isEmpty();
@@ -566,8 +566,8 @@ public final class Transaction {
           Problem.of(
               Problem.Kind.INVALID,
               "transaction_broken",
-              "a change failed half-way and the body went on: nothing of the transaction is written;"
-                  + " let the problem end the transaction"));
+              "the transaction was rolled back because its body continued after a failed write;"
+                  + " do not catch that exception inside the body"));
     }
   }
 

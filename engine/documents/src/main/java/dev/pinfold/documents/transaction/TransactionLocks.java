@@ -70,7 +70,7 @@ final class TransactionLocks {
           Problem.of(
               Problem.Kind.INVALID,
               "transaction_ended",
-              "the transaction has ended; use it only inside the body it was given to"));
+              "the transaction has ended; use it only inside its transaction body"));
     }
     if (mustRestart) {
       throw new Restart();

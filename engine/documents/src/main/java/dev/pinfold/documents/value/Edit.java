@@ -75,7 +75,8 @@ public sealed interface Edit {
       if (depth == steps.size()) {
         switch (edit) {
           case Set(List<Step> _, byte[] value) -> out.putBytes(value);
-          case Remove(List<Step> _) -> throw new IllegalStateException("nothing to remove it from");
+          case Remove(List<Step> _) ->
+              throw new IllegalStateException("cannot remove a value from a missing container");
           case Insert insert -> insert(pos, insert);
         }
         return;
@@ -83,7 +84,7 @@ public sealed interface Edit {
       switch (b[pos]) {
         case Packed.OBJECT, Packed.ORDERED_OBJECT -> {
           if (steps.get(depth) instanceof Step.Element) {
-            throw new IllegalStateException("an element step into an object");
+            throw new IllegalStateException("an array element step was applied to an object");
           }
           MemberPlace place = MemberPlace.find(b, pos, node, steps.get(depth));
           if (place.isThere()) {
@@ -179,7 +180,7 @@ public sealed interface Edit {
 
     private void array(int pos, int depth) {
       if (!(steps.get(depth) instanceof Step.Element(int _, int id))) {
-        throw new IllegalStateException("a member step into an array");
+        throw new IllegalStateException("a field step was applied to an array");
       }
       Packed.Elements elements = new Packed.Elements(b, pos);
       if (b[pos] == Packed.SEQUENCE && !removesAt(depth)) {
@@ -216,7 +217,7 @@ public sealed interface Edit {
 
     private void requireFound(boolean found, int id) {
       if (!found) {
-        throw new IllegalStateException("no element #" + id + " on the way of " + steps);
+        throw new IllegalStateException("no element #" + id + " on the path " + steps);
       }
     }
 
@@ -226,7 +227,7 @@ public sealed interface Edit {
 
     private void elementRun(int depth) {
       if (!(steps.get(depth) instanceof Step.Element(int _, int id))) {
-        throw new IllegalStateException("a member step into an array");
+        throw new IllegalStateException("a field step was applied to an array");
       }
       int at = 0;
       boolean done = false;
@@ -258,7 +259,7 @@ public sealed interface Edit {
       boolean placed = false;
       int nextId = elements.nextId();
       if (insert.id() < nextId) {
-        throw new IllegalStateException("element id " + insert.id() + " was given before");
+        throw new IllegalStateException("element id " + insert.id() + " is already in use");
       }
       boolean sequence = b[pos] == Packed.SEQUENCE && insert.before() < 0 && insert.id() == nextId;
       int mark = out.begin(sequence ? Packed.SEQUENCE : Packed.ARRAY);

@@ -66,11 +66,11 @@ public final class JsonEncoder {
       ValueWriter out = new ValueWriter(limits, node, nodes, counts, end - start);
       JsonToken token = parser.nextToken();
       if (token == null) {
-        throw invalid("the text holds no value", parser.currentLocation(), null);
+        throw invalid("the text contains no value", parser.currentLocation(), null);
       }
       value(parser, token, out);
       if (parser.nextToken() != null) {
-        throw invalid("there is text behind the value", parser.currentTokenLocation(), null);
+        throw invalid("unexpected text after the value", parser.currentTokenLocation(), null);
       }
       return out.toBytes();
     } catch (StreamConstraintsException e) {
@@ -114,7 +114,8 @@ public final class JsonEncoder {
     String parser = firstLine(e.getOriginalMessage());
     Problem problem =
         parser.contains("nesting depth")
-            ? limit("too_deep", "it has more than %d levels", limits.depthMax())
+            ? limit(
+                "too_deep", "the document has more than %d levels of nesting", limits.depthMax())
             : parser.contains("Name ") || parser.contains("name ")
                 ? limit("name_too_long", "a name has more than %d bytes", limits.nameBytesMax())
                 : parser.contains("Number ")
@@ -124,7 +125,7 @@ public final class JsonEncoder {
                         limits.numberCharsMax())
                     : limit(
                         "document_too_large",
-                        "it has more than %d bytes",
+                        "the document has more than %d bytes",
                         limits.documentBytesMax());
     JsonLocation at = e.getLocation();
     if (at != null) {
@@ -175,7 +176,7 @@ public final class JsonEncoder {
         if (!out.string(
             parser.getTextCharacters(), parser.getTextOffset(), parser.getTextLength())) {
           throw invalid(
-              "a string holds half of a surrogate pair", parser.currentTokenLocation(), null);
+              "a string contains an unpaired surrogate", parser.currentTokenLocation(), null);
         }
       }
       case VALUE_NUMBER_INT -> integer(parser, out);
@@ -234,7 +235,7 @@ public final class JsonEncoder {
                   "number_out_of_range",
                   "the exponent of "
                       + ValueWriter.shorten(literal)
-                      + " is beyond ±"
+                      + " exceeds ±"
                       + ValueLimits.EXPONENT_MAX)
               .with("line", parser.currentTokenLocation().getLineNr())
               .with("column", parser.currentTokenLocation().getColumnNr()));

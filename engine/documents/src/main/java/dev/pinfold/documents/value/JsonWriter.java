@@ -79,7 +79,7 @@ public final class JsonWriter {
       }
       return out.toByteArray();
     } catch (IOException e) {
-      throw new UncheckedIOException("a byte array cannot fail", e);
+      throw new UncheckedIOException("unexpected I/O error on a byte array", e);
     }
   }
 

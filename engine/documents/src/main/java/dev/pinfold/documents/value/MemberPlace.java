@@ -102,7 +102,8 @@ record MemberPlace(Step step, int start, int value, int node, int before, boolea
         byte[] name = entry.utf8();
         out.putByte(0).putVarint(name.length).putBytes(name);
       }
-      case Step.Element _ -> throw new IllegalStateException("an element step into an object");
+      case Step.Element _ ->
+          throw new IllegalStateException("an array element step was applied to an object");
     }
     return mark;
   }

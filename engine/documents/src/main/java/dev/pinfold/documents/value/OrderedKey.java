@@ -143,7 +143,7 @@ public final class OrderedKey {
     return switch (special) {
       case MISSING -> missing();
       case NULL -> new byte[] {NULL};
-      case SHORTENED -> throw new IllegalArgumentException("what is shortened has no one key");
+      case SHORTENED -> throw new IllegalArgumentException("a truncated value has no exact key");
     };
   }
 
@@ -169,7 +169,8 @@ public final class OrderedKey {
       case NUMBER -> numberValue(key, pos + 1);
       case STRING -> stringValue(key, pos + 1);
       case OBJECT, ARRAY -> Special.SHORTENED;
-      default -> throw new IllegalArgumentException("no ordered key at " + pos + ": " + key[pos]);
+      default ->
+          throw new IllegalArgumentException("invalid ordered key at " + pos + ": " + key[pos]);
     };
   }
 
@@ -278,7 +279,8 @@ public final class OrderedKey {
       case MISSING, NULL, FALSE, TRUE -> pos + 1;
       case NUMBER -> skipNumber(key, pos + 1);
       case STRING, OBJECT, ARRAY -> skipText(key, pos + 1);
-      default -> throw new IllegalArgumentException("no ordered key at " + pos + ": " + key[pos]);
+      default ->
+          throw new IllegalArgumentException("invalid ordered key at " + pos + ": " + key[pos]);
     };
   }
 

@@ -69,7 +69,7 @@ public final class Packed {
   public static byte[] string(String text) {
     PackedBuffer out = new PackedBuffer(text.length() + 6);
     if (!out.putString(text)) {
-      throw new IllegalArgumentException("half of a surrogate pair in " + text);
+      throw new IllegalArgumentException("unpaired surrogate in " + text);
     }
     return out.toBytes();
   }
@@ -311,7 +311,7 @@ public final class Packed {
       this.node = node;
       this.ordered = b[pos] == ORDERED_OBJECT;
       if (b[pos] != OBJECT && !ordered) {
-        throw new IllegalArgumentException("no packed object: tag " + b[pos]);
+        throw new IllegalArgumentException("expected a packed object, found tag " + b[pos]);
       }
       this.at = skipVarint(b, pos + 1);
       this.end = at + varint(b, pos + 1);
@@ -390,7 +390,7 @@ public final class Packed {
       this.b = b;
       this.sequence = b[pos] == SEQUENCE;
       if (!sequence && b[pos] != ARRAY) {
-        throw new IllegalArgumentException("no packed array: tag " + b[pos]);
+        throw new IllegalArgumentException("expected a packed array, found tag " + b[pos]);
       }
       int start = skipVarint(b, pos + 1);
       this.end = start + varint(b, pos + 1);

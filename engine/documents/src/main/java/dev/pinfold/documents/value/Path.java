@@ -36,12 +36,13 @@ public record Path(List<Segment> segments) {
     public Name {
       if (!isUnicode(name)) {
         throw new ProblemException(
-            Problem.of(Problem.Kind.INVALID, "invalid_path", "a name of the path " + HALF_PAIR));
+            Problem.of(
+                Problem.Kind.INVALID, "invalid_path", "a field name in the path " + HALF_PAIR));
       }
     }
   }
 
-  private static final String HALF_PAIR = "holds half of a surrogate pair";
+  private static final String HALF_PAIR = "contains an unpaired surrogate";
 
   private static boolean isUnicode(String name) {
     for (int i = 0; i < name.length(); i++) {
@@ -111,7 +112,11 @@ public record Path(List<Segment> segments) {
           Problem.of(
               Problem.Kind.INVALID,
               "invalid_path",
-              "the path has " + text.length() + " characters; " + LENGTH_MAX + " are allowed"));
+              "the path has "
+                  + text.length()
+                  + " characters; at most "
+                  + LENGTH_MAX
+                  + " are allowed"));
     }
     return new Reader(text).path();
   }
@@ -191,7 +196,7 @@ public record Path(List<Segment> segments) {
 
     private void member() {
       if (at == text.length()) {
-        throw wrong("a name is missing behind '.'; write an empty name as \"\"");
+        throw wrong("a name is missing after '.'; write an empty name as \"\"");
       }
       if (text.charAt(at) == '"') {
         segments.add(name(quoted()));
@@ -213,7 +218,7 @@ public record Path(List<Segment> segments) {
 
     private Name name(String name) {
       if (!isUnicode(name)) {
-        throw wrong("the name before it " + HALF_PAIR);
+        throw wrong("the preceding field name " + HALF_PAIR);
       }
       return new Name(name);
     }
@@ -235,7 +240,7 @@ public record Path(List<Segment> segments) {
 
     private char escape() {
       if (at == text.length()) {
-        throw wrong("a character is missing behind '\\'");
+        throw wrong("a character is missing after '\\'");
       }
       char c = text.charAt(at++);
       return switch (c) {
@@ -276,7 +281,7 @@ public record Path(List<Segment> segments) {
       } else if (inside.startsWith("#")) {
         int id = number(inside.substring(1));
         if (id < 0) {
-          throw wrong("an element id is not negative");
+          throw wrong("an element id must not be negative");
         }
         segments.add(new ElementId(id));
       } else {
@@ -304,7 +309,7 @@ public record Path(List<Segment> segments) {
                   "invalid_path",
                   "the path '"
                       + (text.length() > 200 ? text.substring(0, 200) + "…" : text)
-                      + "' is wrong at column "
+                      + "' is invalid at column "
                       + (at + 1)
                       + ": "
                       + what)

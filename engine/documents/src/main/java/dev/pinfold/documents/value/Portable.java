@@ -94,12 +94,12 @@ public final class Portable {
 
     @Override
     public String name(int node) {
-      throw new IllegalArgumentException("no node has a name");
+      throw new IllegalArgumentException("portable values have no named schema nodes");
     }
 
     @Override
     public SerializableString quotedName(int node) {
-      throw new IllegalArgumentException("no node has a name");
+      throw new IllegalArgumentException("portable values have no named schema nodes");
     }
   }
 }

@@ -33,7 +33,7 @@ public record ValueLimits(
         Problem.of(
                 Problem.Kind.LIMIT,
                 code,
-                what + " is " + found + ", more than the allowed " + allowed)
+                what + " is " + found + ", which exceeds the limit of " + allowed)
             .with("found", found)
             .with("allowed", allowed));
   }

@@ -70,7 +70,7 @@ public final class ValueReader {
   /// The name of this member.
   public String name() {
     if (members == null || at < 0) {
-      throw new IllegalStateException("the reader is at no member");
+      throw new IllegalStateException("the reader is not positioned on a field");
     }
     return members.isEntry()
         ? new String(b, members.nameStart(), members.nameLength(), StandardCharsets.UTF_8)
@@ -127,7 +127,7 @@ public final class ValueReader {
 
   private int at() {
     if (at < 0) {
-      throw new IllegalStateException("the reader is at no value");
+      throw new IllegalStateException("the reader is not positioned on a value");
     }
     return at;
   }

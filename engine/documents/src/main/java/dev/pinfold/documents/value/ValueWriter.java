@@ -85,7 +85,7 @@ public final class ValueWriter {
 
   byte[] toBytes() {
     if (top >= 0 || paths == 0) {
-      throw new IllegalStateException("the value has not ended");
+      throw new IllegalStateException("the value is incomplete");
     }
     return out.toBytes();
   }
@@ -243,7 +243,7 @@ public final class ValueWriter {
     if (!out.putString(text)) {
       throw new ProblemException(
           Problem.of(
-              Problem.Kind.INVALID, "invalid_text", "a string holds half of a surrogate pair"));
+              Problem.Kind.INVALID, "invalid_text", "a string contains an unpaired surrogate"));
     }
     return ended();
   }
@@ -407,7 +407,7 @@ public final class ValueWriter {
         Problem.of(
                 Problem.Kind.INVALID,
                 DUPLICATE_NAME,
-                "the object that ends here has the name \"" + shorten(name) + "\" twice")
+                "an object has the duplicate field name \"" + shorten(name) + "\"")
             .with("name", shorten(name)));
   }
 

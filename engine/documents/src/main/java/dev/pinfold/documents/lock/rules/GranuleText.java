@@ -55,7 +55,7 @@ final class GranuleText {
       }
       case Granule.ANY_ELEMENT -> out.append("[*]");
       case Granule.SHAPE -> out.append(".#");
-      default -> throw new IllegalStateException("no step begins with " + tag);
+      default -> throw new IllegalStateException("unknown step tag " + tag);
     }
   }
 

@@ -39,7 +39,8 @@ public final class WaitRules {
     return age < oldestInTheWay ? Decision.WOUND : Decision.RESTART;
   }
 
-  /// Returns whether a request can be granted now: it is compatible with the holders, and no request
+  /// Returns whether a request can be granted now: it is compatible with the holders, and no
+  /// request
   /// is queued ahead of it. Only earlier conversions are ahead of a conversion; all waiters are
   /// ahead of any other request.
   ///
