@@ -110,9 +110,9 @@ final class PinningPart {
 
   private double pinfoldRate() throws Exception {
     List<String> cids = localBlocks(pins);
+    long start = System.nanoTime();
+    sendAll(server.clusterPort(), cids, PinningPart::pin);
     try (RawHttp admin = new RawHttp(server.adminPort())) {
-      long start = System.nanoTime();
-      sendAll(server.clusterPort(), cids, PinningPart::pin);
       String unfinished = "/v1/peers/" + PEER + "/placements?status=queued,pinning,failed&max=1";
       await(20, () -> !admin.ask("GET", unfinished, "", "").orThrow().contains("cid"));
       double rate = pins * 1e9 / (System.nanoTime() - start);
@@ -161,6 +161,7 @@ final class PinningPart {
     for (int i = 0; i < (plan.quick() ? 1_000 : 10_000); i++) {
       unavailable.add(rawCid("unavailable " + i));
     }
+    RawHttp.ask(server.adminPort(), "POST", "/v1/owners", "", "{\"name\":\"other\"}").orThrow();
     String token = server.token("other");
     sendAll(
         server.pinningPort(),
