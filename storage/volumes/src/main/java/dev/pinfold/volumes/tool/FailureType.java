@@ -16,7 +16,7 @@ public enum FailureType {
       "a quota or reservation leaves too little space"),
   /// Blocks cannot be read, and no copy of them is good.
   DATASET_CORRUPTED(
-      "data is corrupt and cannot be read", Problem.Kind.CORRUPT, false, "data cannot be read"),
+      "zfs_dataset_corrupted", Problem.Kind.CORRUPT, false, "data is corrupt and cannot be read"),
   /// A stream, or a block, is not what its checksum says.
   CHECKSUM_MISMATCH(
       "zfs_checksum_mismatch",
