@@ -52,7 +52,7 @@ launch() {
         $less_inlining -XX:TrimNativeHeapInterval=60000 "$@"
       tuned='-XX:+UseG1GC -Xms96m -XX:G1PeriodicGCInterval=60000'
       ;;
-    agent) set -- -Xmx512m -Djdk.virtualThreadScheduler.parallelism=16 "$@" ;;
+    agent) set -- -Xmx512m -Djdk.virtualThreadScheduler.parallelism=16 $less_inlining "$@" ;;
     load)
       set -- $less_inlining "$@"
       tuned='-XX:+UseParallelGC -XX:ErgoHeapSizeLimit=3g'

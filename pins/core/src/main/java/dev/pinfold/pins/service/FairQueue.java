@@ -68,7 +68,7 @@ final class FairQueue {
   private final Set<WorkGroup> blocked = ConcurrentHashMap.newKeySet();
   private volatile int perGroup;
   private volatile boolean headChanged = true;
-  private Instant headRead = Instant.EPOCH;
+  private Instant lastTick = Instant.EPOCH;
   private @Nullable String scanToken;
 
   FairQueue(
@@ -109,14 +109,14 @@ final class FairQueue {
   synchronized List<Pin> select(Poll poll) {
     perGroup = poll.perGroup();
     leases.count(peer, poll.now());
-    boolean tick = Duration.between(headRead, poll.now()).abs().compareTo(HEAD_INTERVAL) >= 0;
+    boolean tick = Duration.between(lastTick, poll.now()).abs().compareTo(HEAD_INTERVAL) >= 0;
     boolean unblocked = blocked.removeIf(this::isDrained);
     List<Pin> selected = new ArrayList<>();
     takeRecent(poll, selected, false);
     if (tick || unblocked || headChanged) {
       headChanged = false;
-      headRead = poll.now();
-      if (takeHead(poll, selected) && !blocked.isEmpty()) {
+      lastTick = tick ? poll.now() : lastTick;
+      if (takeHead(poll, selected) && tick && !blocked.isEmpty()) {
         scan(poll.now());
       }
     }
@@ -164,8 +164,16 @@ final class FairQueue {
     List<Pin> head = store.work(peer, PinIntent.HELD, poll.now(), limit);
     takeAll(head, poll, selected);
     boolean truncated = head.size() >= limit;
-    headChanged |= selected.size() >= poll.max() || (truncated && selected.size() > before);
+    // If the last group that was read is blocked now, reading further would only find more of it.
+    headChanged |=
+        selected.size() >= poll.max()
+            || (truncated && selected.size() > before && !isBlocked(head.getLast()));
     return truncated;
+  }
+
+  private boolean isBlocked(Pin pin) {
+    Placement placement = pin.placements().get(peer);
+    return placement != null && blocked.contains(WorkGroup.of(pin, placement));
   }
 
   private void takeAll(List<Pin> pins, Poll poll, List<Pin> selected) {

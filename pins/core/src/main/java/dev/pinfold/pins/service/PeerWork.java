@@ -127,6 +127,7 @@ public final class PeerWork {
     int wanted = Math.clamp(max, 1, WORK_MAX);
     long turn = leases.turn(peer);
     long end = deadline(wait);
+    long previous = -1;
     while (true) {
       long seen = service.arrivals().count(peer);
       if (!leases.isCurrent(peer, turn) || service.arrivals().takeHeartbeatRequest(peer)) {
@@ -135,9 +136,17 @@ public final class PeerWork {
       List<Pin> work =
           queue.select(
               new FairQueue.Poll(turn, wanted, perGroup, !mark.holdsUnpins(), clock.instant()));
-      if (!work.isEmpty()
-          || !(queue.hasMore() || await(peer, seen, service.store().isIdle(peer), end))) {
+      if (!work.isEmpty()) {
         return work;
+      }
+      if (!queue.hasMore()) {
+        // Asking the store costs a seek over the queue's deleted entries, so it is done only after
+        // an interval without notifications.
+        boolean idle = seen == previous && service.store().isIdle(peer);
+        previous = seen;
+        if (!await(peer, seen, idle, end)) {
+          return work;
+        }
       }
     }
   }
