@@ -333,15 +333,18 @@ public final class Counts implements AutoCloseable {
 
   private void write(Round round) {
     List<OwnCount> fresh;
+    List<CountSubject> all;
     lock.lock();
     try {
+      all = round.counts.stream().map(OwnCount::subject).toList();
       fresh = round.counts.stream().filter(count -> !count.isLoaded()).toList();
     } finally {
       lock.unlock();
     }
     List<CountSubject> subjects = fresh.stream().map(OwnCount::subject).toList();
     List<CountRow> rows = read(subjects, writer);
-    enter(subjects);
+    // A read also loads a count, so a loaded peer can still be missing from the directory.
+    enter(all);
     // Taken before the rows: changes settled by then have been added.
     OpenNumbers open = numbers.get();
     List<BoundStatement> writes = new ArrayList<>();
