@@ -12,7 +12,7 @@
 
   <artifactId>pinfold-pins-core</artifactId>
   <name>Pinfold pins core</name>
-  <description>The pin life cycle: the ports to stores, its rules, its service, and moves between stores. It knows no store and no HTTP.</description>
+  <description>The pin life cycle: storage interfaces, rules, the pin service and online migration between stores. Independent of any database and of HTTP.</description>
 
   <dependencies>
     <dependency>

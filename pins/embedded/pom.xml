@@ -12,7 +12,7 @@
 
   <artifactId>pinfold-pins</artifactId>
   <name>Pinfold pins</name>
-  <description>Pins kept in documents of the embedded engine. With it comes the life cycle of pins, pinfold-pins-core.</description>
+  <description>The pin store on the embedded document engine. Includes the pin service through pinfold-pins-core.</description>
 
   <dependencies>
     <dependency>

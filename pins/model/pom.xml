@@ -12,7 +12,7 @@
 
   <artifactId>pinfold-model</artifactId>
   <name>Pinfold model</name>
-  <description>What pins are made of: CIDs, options, requests, placements. It does no I/O.</description>
+  <description>Value types for pins: CIDs, options, requests and placements. Performs no I/O.</description>
 
   <dependencies>
     <dependency>

@@ -11,8 +11,8 @@
   </parent>
 
   <artifactId>pinfold-pins-testkit</artifactId>
-  <name>Pinfold pins-testkit</name>
-  <description>The contract tests that every PinStore passes.</description>
+  <name>Pinfold pins test kit</name>
+  <description>Contract tests for implementations of PinStore and Registry.</description>
 
   <dependencies>
     <dependency>

@@ -39,7 +39,8 @@ class RightsTest {
   private static final Pattern METHOD = Pattern.compile("^    (get|put|post|patch|delete):$");
   private static final Pattern NAME = Pattern.compile("\\{\\w+(?::([^|}]*)[^}]*|\\.\\.\\.)?}");
 
-  private static final Pattern REFUSED = Pattern.compile("^(401|4.*(right_missing|may only read))");
+  private static final Pattern REFUSED =
+      Pattern.compile("^(401|4.*(right_missing|read-only access))");
 
   @TempDir Path directory;
   private Server server;
@@ -105,7 +106,7 @@ class RightsTest {
             Caller.stranger("a wrong password", basic("alice:other")),
             Caller.stranger("a token of an owner", "Bearer " + ofOwner("alice", null).text()),
             new Caller("a user", basic("alice:secret"), Right.ADMINISTER, ""),
-            new Caller("a suspended user", basic("idle:secret"), Right.READ, "may only read")));
+            new Caller("a suspended user", basic("idle:secret"), Right.READ, "read-only access")));
   }
 
   @Test
@@ -122,7 +123,7 @@ class RightsTest {
             Caller.bearer("an old token", ofOwner("alice", null), Right.ADMINISTER, ""),
             Caller.bearer("to pin", ofOwner("alice", "pin"), Right.PIN, ""),
             Caller.bearer("to read", ofOwner("alice", "read"), Right.READ, "right_missing"),
-            Caller.bearer("suspended", ofOwner("idle", null), Right.READ, "may only read")));
+            Caller.bearer("suspended", ofOwner("idle", null), Right.READ, "read-only access")));
   }
 
   @Test

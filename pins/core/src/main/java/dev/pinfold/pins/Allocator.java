@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// Chooses the IPFS peers for one command. Asked again for the same, it answers the same: a store
-/// may call it again when it retries.
+/// Chooses the IPFS peers for one command. It must return the same result for the same input,
+/// because a store may call it again when it retries.
 public interface Allocator {
 
   /// Peers for a pin with a replication factor: those that should hold it, and those of its peers

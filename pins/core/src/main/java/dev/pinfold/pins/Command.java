@@ -8,7 +8,7 @@ import dev.pinfold.model.RequestId;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// A change of one pin: of its requests, its placements, or both. A store applies it atomically.
+/// A change to the requests or placements of one pin. A store applies it atomically.
 public sealed interface Command {
 
   /// The pin that it changes.

@@ -8,7 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// A pin store that pins can be moved into and out of. Adds what [dev.pinfold.pins.move] needs.
+/// A pin store that supports online migration. It adds the operations that [dev.pinfold.pins.move]
+/// needs.
 public interface MovablePinStore extends PinStore {
 
   /// Installs pins of another store, with their versions and epochs. An image replaces an older
@@ -59,15 +60,15 @@ public interface MovablePinStore extends PinStore {
     return getClass().getSimpleName();
   }
 
-  /// Requests in the order of `ids`, with null where there is none.
+  /// Returns requests in the order of `ids`, with null for each missing request.
   default List<@Nullable PinRequest> requests(List<RequestId> ids) {
     List<@Nullable PinRequest> found = new ArrayList<>(ids.size());
     ids.forEach(id -> found.add(request(id)));
     return found;
   }
 
-  /// The id that a token of [#requests(RequestQuery, int, String)] goes on behind; null if it has
-  /// none.
+  /// Returns the id after which a page token of [#requests(RequestQuery, int, String)] resumes, or
+  /// null if the token contains no id.
   ///
   /// @throws dev.pinfold.base.ProblemException `invalid_page_token`
   default @Nullable RequestId idIn(String token) {

@@ -4,18 +4,18 @@ import java.time.Duration;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// Identifies a request of a client, so that it is done once even if it arrives again.
+/// An idempotency key, which makes a command take effect once even if the client retries it.
 ///
-/// @param owner the number of the owner; others may use the same id
-/// @param id the client's, 1 to 255 characters
-/// @param hash of what was asked; the same id with another hash is refused
+/// @param owner the owner's number; ids are unique per owner
+/// @param id the key that the client chose, 1 to 255 characters
+/// @param hash a hash of the request; reusing the id with a different hash is rejected
 public record Operation(int owner, String id, byte[] hash) {
 
   /// What the id begins with that a member of a cluster gives a request for its own retries. No
   /// client's has a space.
   public static final String RELAYED = " ";
 
-  /// For so long those are remembered.
+  /// The retention period of relayed operations.
   public static final Duration RELAYED_KEPT = Duration.ofMinutes(5);
 
   @Override

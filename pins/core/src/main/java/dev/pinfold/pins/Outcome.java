@@ -23,10 +23,10 @@ public sealed interface Outcome {
   /// Refused; nothing changed.
   record Refused(Problem problem) implements Outcome {}
 
-  /// An acknowledgement of an assignment that has been replaced; nothing changed.
+  /// The acknowledgement was for a superseded assignment, and nothing changed.
   ///
-  /// @param now the present intent for the peer
-  /// @param epoch of the present assignment; 0 if there is none
+  /// @param now the current intent for the peer
+  /// @param epoch the epoch of the current assignment; 0 if the peer has no assignment
   record Stale(PinIntent now, long epoch) implements Outcome {}
 
   /// Unknown whether it was done. The same command with the same operation can be given again.
@@ -46,7 +46,7 @@ public sealed interface Outcome {
               Problem.of(
                       Problem.Kind.CONFLICT,
                       "stale_acknowledgement",
-                      "the assignment has been replaced")
+                      "the acknowledgement is for an assignment that has been superseded")
                   .with("now", now)
                   .with("epoch", epoch));
     };

@@ -3,9 +3,9 @@ package dev.pinfold.pins;
 import dev.pinfold.model.Cid;
 import java.time.Instant;
 
-/// An operation that was done, with its first outcome.
+/// A completed operation and its original outcome.
 ///
-/// @param at when it was done
-/// @param cid of the pin that it changed
-/// @param outcome not marked as repeated
+/// @param at when it completed
+/// @param cid the pin that it changed
+/// @param outcome the outcome, not marked as repeated
 public record PastOperation(Operation operation, Instant at, Cid cid, Outcome.Done outcome) {}

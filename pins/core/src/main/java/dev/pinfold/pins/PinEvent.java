@@ -4,9 +4,9 @@ import java.time.Instant;
 
 /// An entry in the history of a pin.
 ///
-/// @param owner the number of the owner who caused it; 0 if none did
-/// @param peer where it happened; empty if at none
-/// @param details an error, or what was changed; may be empty
+/// @param owner the number of the owner who caused the event, or 0
+/// @param peer the peer on which the event occurred, or an empty string
+/// @param details an error or a description of the change; may be empty
 public record PinEvent(Instant at, Kind kind, int owner, String peer, String details) {
 
   /// An event that an owner caused.
@@ -44,16 +44,16 @@ public record PinEvent(Instant at, Kind kind, int owner, String peer, String det
       return number;
     }
 
-    /// The kind of that number.
+    /// Returns the kind with this stored number.
     ///
-    /// @throws IllegalArgumentException if there is none of that number
+    /// @throws IllegalArgumentException if the number is unknown
     public static Kind of(int number) {
       for (Kind kind : values()) {
         if (kind.number == number) {
           return kind;
         }
       }
-      throw new IllegalArgumentException("no kind of event " + number);
+      throw new IllegalArgumentException("unknown event kind " + number);
     }
   }
 }

@@ -6,12 +6,12 @@ import dev.pinfold.model.PinRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Everything that a store keeps of a CID, to be installed in another store.
+/// All data that a store has for one CID, in a form that another store can install.
 ///
-/// @param pin null if there is none
-/// @param requests those of the pin, in the order of their ids
-/// @param events of the CID, the newest first
-/// @param version of the pin; of the change that removed it if there is none
+/// @param pin the pin, or null if it was removed
+/// @param requests the pin's requests, sorted by id
+/// @param events the CID's events, newest first
+/// @param version the pin's version, or the version of the change that removed it
 public record PinImage(
     Cid cid, @Nullable Pin pin, List<PinRequest> requests, List<PinEvent> events, long version) {
 

@@ -15,16 +15,16 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Stores pins and the requests on them.
+/// Stores pins and their requests. Every implementation guarantees the following:
 ///
-/// 1. An acknowledged change is durable, and visible to every later read.
-/// 2. All data of one pin (placements, requests, their entries in lists, counts, the operation's
-///    outcome) changes atomically.
-/// 3. A command with an operation is done once; repeated, it has its first outcome.
-/// 4. The versions of a pin grow with every change, also across its removal and return.
-/// 5. A list costs what it returns, whatever else is stored.
+/// 1. An acknowledged change is durable and visible to every later read.
+/// 2. All data of one pin changes atomically: placements, requests, list entries, counts and the
+/// outcome of the operation.
+/// 3. A command with an [Operation] is applied once. Repeating it returns the first outcome.
+/// 4. A pin's version increases with every change, even if the pin is removed and created again.
+/// 5. The cost of a list is proportional to its result, not to the size of the store.
 ///
-/// Safe for use by many threads. Calls may block.
+/// Thread-safe. Calls may block.
 public interface PinStore extends AutoCloseable {
 
   /// The most submissions in a batch.
@@ -65,7 +65,7 @@ public interface PinStore extends AutoCloseable {
   /// A pin, or null.
   @Nullable Pin pin(Cid cid);
 
-  /// Pins in the order of `cids`, with null where there is none.
+  /// Returns pins in the order of `cids`, with null for each missing pin.
   List<@Nullable Pin> pins(List<Cid> cids);
 
   /// A request, or null.
@@ -91,8 +91,8 @@ public interface PinStore extends AutoCloseable {
   /// @param token of the page before; null for the first
   RequestPage requests(RequestQuery query, int max, @Nullable String token);
 
-  /// The token with which [#requests] goes on behind an id, which need not be of a request of
-  /// that owner, or of any.
+  /// Returns a page token with which [#requests] resumes after an id. The id does not have to
+  /// belong to an existing request.
   ///
   /// @throws UnsupportedOperationException by default. Only `RequestSearch` and lists that are
   ///     served by the search index call this method.
@@ -102,7 +102,7 @@ public interface PinStore extends AutoCloseable {
 
   /// A page of requests.
   ///
-  /// @param next the token of the next page; null if there is none
+  /// @param next the token of the next page; null on the last page
   record RequestPage(List<PinRequest> requests, @Nullable String next) {}
 
   /// Counts the requests that match a query.
@@ -115,16 +115,16 @@ public interface PinStore extends AutoCloseable {
   /// @param exact false if there are more than were counted
   record Tally(long count, boolean exact) {}
 
-  /// All pins at one moment, in no particular order.
+  /// Scans a consistent snapshot of all pins, in no particular order.
   PinScan scan();
 
-  /// All pins at one moment, split into `parts` scans in the order of their slots.
+  /// Splits a consistent snapshot of all pins into `parts` scans, in slot order.
   List<PinScan> scan(int parts);
 
   /// An iteration over pins. Used by one thread; close it soon, as it keeps overwritten data alive.
   interface PinScan extends AutoCloseable {
 
-    /// The next pin, or null if there is none.
+    /// Returns the next pin, or null at the end.
     @Nullable Pin next();
 
     /// The same, as far as the pinset shows it.
@@ -168,12 +168,12 @@ public interface PinStore extends AutoCloseable {
 
   /// A page of pins.
   ///
-  /// @param next the token of the next page; null if there is none
+  /// @param next the token of the next page; null on the last page
   record PinPage(List<Pin> pins, @Nullable String next) {}
 
   /// A page of operations.
   ///
-  /// @param next the token of the next page; null if there is none
+  /// @param next the token of the next page; null on the last page
   record OperationPage(List<PastOperation> operations, @Nullable String next) {}
 
   /// Work that is due for a peer, the most urgent first. The pins may lack their metadata, which is
@@ -227,7 +227,7 @@ public interface PinStore extends AutoCloseable {
   /// Number of pins. Exact and maintained.
   long pinCount();
 
-  /// Figures of the engine, for metrics.
+  /// Returns the storage engine's metrics.
   Map<String, Map<String, Long>> figures();
 
   /// Installs pins that were read from another store.

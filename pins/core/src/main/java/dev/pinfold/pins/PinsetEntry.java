@@ -5,10 +5,10 @@ import dev.pinfold.model.PinSpec;
 import java.time.Instant;
 import java.util.Map;
 
-/// What the pinset shows of a [Pin]: no requests and no placements. A store may hand its texts over
-/// as they lie, which makes exports faster.
+/// The pinset's view of a [Pin], without requests and placements. A store may pass strings as
+/// stored UTF-8 bytes, which makes exports faster.
 ///
-/// [#metadata] and [#allocations] may be called once each. Used by one thread.
+/// [#metadata] and [#allocations] may each be called once. Not thread-safe.
 public interface PinsetEntry {
 
   /// Takes texts.

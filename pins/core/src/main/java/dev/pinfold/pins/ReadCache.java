@@ -6,10 +6,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps what was read from a store. Each value belongs to a subject, and holds until that one
-/// changes. That there is no value is never kept.
+/// Caches values read from a store. Each value belongs to a subject and is invalidated when that
+/// subject changes. Missing values are never cached.
 ///
-/// Safe for use by many threads.
+/// Thread-safe.
 public interface ReadCache {
   /// Keeps nothing.
   ReadCache NONE =

@@ -5,9 +5,10 @@ import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Stores small records by kind and id: owners, tokens, peers, progress of sweeps.
+/// A key-value store for small records, such as owners, tokens, peers and sweep progress. The key
+/// is a kind and an id.
 ///
-/// A record is durable when the call that puts it returns. Safe for use by many threads.
+/// A write is durable when the call returns. Thread-safe.
 public interface Registry {
 
   /// How many records [#forEach] reads at a time.

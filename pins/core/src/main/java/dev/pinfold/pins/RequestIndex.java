@@ -5,11 +5,11 @@ import dev.pinfold.model.RequestId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An index beside the store, for queries that the store answers by walking all requests of an
-/// owner. It answers null where the store is as good, and while it is not ready. Owner 0 stands for
-/// all.
+/// A secondary search index for queries that would make the store scan all requests of an owner.
+/// Its methods return null if the store is as efficient or the index is not ready. Owner 0 means
+/// all owners.
 ///
-/// Safe for use by many threads.
+/// Thread-safe.
 public interface RequestIndex {
   /// Leaves everything to the store.
   RequestIndex NONE = (_, _, _) -> null;
@@ -19,9 +19,9 @@ public interface RequestIndex {
   /// @param behind null to begin with the newest
   @Nullable Found list(RequestQuery query, int max, @Nullable RequestId behind);
 
-  /// A page.
+  /// A page of results.
   ///
-  /// @param next the id to go on behind; null if there are no more
+  /// @param next the id to resume after; null on the last page
   record Found(List<PinRequest> requests, @Nullable RequestId next) {}
 
   /// Counts as [PinStore#count] does.

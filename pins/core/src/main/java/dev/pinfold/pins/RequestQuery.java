@@ -12,17 +12,17 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Selects requests of an owner. All conditions must hold.
+/// A filter on an owner's requests. A request must match all conditions.
 ///
-/// @param owner the number of the owner
-/// @param statuses any of these; empty for all
-/// @param name null for any
-/// @param cids any of these; empty for all
-/// @param after created later than this, by the time in their ids; null for any
-/// @param before created earlier than this; null for any
-/// @param metadata each of these keys with this value
-/// @param tags each of these; empty for any
-/// @param priorities any of these; empty for all
+/// @param owner the owner's number
+/// @param statuses the accepted statuses; empty accepts all
+/// @param name a condition on the name; null accepts all
+/// @param cids the accepted CIDs; empty accepts all
+/// @param after an exclusive lower limit on the timestamp in the id, or null
+/// @param before an exclusive upper limit on the timestamp in the id, or null
+/// @param metadata entries that must all be present
+/// @param tags tags that must all be present
+/// @param priorities the accepted priorities; empty accepts all
 public record RequestQuery(
     int owner,
     Set<PinStatus> statuses,
@@ -85,8 +85,8 @@ public record RequestQuery(
       return parts.stream().filter(part -> !part.isEmpty()).toList();
     }
 
-    /// A name in lower case for searches. Each character is converted by itself, so that a part of
-    /// a name is a part of the result.
+    /// Converts a name to lower case for searching. Characters are converted independently, so the
+    /// result for a substring is a substring of the result.
     public static String lowerCase(String name) {
       // The only two characters that Java converts otherwise within a text.
       if (name.indexOf('İ') < 0 && name.indexOf('Σ') < 0) {

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/// Splits a batch into rounds that are applied one after the other. No round has two changes of one
-/// pin, as each needs a version of its own; those of one pin come in their order.
+/// Splits a batch into rounds that are applied in sequence. A round has at most one change per pin,
+/// because each change needs its own version. Changes to one pin keep their order.
 public final class Rounds {
 
   private Rounds() {}

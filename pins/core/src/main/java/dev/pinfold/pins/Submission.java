@@ -2,10 +2,10 @@ package dev.pinfold.pins;
 
 import org.jspecify.annotations.Nullable;
 
-/// A command and its operation.
+/// A command with its idempotency key.
 ///
-/// @param operation null if the client named none
-/// @param audited whether events of it are kept; an import of millions keeps none
+/// @param operation the idempotency key, or null if the client gave none
+/// @param audited whether to record pin events; bulk imports record none
 public record Submission(Command command, @Nullable Operation operation, boolean audited) {
 
   /// A command without an operation: given again, it is done again.

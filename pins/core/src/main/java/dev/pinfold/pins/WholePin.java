@@ -4,7 +4,7 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinSpec;
 import java.time.Instant;
 
-/// The entry of a pin that is read whole.
+/// A [PinsetEntry] backed by a fully decoded pin.
 record WholePin(Pin pin) implements PinsetEntry {
 
   @Override

@@ -1,4 +1,5 @@
-/// The pin life cycle. This package does not know HTTP.
+/// The storage interfaces for pins, and the commands and outcomes that they exchange. This package
+/// does not depend on HTTP.
 @NullMarked
 package dev.pinfold.pins;
 

@@ -13,7 +13,7 @@ import java.time.Clock;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
-/// Who may know whom, and what the rules never do.
+/// Checks the dependencies between packages and the purity of the rules.
 class ArchitectureTest {
 
   private static final String PINS = "dev.pinfold.pins";

@@ -6,7 +6,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 
-/// A clock that stands still until it is moved.
+/// A clock that tests advance manually.
 public final class HandClock extends Clock {
 
   private volatile Instant now;

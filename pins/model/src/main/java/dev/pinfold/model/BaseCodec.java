@@ -2,7 +2,7 @@ package dev.pinfold.model;
 
 import com.google.errorprone.annotations.Immutable;
 
-/// One way to write bytes as text, without the character of multibase that names it.
+/// Encodes and decodes bytes in one base, without the multibase prefix.
 @Immutable
 sealed interface BaseCodec permits BitBase, DigitBase, EmojiBase {
 

@@ -3,11 +3,11 @@ package dev.pinfold.model;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// A base whose digits stand for a whole number of bits: 2, 16, 32 and 64, after RFC 4648.
+/// A base in which each digit encodes a whole number of bits: 2, 16, 32 or 64 (RFC 4648).
 ///
-/// Decoding is strict, so that no two texts of one case stand for the same bytes: the bits that are
-/// left over must be zero, padding must be complete where the base has it and absent where it has
-/// none, and nothing is skipped.
+/// Decoding is strict, so that each byte sequence has one encoding per letter case. Leftover bits
+/// must be zero, padding must be complete in padded bases and absent in the others, and no
+/// character is skipped.
 @SuppressWarnings("Immutable") // Arrays that are written in the constructor only.
 final class BitBase implements BaseCodec {
 
@@ -15,7 +15,7 @@ final class BitBase implements BaseCodec {
 
   private final byte[] digits;
 
-  /// The value of each character, -1 if it is no digit.
+  /// The value of each character, or -1 if it is not a digit.
   private final byte[] values;
 
   private final int bitsPerDigit;
@@ -37,12 +37,13 @@ final class BitBase implements BaseCodec {
     }
   }
 
-  /// A base that tells upper from lower case and writes no padding.
+  /// Returns a case-sensitive base without padding.
   static BitBase exact(String alphabet) {
     return new BitBase(alphabet, 1, false);
   }
 
-  /// A base that reads both cases and writes the one of its alphabet, without padding.
+  /// Returns a base without padding that decodes both cases and encodes in the case of its
+  /// alphabet.
   static BitBase ignoringCase(String alphabet) {
     return new BitBase(alphabet, 1, true);
   }
@@ -129,7 +130,7 @@ final class BitBase implements BaseCodec {
         return i;
       }
     }
-    throw new IllegalStateException("all of these are digits");
+    throw new IllegalStateException("no invalid character found in the rejected input");
   }
 
   private Malformed illegal(String text, int from, int index) {

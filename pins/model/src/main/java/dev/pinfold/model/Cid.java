@@ -3,19 +3,19 @@ package dev.pinfold.model;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/// A content identifier of version 0 or 1: what a DAG is called.
+/// A content identifier (CID) of version 0 or 1, which identifies the root of a DAG.
 ///
-/// Two CIDs are equal if their bytes are, so the same multihash as version 0 and as version 1 makes
-/// two different ones, as it does in IPFS Cluster. A CID is read from text in any base that Cluster
-/// reads, and printed in one canonical form: version 0 in base 58 (`Qm…`), version 1 in lower case
-/// base 32 (`b…`).
+/// Two CIDs are equal if their bytes are equal. As in IPFS Cluster, versions 0 and 1 of the same
+/// multihash are different CIDs. A CID is parsed from any base that IPFS Cluster accepts and
+/// printed in canonical form: version 0 in base 58 (`Qm…`), version 1 in lower-case base 32 (`b…`).
 ///
-/// It holds nothing but its bytes, because caches hold millions of them; text is cheap to make.
+/// An instance stores only the bytes, because caches hold millions of CIDs and the string is cheap
+/// to compute.
 ///
-/// Reading follows go-cid in what it accepts and in its words, with these exceptions, all of which
-/// refuse what nothing writes: digests that [Multihash] refuses; line breaks and superfluous digits
-/// or bits in bases of whole bits, which could hide a typing mistake in the last character; base 2
-/// without its leading zeros; and the identity base.
+/// Parsing accepts the same input as go-cid and uses its error messages. It also rejects some input
+/// that no encoder produces: digests that [Multihash] rejects; line breaks and extra digits or bits
+/// in bases 2, 16, 32 and 64, which could hide a typo in the last character; base 2 without leading
+/// zeros; and the identity base.
 public final class Cid implements Comparable<Cid> {
 
   /// The codec of plain bytes.
@@ -87,7 +87,7 @@ public final class Cid implements Comparable<Cid> {
   /// @throws IllegalArgumentException if the codec is negative
   public static Cid v1(long codec, Multihash multihash) {
     if (codec < 0) {
-      throw new IllegalArgumentException("A codec is not negative: " + codec);
+      throw new IllegalArgumentException("the codec must not be negative: " + codec);
     }
     byte[] bytes = new byte[1 + Uvarint.size(codec) + multihash.encodedLength()];
     bytes[0] = 1;

@@ -3,10 +3,11 @@ package dev.pinfold.model;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// A base whose text is one large number: 36 and 58. Leading zero bytes become leading zero digits.
+/// A base that encodes bytes as one large number: 36 or 58. Leading zero bytes become leading zero
+/// digits.
 ///
-/// Both directions work on groups of digits that fit a machine word instead of single digits, which
-/// cuts the quadratic work by the square of the group's size.
+/// Encoding and decoding process groups of digits that fit in a machine word. This divides the
+/// quadratic cost by the square of the group size.
 @SuppressWarnings("Immutable") // Arrays that are written in the constructor only.
 final class DigitBase implements BaseCodec {
 
@@ -29,7 +30,7 @@ final class DigitBase implements BaseCodec {
 
   private final byte[] digits;
 
-  /// The value of each character, -1 if it is no digit.
+  /// The value of each character, or -1 if it is not a digit.
   private final byte[] values;
 
   /// The powers of the base, from 0 to [#DECODED_AT_ONCE].

@@ -3,7 +3,7 @@ package dev.pinfold.model;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// The base of 256 emoji: one for each byte, without variation selectors.
+/// The base256emoji encoding: one emoji per byte, without variation selectors.
 @SuppressWarnings("Immutable") // Arrays that are written in the constructor only.
 final class EmojiBase implements BaseCodec {
 

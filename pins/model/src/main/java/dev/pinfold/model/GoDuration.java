@@ -2,11 +2,11 @@ package dev.pinfold.model;
 
 import java.time.Duration;
 
-/// Durations as Go writes them: `72h`, `1h15m30.5s`, `-1.5h`, `300ms`.
+/// Parses durations in Go's format, such as `72h`, `1h15m30.5s`, `-1.5h` and `300ms`.
 ///
-/// A duration is a sign and then numbers with a unit each: h, m, s, ms, us (or µs) or ns. A number
-/// without a unit is refused, except for `0`. Like in Go, a duration has nanoseconds in 64 bits, so
-/// some 292 years are the most, and what is below a nanosecond is dropped.
+/// A duration is an optional sign followed by numbers, each with a unit: h, m, s, ms, us (or µs) or
+/// ns. Only `0` needs no unit. As in Go, the value is a 64-bit count of nanoseconds, so the maximum
+/// is about 292 years and fractions of a nanosecond are truncated.
 public final class GoDuration {
 
   /// The longest that Go prints has 26 characters.
@@ -17,7 +17,7 @@ public final class GoDuration {
   private final String text;
   private int at;
 
-  /// What stands behind a point, as a number of this many parts of one.
+  /// The digits after the decimal point, as an integer.
   private long fraction;
 
   private double parts;

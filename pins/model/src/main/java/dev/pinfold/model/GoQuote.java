@@ -1,6 +1,6 @@
 package dev.pinfold.model;
 
-/// Characters as Go's `%q` shows them in the messages of its libraries.
+/// Quotes characters like Go's `%q`, for error messages that match those of Go libraries.
 final class GoQuote {
 
   private GoQuote() {}

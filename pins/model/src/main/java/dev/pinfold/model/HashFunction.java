@@ -1,10 +1,9 @@
 package dev.pinfold.model;
 
-/// What is known of a hash function by its code in a multihash: a name, and the longest digest.
+/// The name and digest length of a hash function, looked up by its multihash code.
 ///
 /// @param name the name in the multicodec table
-/// @param digestBytesMax how many bytes the function gives; less is a truncated digest, which
-///     multihash allows
+/// @param digestBytesMax the full digest length; multihash also allows truncated digests
 record HashFunction(String name, int digestBytesMax) {
 
   private static final int BLAKE2B_8 = 0xB201;

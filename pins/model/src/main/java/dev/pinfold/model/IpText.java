@@ -1,6 +1,6 @@
 package dev.pinfold.model;
 
-/// IP addresses as text, read without ever asking a name server.
+/// Parses and formats IP address literals without DNS lookups.
 final class IpText {
 
   private static final int IP4_BYTES = 4;

@@ -5,10 +5,10 @@ import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
 import java.io.Serial;
 
-/// A text or some bytes that do not have the form they should have, with the reason in words.
+/// Signals invalid input to a parser.
 ///
-/// It never leaves this package: the class that was asked to parse turns it into the
-/// [ProblemException] of its own code. It has no stack trace, as only the words are ever used.
+/// It never leaves this package: each public parser converts it to a [ProblemException] with that
+/// parser's error code. It has no stack trace, because only the message is used.
 final class Malformed extends RuntimeException {
 
   @Serial private static final long serialVersionUID = 1L;

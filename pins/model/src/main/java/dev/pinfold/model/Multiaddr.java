@@ -2,13 +2,13 @@ package dev.pinfold.model;
 
 import org.jspecify.annotations.Nullable;
 
-/// The address of a peer as text, such as `/ip4/192.0.2.1/tcp/4001/p2p/12D3KooW…`.
+/// A multiaddress, such as `/ip4/192.0.2.1/tcp/4001/p2p/12D3KooW…`.
 ///
-/// It is checked for its form only: every protocol is known and every value is one of its protocol.
-/// Which protocols may follow each other is not checked, nothing is looked up and nothing dialled.
+/// Parsing checks only that each protocol is known and that each value is valid for its protocol.
+/// It does not check the order of protocols, resolve names or open connections.
 ///
-/// The text is canonical, so equal addresses are equal texts: `/ipfs/` becomes `/p2p/`, peer ids
-/// are in base 58, IPv6 addresses are in the form of RFC 5952, and trailing slashes are gone.
+/// The string is canonical, so equal addresses have equal strings: `/ipfs/` becomes `/p2p/`, peer
+/// IDs are in base 58, IPv6 addresses follow RFC 5952, and trailing slashes are removed.
 public final class Multiaddr {
 
   /// The longest in use, an I2P destination behind a relay, has some 700 characters.

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The protocols that an address may name: those that go-multiaddr knows.
+/// The multiaddress protocols that go-multiaddr supports.
 enum MultiaddrProtocol {
   IP4("ip4", IpText::ip4),
   IP6("ip6", IpText::ip6),
@@ -74,9 +74,9 @@ enum MultiaddrProtocol {
     this.value = value;
   }
 
-  /// The protocol of this name; `ipfs` is the old name of `p2p`.
+  /// Returns the protocol with this name. `ipfs` is an alias of `p2p`.
   ///
-  /// @throws Malformed if there is none
+  /// @throws Malformed if the name is unknown
   static MultiaddrProtocol named(String name) {
     MultiaddrProtocol protocol = name.equals("ipfs") ? P2P : BY_NAME.get(name);
     if (protocol == null) {
@@ -100,7 +100,7 @@ enum MultiaddrProtocol {
   /// @throws Malformed if it is none of this protocol, with the protocol's name and the reason
   String canonical(String raw) {
     if (value == null) {
-      throw new IllegalStateException(text + " takes no value");
+      throw new IllegalStateException(text + " does not accept a value");
     }
     try {
       return value.canonical(raw);

@@ -2,8 +2,8 @@ package dev.pinfold.model;
 
 import java.util.Locale;
 
-/// What may follow the name of a protocol in an address. Each method gives the canonical form of a
-/// value, or throws [Malformed] with the reason.
+/// Parses the values of multiaddress protocols. Each method returns the canonical form of a value
+/// or throws [Malformed].
 final class MultiaddrValues {
 
   private static final int PORT_MAX = 65_535;
@@ -24,10 +24,10 @@ final class MultiaddrValues {
   /// A name or path that is not looked at any further: it is not empty and can be printed.
   static String name(String value) {
     if (value.isEmpty()) {
-      throw new Malformed("it is empty");
+      throw new Malformed("the value is empty");
     }
     if (value.chars().anyMatch(c -> c <= ' ' || c == 0x7F)) {
-      throw new Malformed("it has a space or a control character");
+      throw new Malformed("the value contains a space or a control character");
     }
     return value;
   }

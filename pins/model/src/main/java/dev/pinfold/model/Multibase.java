@@ -1,10 +1,9 @@
 package dev.pinfold.model;
 
-/// The bases in which a CID may be written, each named by its first character.
+/// The multibase encodings of a CID, each identified by its prefix character.
 ///
-/// These are the ones that go-multibase reads, without the identity base, whose prefix is a zero
-/// byte and whose text is not text. What go-multibase does not read is not here: base 8, 10, 45,
-/// base32z and proquints.
+/// It supports the same bases as go-multibase, except the identity base, which is binary. Like
+/// go-multibase, it does not support base 8, 10, 45, base32z or proquints.
 enum Multibase {
   BASE2("0", BitBase.exact("01")),
   BASE16("f", BitBase.ignoringCase("0123456789abcdef")),

@@ -3,12 +3,11 @@ package dev.pinfold.model;
 import java.util.Arrays;
 import java.util.HexFormat;
 
-/// A digest with the code of the function that made it.
+/// A digest together with the code of its hash function.
 ///
-/// A digest may be shorter than its function gives, as multihash allows truncation, but not longer,
-/// and only the identity function has an empty one. No digest has more than 128 bytes: the longest
-/// in use has 64, and what inlines data with the identity function stays below 128 everywhere that
-/// CIDs are verified.
+/// A digest may be truncated but may not exceed the output length of its function. Only the
+/// identity function may have an empty digest. The maximum length is 128 bytes: the longest digest
+/// in use has 64, and implementations that verify CIDs limit inline data to 128.
 public final class Multihash {
 
   /// The code of data that stands for itself.
@@ -69,10 +68,10 @@ public final class Multihash {
     }
   }
 
-  /// Checks the multihash at `from`.
+  /// Validates the multihash that starts at `from`.
   ///
-  /// @return the position behind it
-  /// @throws Malformed with go-multihash's words if there is none
+  /// @return the position after it
+  /// @throws Malformed if it is invalid, with the message of go-multihash
   static int check(byte[] bytes, int from) {
     if (bytes.length - from < 2) {
       throw new Malformed("multihash too short. must be >= 2 bytes");
@@ -111,7 +110,7 @@ public final class Multihash {
       throw new Malformed("multihash digest too long. must be <= 128 bytes");
     }
     if (length > HashFunction.ofCode(code).digestBytesMax()) {
-      throw new Malformed("multihash digest longer than its function gives");
+      throw new Malformed("multihash digest is longer than the output of its hash function");
     }
   }
 

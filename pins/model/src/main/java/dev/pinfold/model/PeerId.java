@@ -2,10 +2,10 @@ package dev.pinfold.model;
 
 import java.util.Arrays;
 
-/// The identity of a libp2p peer: the multihash of its public key.
+/// A libp2p peer ID, which is the multihash of the peer's public key.
 ///
-/// It is a SHA-256 (`Qm…`, RSA keys) or, for keys so short that they stand in it themselves, an
-/// identity multihash (`12D3KooW…`, Ed25519; `16Uiu2…`, Secp256k1).
+/// It is a SHA-256 multihash for RSA keys (`Qm…`), or an identity multihash that contains the key
+/// itself for Ed25519 (`12D3KooW…`) and Secp256k1 (`16Uiu2…`).
 public final class PeerId implements Comparable<PeerId> {
 
   private static final int SHA2_256_BYTES = 32;
@@ -62,7 +62,7 @@ public final class PeerId implements Comparable<PeerId> {
       throw new Malformed("invalid digest length " + length + " for sha256 addr: expected 32");
     }
     if (length == 0) {
-      throw new Malformed("the key of the peer id is empty");
+      throw new Malformed("the peer id contains an empty key");
     }
   }
 

@@ -7,19 +7,19 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A CID that somebody wants, or that peers have yet to let go.
+/// The state of one CID that has pin requests or that peers still have to unpin.
 ///
-/// It wants the union of what the requests on it want; what the cluster API shows of it (name,
-/// metadata and so on) is what its leading request says.
+/// Its mode and replication factors satisfy all of its requests. The cluster API shows the name,
+/// metadata and other options of the leading request.
 ///
-/// @param spec the leading request's
-/// @param created the leading request's
-/// @param lead the leading request; null once the last request has gone
-/// @param requests all requests on it, in the order of their ids
-/// @param allocations the peers that should hold it; empty with `everywhere` for all there are
-/// @param placements by peer
-/// @param size of the content in bytes; 0 if no peer has told
-/// @param version grows with every change; also across removal and return
+/// @param spec the options of the leading request
+/// @param created the creation time of the leading request
+/// @param lead the id of the leading request; null after the last request is removed
+/// @param requests all requests on the CID, sorted by id
+/// @param allocations the peers that should hold the content; empty if all peers should
+/// @param placements the state on each peer, by peer id
+/// @param size the size of the content in bytes; 0 if no peer has reported it
+/// @param version increases with every change, even if the pin is removed and created again
 public record Pin(
     Cid cid,
     PinSpec spec,

@@ -1,6 +1,6 @@
 package dev.pinfold.model;
 
-/// What is wanted of an IPFS peer. What was observed there is a [PlacementStatus].
+/// The desired state of a pin on an IPFS peer. The observed state is a [PlacementStatus].
 public enum PinIntent {
   /// The peer should hold the content.
   HELD,

@@ -1,6 +1,6 @@
 package dev.pinfold.model;
 
-/// How much of a DAG a pin holds.
+/// Selects whether a pin covers a whole DAG or only its root block.
 public enum PinMode {
   /// The block and everything below it.
   RECURSIVE("recursive"),

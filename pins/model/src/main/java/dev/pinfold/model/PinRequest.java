@@ -2,12 +2,13 @@ package dev.pinfold.model;
 
 import java.time.Instant;
 
-/// An owner's wish that a CID stay available.
+/// An owner's request to keep a CID pinned.
 ///
-/// @param keyed whether the owner can have only one such request on a CID
-/// @param created as the one who asked said it, or when it arrived; lists go by the id's time
-/// @param status that of the pin
-/// @param version grows with every change; also across removal and return
+/// @param keyed whether the request is unique per owner and CID, as in the cluster API
+/// @param created the creation time that the client gave, or else the arrival time; lists are
+///     sorted by the timestamp in the id instead
+/// @param status the status of the pin
+/// @param version increases with every change, even if the request is removed and created again
 public record PinRequest(
     RequestId id,
     Cid cid,

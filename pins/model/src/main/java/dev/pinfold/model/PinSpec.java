@@ -11,19 +11,20 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// What a request says about its CID: IPFS Cluster's pin options, and Pinfold's own.
+/// The options of a pin request: those of IPFS Cluster, plus tags and a priority.
 ///
-/// @param type what the pin stands for
-/// @param replicationMin how many peers must hold it: 0 for the server's default, -1 for all
-/// @param replicationMax how many peers should hold it: 0 for the server's default, -1 for all
-/// @param shardSize bytes a shard, for content that the cluster shards; kept for its clients
-/// @param userAllocations the peers to prefer
-/// @param expireAt when the request ends by itself; null for never
-/// @param pinUpdate the CID whose blocks this one shares
-/// @param origins multiaddresses of those who have the content
-/// @param maxDepth how deep the DAG is held: -1 all of it, 0 the root alone
-/// @param reference the CID that a pin of the cluster's inner kinds belongs to
-/// @param tags words to group pins by
+/// @param type the IPFS Cluster pin type
+/// @param replicationMin the minimum number of copies: 0 for the server's default, -1 for all peers
+/// @param replicationMax the target number of copies: 0 for the server's default, -1 for all peers
+/// @param shardSize the shard size in bytes of content that IPFS Cluster sharded; only stored and
+///     returned
+/// @param userAllocations the preferred peers
+/// @param expireAt when the request expires; null for never
+/// @param pinUpdate the CID of an earlier version that shares blocks with this one
+/// @param origins multiaddresses of nodes that provide the content
+/// @param maxDepth the depth to pin: -1 for the whole DAG, 0 for the root only
+/// @param reference the related CID, for the pin types of sharded content
+/// @param tags labels for grouping and filtering pins
 public record PinSpec(
     PinType type,
     String name,

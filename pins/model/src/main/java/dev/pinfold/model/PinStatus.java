@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/// What was observed of a pin as a whole, in the words of the Pinning Service API.
+/// The aggregate status of a pin, with the values of the Pinning Service API.
 public enum PinStatus {
   QUEUED(0),
   PINNING(1),
@@ -38,16 +38,16 @@ public enum PinStatus {
     return Arrays.stream(values()).filter(status -> status.word().equals(word)).findFirst();
   }
 
-  /// The status of that number.
+  /// Returns the status with this stored number.
   ///
-  /// @throws IllegalArgumentException if there is none of that number
+  /// @throws IllegalArgumentException if the number is unknown
   public static PinStatus of(int number) {
     for (PinStatus status : ALL) {
       if (status.number == number) {
         return status;
       }
     }
-    throw new IllegalArgumentException("no pin status " + number);
+    throw new IllegalArgumentException("unknown pin status " + number);
   }
 
   /// Returns the status of a pin whose placements have these statuses. No failed placement is

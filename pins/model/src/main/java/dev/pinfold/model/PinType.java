@@ -3,8 +3,8 @@ package dev.pinfold.model;
 import java.util.Arrays;
 import java.util.Optional;
 
-/// What a pin stands for in IPFS Cluster. Only [#DATA] is asked for by people; the others belong to
-/// content that the cluster has sharded.
+/// The pin types of IPFS Cluster. Users create only [#DATA] pins; the other types describe content
+/// that IPFS Cluster has sharded.
 public enum PinType {
   /// Content itself.
   DATA("pin"),

@@ -5,16 +5,16 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
 
-/// A pin on one IPFS peer.
+/// The assignment of a pin to one IPFS peer, and its state there.
 ///
-/// @param epoch the number of this assignment; what a peer says of an earlier one is refused
-/// @param attempts how often the peer has failed at it since it was assigned
+/// @param epoch identifies this assignment; reports for an earlier epoch are rejected
+/// @param attempts the number of failed attempts since the assignment
 /// @param error the reason for the last failure, or while `PINNING` what the peer is waiting for;
 ///     may be empty
-/// @param assigned when the peer was given it
+/// @param assigned when the pin was assigned to the peer
 /// @param observed when `status` last changed
-/// @param due not before this is the peer to (re)start; null if nothing remains to be done, or if
-///     it was given up until somebody asks for it to be recovered
+/// @param due the earliest time of the next attempt; null if the work is complete, or if the peer
+///     has used up its attempts and waits for a recover
 public record Placement(
     PlacementStatus status,
     long epoch,
@@ -33,7 +33,7 @@ public record Placement(
     return new Placement(status, epoch, 0, "", now, now, status.isSettled() ? null : now);
   }
 
-  /// The same assignment, observed anew.
+  /// Returns this assignment with a newly reported status.
   public Placement observed(PlacementStatus next, Instant now, @Nullable Instant nextDue) {
     return new Placement(next, epoch, attempts, "", assigned, now, nextDue);
   }

@@ -1,6 +1,6 @@
 package dev.pinfold.model;
 
-/// What was observed of a pin on one IPFS peer.
+/// The observed status of a pin on one IPFS peer.
 public enum PlacementStatus {
   /// The peer has yet to begin.
   QUEUED(0, "pin_queued", PinIntent.HELD),
@@ -50,15 +50,15 @@ public enum PlacementStatus {
     return this == PINNED;
   }
 
-  /// The status of that number.
+  /// Returns the status with this stored number.
   ///
-  /// @throws IllegalArgumentException if there is none of that number
+  /// @throws IllegalArgumentException if the number is unknown
   public static PlacementStatus of(int number) {
     for (PlacementStatus status : ALL) {
       if (status.number == number) {
         return status;
       }
     }
-    throw new IllegalArgumentException("no placement status " + number);
+    throw new IllegalArgumentException("unknown placement status " + number);
   }
 }

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/// In which order an IPFS peer takes up work: the most urgent first.
+/// The scheduling priority of a pin, from most to least urgent.
 public enum Priority {
   CRITICAL,
   HIGH,

@@ -3,8 +3,8 @@ package dev.pinfold.model;
 import java.util.Optional;
 import java.util.UUID;
 
-/// Names a pin request: a UUID of version 8 (RFC 9562), whose parts are the millisecond of its
-/// creation, a tie breaker and the number of its owner, so that ids of one owner sort by time.
+/// The id of a pin request. It is a version 8 UUID (RFC 9562) that contains the creation time in
+/// milliseconds, a tie-breaker and the owner's number, so an owner's ids sort by time.
 ///
 /// ```
 /// 48 bits milliseconds | 4 version | 12 tie, high | 2 variant | 32 owner | 30 tie, low
@@ -46,8 +46,7 @@ public record RequestId(UUID uuid) implements Comparable<RequestId> {
     }
   }
 
-  /// The id that another owner's request has in the stead of this one: with the same place in
-  /// lists.
+  /// Returns this id with a different owner. The result has the same position in lists.
   public RequestId of(int owner) {
     long tie =
         (uuid.getMostSignificantBits() & 0xFFF) << 30

@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// What a pin keeps of each request on it.
+/// The summary of a request that is stored in its pin.
 ///
-/// @param keyed whether the owner can have only one such request on a CID, as through the cluster
-///     API; asking again changes it
-/// @param replicationMin -1 for everywhere
+/// @param keyed whether the request is unique per owner and CID, as in the cluster API; pinning the
+///     CID again then updates the request
+/// @param replicationMin the minimum number of copies; -1 for all peers
 public record RequestRef(
     RequestId id, boolean keyed, PinMode mode, int replicationMin, int replicationMax) {
 

@@ -5,10 +5,10 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.YearMonth;
 
-/// Times as Go reads and prints them in JSON: RFC 3339 with up to nine digits of a second.
+/// Parses and formats timestamps as Go does in JSON: RFC 3339 with up to nine fractional digits.
 ///
-/// Written by hand, as every pin that is listed prints two times, and a general formatter costs ten
-/// times as much.
+/// The code is hand-written because every listed pin has two timestamps and a general-purpose
+/// formatter is ten times slower.
 public final class Rfc3339 {
 
   /// Go's zero time, 0001-01-01T00:00:00Z, which stands for "no time" on the wire.
@@ -150,7 +150,7 @@ public final class Rfc3339 {
   public static String format(Instant instant) {
     long epochSecond = instant.getEpochSecond();
     if (epochSecond < FIRST_SECOND || epochSecond >= END_SECOND) {
-      throw new IllegalArgumentException("RFC 3339 has no text for the year of " + instant);
+      throw new IllegalArgumentException("year out of range for RFC 3339: " + instant);
     }
     LocalDate date = LocalDate.ofEpochDay(Math.floorDiv(epochSecond, (long) SECONDS_PER_DAY));
     int second = Math.floorMod(epochSecond, SECONDS_PER_DAY);

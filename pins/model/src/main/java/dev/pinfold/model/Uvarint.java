@@ -1,10 +1,10 @@
 package dev.pinfold.model;
 
-/// Unsigned varints as multiformats define them: little-endian base 128, at most 9 bytes, so at
-/// most 63 bits, and always in the shortest form.
+/// Unsigned varints as defined by multiformats: little-endian base 128, at most 9 bytes (63 bits),
+/// and minimally encoded.
 ///
-/// As only the shortest form is read, a number determines how many bytes it took: a caller moves on
-/// by [#size].
+/// Because only the minimal encoding is accepted, the value determines the encoded length. Callers
+/// advance by [#size].
 final class Uvarint {
 
   private static final int BYTES_MAX = 9;
@@ -38,9 +38,9 @@ final class Uvarint {
     return value < 0x80 ? 1 : (63 - Long.numberOfLeadingZeros(value)) / 7 + 1;
   }
 
-  /// Writes a number that is not negative.
+  /// Writes a non-negative number.
   ///
-  /// @return the position behind it
+  /// @return the position after it
   static int write(byte[] target, int at, long value) {
     int next = at;
     long rest = value;

@@ -1,4 +1,5 @@
-/// What pins are made of. This package does no I/O, starts no threads and reads no clock.
+/// The value types of pins: CIDs, addresses, options, requests and placements. This package does no
+/// I/O, starts no threads and reads no clock.
 @NullMarked
 package dev.pinfold.model;
 

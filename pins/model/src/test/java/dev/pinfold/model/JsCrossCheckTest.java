@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/// Compares what is read from CIDs with the JavaScript reference implementation, the npm package
-/// `multiformats`. Needs npm, and is skipped where there is none.
+/// Compares CID parsing with the JavaScript reference implementation, the npm package
+/// `multiformats`. Skipped if npm is not installed.
 class JsCrossCheckTest {
 
   private static final Path SOURCES = Path.of("src/test/js");

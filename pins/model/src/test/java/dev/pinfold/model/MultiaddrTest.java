@@ -129,8 +129,8 @@ class MultiaddrTest {
           /memory/18446744073709551616 | "invalid value for protocol memory: number out of range"
           /memory/99999999999999999999 | "invalid value for protocol memory: number out of range"
           /memory/123456789012345678901 | "invalid value for protocol memory: number out of range"
-          /dns4//tcp/1        | "invalid value for protocol dns4: it is empty"
-          "/dns4/a b"         | "invalid value for protocol dns4: it has a space or a control \
+          /dns4//tcp/1        | "invalid value for protocol dns4: the value is empty"
+          "/dns4/a b"         | "invalid value for protocol dns4: the value contains a space or a control \
           character"
           /p2p/abc            | "invalid value for protocol p2p: selected encoding not supported"
           /certhash/f12       | "invalid value for protocol certhash: multihash too short. \

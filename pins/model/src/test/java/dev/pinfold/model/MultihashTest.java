@@ -59,7 +59,7 @@ class MultihashTest {
     assertEquals(
         bytesMax == 128
             ? "multihash digest too long. must be <= 128 bytes"
-            : "multihash digest longer than its function gives",
+            : "multihash digest is longer than the output of its hash function",
         Problems.thrownBy(() -> Multihash.of(number, new byte[bytesMax + 1])).message());
   }
 

@@ -51,7 +51,7 @@ class PeerIdTest {
           Qm    | "length greater than remaining number of bytes in buffer"
           Qm0   | invalid base58 digit ('0')
           1     | "multihash too short. must be >= 2 bytes"
-          11    | the key of the peer id is empty
+          11    | the peer id contains an empty key
           abc   | selected encoding not supported
           bafkreie5qrjvaw64n4tjm6hbnm7fnqvcssfed4whsjqxzslbd3jwhsk3mm | \
           the CID's codec is not libp2p-key

@@ -8,7 +8,7 @@ import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
 import org.junit.jupiter.api.function.Executable;
 
-/// Looks at how a parser refuses.
+/// Assertions on parser errors.
 final class Problems {
 
   private Problems() {}

@@ -17,7 +17,7 @@ import java.io.Serial;
 import java.io.Serializable;
 import org.junit.jupiter.api.Test;
 
-/// The model does no I/O, starts nothing, and reads no clock and no environment.
+/// Checks that the model does no I/O, starts no threads, and reads neither clock nor environment.
 class PurityTest {
 
   private static final JavaClasses PRODUCTION =

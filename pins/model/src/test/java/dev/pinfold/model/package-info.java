@@ -1,4 +1,4 @@
-/// Tests of the values that pins are made of.
+/// Tests of the value types of pins.
 @NullMarked
 package dev.pinfold.model;
 

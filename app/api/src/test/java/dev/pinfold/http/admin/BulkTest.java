@@ -172,6 +172,6 @@ class BulkTest {
     thread.join();
     assertEquals(1, Answer.of(transport).lines().size());
     String trailer = String.valueOf(transport.trailer());
-    assertTrue(trailer.contains("may only read"), trailer);
+    assertTrue(trailer.contains("read-only access"), trailer);
   }
 }

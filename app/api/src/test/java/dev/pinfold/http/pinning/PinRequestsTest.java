@@ -168,7 +168,7 @@ final class PinRequestsTest {
           {"cid":"@","name":7}                           | place=$.name,     | a string
           {"cid":"@","meta":[]}                          | place=$.meta,     | an object
           {"cid":"@","meta":{"a":1}}                     | place=$.meta.a,   | a string
-          {"cid":"@","meta":{"":"1"}}                    | a key of the metadata is empty |
+          {"cid":"@","meta":{"":"1"}}                    | a metadata key must not be empty |
           {"cid":"@","cid":"@"}                          | not well-formed |
           {"cid":"@"                                     | not well-formed |
           {"cid":"@"}{}                                  | not well-formed |

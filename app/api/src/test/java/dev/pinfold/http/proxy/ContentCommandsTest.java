@@ -135,7 +135,7 @@ class ContentCommandsTest {
     proxy.owners.change(owner.name(), owner.quota(), true);
     for (String command :
         List.of("add", "add?pin=false", "block/put", "files/rm", "repo/gc", "pin/rm/" + ONE)) {
-      assertTrue(proxy.upload(command, "").body().contains("may only read"), command);
+      assertTrue(proxy.upload(command, "").body().contains("read-only access"), command);
     }
     assertEquals(List.of(), proxy.daemon.asked);
     assertEquals(List.of(), proxy.cluster.daemon.asked);

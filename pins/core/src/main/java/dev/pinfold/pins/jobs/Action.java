@@ -2,7 +2,7 @@ package dev.pinfold.pins.jobs;
 
 import java.util.Locale;
 
-/// What a job does to each of its pins. The names are stored.
+/// The action that a job applies to each pin. The constant names are part of the stored format.
 public enum Action {
   /// Makes the owner's keyed request; one that is there stays as it is.
   ADD,

@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// How far an [Order] has come. It is stored by the names of its components.
+/// The progress of an [Order]. The component names are part of the stored format.
 ///
-/// @param id sorts by the time of its beginning
-/// @param total how many pins it was to touch then
-/// @param exact false if they were more than are counted
-/// @param restore the id of the store's last restore then; empty if there was none
-/// @param updated when it last changed
-/// @param runner who may go on with it until its lease has run out
-/// @param reason why it has failed; else null
+/// @param id the job's id; ids sort by start time
+/// @param total the number of matching pins when the job started
+/// @param exact false if counting stopped before `total` was complete
+/// @param restore the id of the store's last restore when the job started, or an empty string
+/// @param updated when the job last changed
+/// @param runner the server that holds the job's lease
+/// @param reason why the job failed, or null
 public record Job(
     String id,
     Action action,

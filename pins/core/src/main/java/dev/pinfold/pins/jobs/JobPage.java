@@ -27,7 +27,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Does the next page of a job. Doing a page twice is doing it once.
+/// Processes the next page of a job. Processing a page is idempotent.
 final class JobPage {
 
   static final Set<PlacementStatus> FAILED =
@@ -140,7 +140,7 @@ final class JobPage {
                   service.release(
                       her, hers.stream().map(one -> Withdrawal.of(one.cid(), one.id())).toList());
               case ADD ->
-                  throw new IllegalArgumentException("Requests that are there are not added");
+                  throw new IllegalArgumentException("ADD does not apply to existing requests");
             });
   }
 

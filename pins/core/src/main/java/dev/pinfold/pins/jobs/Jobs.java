@@ -22,11 +22,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 
-/// Keeps jobs on record, and runs them in turns, a page each. A job goes on after a restart, on the
-/// next leader or on another server of the store, but not in a store that was restored: the
-/// restore may have been made to undo it.
+/// Stores bulk jobs and runs them round-robin, one page at a time. A job resumes after a restart or
+/// failover, or on another server of the same store. It does not resume after a restore, because
+/// the restore may have been meant to undo it.
 ///
-/// Safe for use by many threads.
+/// Thread-safe.
 public final class Jobs implements AutoCloseable {
 
   private static final System.Logger LOG = System.getLogger(Jobs.class.getName());
@@ -114,7 +114,7 @@ public final class Jobs implements AutoCloseable {
           Problem.of(
               Problem.Kind.CONFLICT,
               "too_many_jobs",
-              "as many jobs run as are allowed: wait for one, or stop it"));
+              "too many jobs are running; wait for one to finish or stop one"));
     }
     for (Job old : all.stream().filter(job -> !job.isRunning()).skip(ENDED_MAX).toList()) {
       registry.remove(ORDERS, old.id());
@@ -134,7 +134,7 @@ public final class Jobs implements AutoCloseable {
     return all.reversed();
   }
 
-  /// Stops a job behind the page that is under way. What is done stays.
+  /// Stops a job after the current page. Completed changes are not rolled back.
   public Job stop(Job job) {
     return update(job, now -> now.ended(Job.State.STOPPED, null, clock.instant()));
   }
@@ -191,21 +191,22 @@ public final class Jobs implements AutoCloseable {
       seldom.say(
           e.getClass().getName(),
           more ->
-              LOG.log(System.Logger.Level.WARNING, "a job failed; it is tried again" + more, e));
+              LOG.log(
+                  System.Logger.Level.WARNING, "a job step failed and will be retried" + more, e));
       return false;
     }
   }
 
   private boolean step(Job job) {
     if (!job.restore().equals(restore())) {
-      return fail(job, "the store was restored");
+      return fail(job, "the store was restored from a backup after the job started");
     }
     if (!job.runner().equals(runner)) {
       return takeOver(job);
     }
     byte[] order = registry.get(ORDERS, job.id());
     if (order == null) {
-      return fail(job, "its order is gone");
+      return fail(job, "the job's specification is missing from the store");
     }
     Job.Progress progress;
     try {

@@ -10,9 +10,9 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What a job is to do. It is stored by the names of its components.
+/// The specification of a job. The component names are part of the stored format.
 ///
-/// @param edit for [Action#CHANGE], and for [Action#ADD] of the default spec
+/// @param edit the change for [Action#CHANGE]; for [Action#ADD], it is applied to the default spec
 public record Order(Action action, Selection selection, SpecEdit edit) {
 
   /// The pins of a job.

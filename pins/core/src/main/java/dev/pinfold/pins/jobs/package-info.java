@@ -1,4 +1,4 @@
-/// Changes of many pins that the server makes by itself, a page at a time.
+/// Bulk jobs, which change many pins in the background, one page at a time.
 @NullMarked
 package dev.pinfold.pins.jobs;
 

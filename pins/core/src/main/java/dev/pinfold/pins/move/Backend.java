@@ -5,9 +5,9 @@ import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Registry;
 import java.util.List;
 
-/// A store of pins with its registry.
+/// A pin store together with its registry.
 ///
-/// @param name as configurations have it: `embedded`, `cql`
+/// @param name the store's name in the configuration: `embedded` or `cql`
 public record Backend(String name, MovablePinStore pins, Registry registry)
     implements LegacyBackend {
 

@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
-/// Which pins of a store have changed, in the order of its feed. Used by one thread at a time;
-/// other threads may read its number.
+/// Reads the CIDs of changed pins from a store's change feed, in order. Only one thread may read
+/// the feed at a time; any thread may read the position.
 public final class ChangedPins {
 
   /// Changes read at a time.
@@ -21,7 +21,7 @@ public final class ChangedPins {
 
   private static final Duration LOOK_AGAIN = Duration.ofMillis(5);
 
-  /// Longest standstill before the end of a feed: another node's change is under way.
+  /// How long the feed may stall before its end, waiting for another node's change in flight.
   private static final Duration STANDSTILL = Duration.ofSeconds(60);
 
   private final MovablePinStore store;
@@ -33,7 +33,7 @@ public final class ChangedPins {
     this.number = number;
   }
 
-  /// Number of the last change that was told.
+  /// Returns the number of the last delivered change.
   long number() {
     return number;
   }
@@ -43,11 +43,11 @@ public final class ChangedPins {
     return number >= store.lastChange();
   }
 
-  /// Tells of some changes.
+  /// Delivers the next changes.
   ///
-  /// @param each takes at most 1,000 pins at a time
+  /// @param each receives at most 1,000 CIDs per call
   /// @return the number of changed pins
-  /// @throws ProblemException `changes_gone` if it has fallen behind too far
+  /// @throws ProblemException `changes_gone` if the feed no longer retains the next change
   int step(Consumer<List<Cid>> each) {
     Feed feed = store.changes(number, CHANGES_MAX);
     Set<Cid> changed = new LinkedHashSet<>();
@@ -61,7 +61,7 @@ public final class ChangedPins {
     return cids.size();
   }
 
-  /// Tells of all changes that were made before this call; later ones may remain.
+  /// Delivers at least all changes that were committed before this call.
   ///
   /// @throws ProblemException `changes_gone`, `feed_stands_still`
   public void catchUp(Consumer<List<Cid>> each) {
@@ -78,7 +78,7 @@ public final class ChangedPins {
             Problem.of(
                     Problem.Kind.UNAVAILABLE,
                     "feed_stands_still",
-                    "a change in the store that is left does not come to its end; try again")
+                    "timed out waiting for a change in flight in the source store; try again")
                 .with("number", number)
                 .with("end", end));
       } else {

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Compares pins of two stores, one of which follows the other: the pin with its placements, and
-/// its requests. Events are left out, as stores keep more or less of them.
+/// Compares pins, placements and requests between a store and its follower. Events are not
+/// compared, because stores retain different numbers of them.
 final class Comparison {
 
   private final MovablePinStore from;

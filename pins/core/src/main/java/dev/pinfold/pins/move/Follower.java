@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Replicates changes of one store to another that has no other writer. Used by one thread at a
-/// time; other threads may read its number.
+/// Replicates changes from one store to another that has no other writer. Only one thread may
+/// replicate at a time; any thread may read the position.
 final class Follower {
 
   private final MovablePinStore from;

@@ -8,9 +8,9 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// A gate that many threads pass at once, or that one thread closes to switch the store.
+/// A shared lock that writers hold concurrently and that a store switch holds exclusively.
 ///
-/// Safe for use by many threads. Not reentrant.
+/// Thread-safe. Not reentrant.
 final class Gate {
 
   /// Longest wait for a switch to end.
@@ -27,12 +27,18 @@ final class Gate {
       if (!lock.readLock().tryLock(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
         throw new ProblemException(
             Problem.of(
-                Problem.Kind.BUSY, "moving", "the pins are being moved; try again in a moment"));
+                Problem.Kind.BUSY,
+                "moving",
+                "writes are blocked while the server switches stores; try again shortly"));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ProblemException(
-          Problem.of(Problem.Kind.CANCELLED, "cancelled", "the wait was interrupted"), e);
+          Problem.of(
+              Problem.Kind.CANCELLED,
+              "cancelled",
+              "interrupted while waiting for the store switch"),
+          e);
     }
     try {
       return work.get();

@@ -23,13 +23,13 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// A move of all pins from one store to another, see the package. One thread works in bounded
-/// steps; commands are obeyed between two steps.
+/// An online migration of all pins from one store to another; the package comment lists its phases.
+/// One thread works in bounded steps, and operator commands run between steps.
 ///
-/// Progress is recorded in both registries. If they differ, the greater epoch is valid; at the same
-/// epoch, the record of the store where the move began.
+/// Progress is recorded in both registries. If the records differ, the higher epoch wins. For equal
+/// epochs, the record in the source store wins.
 ///
-/// Safe for use by many threads.
+/// Thread-safe.
 public final class Move implements AutoCloseable {
 
   private static final Logger LOG = System.getLogger(Move.class.getName());
@@ -43,13 +43,13 @@ public final class Move implements AutoCloseable {
   /// Small records read at a time.
   private static final int RECORDS_MAX = 1_000;
 
-  /// Passes over all pins before an operator must find out why they differ.
+  /// The number of comparison passes with differences after which the move pauses.
   private static final int PASSES_MAX = 5;
 
   private static final Duration PAUSE = Duration.ofMillis(100);
   private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(1);
 
-  /// Operations under way during the last copy have earlier times.
+  /// Covers operations that were in flight during the last copy and so have earlier timestamps.
   private static final Duration OVERLAP = Duration.ofSeconds(10);
 
   /// Changes without a pin among them after which the number is recorded all the same.
@@ -122,7 +122,7 @@ public final class Move implements AutoCloseable {
     return start(new Move(from, to, serving, kinds, clock, state));
   }
 
-  /// Checks that neither store has a move under way.
+  /// Checks that neither store is part of a move in progress.
   ///
   /// @throws ProblemException `move_under_way`
   static void checkIdle(Backend from, Backend to) {
@@ -133,7 +133,7 @@ public final class Move implements AutoCloseable {
             Problem.of(
                     Problem.Kind.CONFLICT,
                     "move_under_way",
-                    "the pins are being moved already: finalise or abort that first")
+                    "another move is in progress; finalise or abort it first")
                 .with("from", before.from())
                 .with("to", before.to())
                 .with("phase", before.phase().word()));
@@ -155,7 +155,7 @@ public final class Move implements AutoCloseable {
           Problem.of(
                   Problem.Kind.CONFLICT,
                   "target_not_empty",
-                  "the store to move to has pins of its own: empty it, or take another one")
+                  "the target store already contains pins; empty it or choose another store")
               .with("store", to.name())
               .with("pins", pins));
     }
@@ -270,7 +270,7 @@ public final class Move implements AutoCloseable {
           Problem.of(
                   Problem.Kind.CONFLICT,
                   "move_not_ready",
-                  "the move has not come to where this can be done")
+                  "this command is not allowed in the current phase of the move")
               .with("phase", state.phase().word())
               .with("allowed", phases.stream().map(Phase::word).toList()));
     }
@@ -300,7 +300,7 @@ public final class Move implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ProblemException(
-          Problem.of(Problem.Kind.CANCELLED, "cancelled", "the switch was interrupted"), e);
+          Problem.of(Problem.Kind.CANCELLED, "cancelled", "the store switch was interrupted"), e);
     } finally {
       lock.unlock();
     }
@@ -317,7 +317,7 @@ public final class Move implements AutoCloseable {
         decided = true;
       } catch (ProblemException e) {
         failure = e.problem();
-        LOG.log(Logger.Level.WARNING, "the switch cannot be put on record; it is tried again", e);
+        LOG.log(Logger.Level.WARNING, "cannot record the store switch; retrying", e);
         if (closing.await(PAUSE_AFTER_FAILURE.toMillis(), TimeUnit.MILLISECONDS)) {
           throw e;
         }
@@ -388,7 +388,7 @@ public final class Move implements AutoCloseable {
         failure = null;
       } catch (ProblemException e) {
         failure = e.problem();
-        LOG.log(Logger.Level.WARNING, "a step of the move failed; it is tried again", e);
+        LOG.log(Logger.Level.WARNING, "a step of the move failed and will be retried", e);
         wait = PAUSE_AFTER_FAILURE;
       } finally {
         lock.unlock();
@@ -467,8 +467,8 @@ public final class Move implements AutoCloseable {
       if (!e.problem().code().equals("changes_gone") || state.phase() == Phase.SOAKING) {
         throw e;
       }
-      // It stood still for longer than changes are kept: all pins are copied again. The comparison
-      // finds pins that were removed meanwhile.
+      // The follower lagged beyond the feed's retention, so copy all pins again. The comparison
+      // finds the pins that were removed in the meantime.
       save(state.with(Phase.COPYING).withNumber(from.pins().lastChange()));
       follower = follower(state);
       return 0;
@@ -515,7 +515,7 @@ public final class Move implements AutoCloseable {
     for (Cid cid : differing) {
       LOG.log(
           Logger.Level.INFO,
-          "{0} differed, and is copied again: {1} instead of {2}",
+          "pin {0} differs between the stores and is copied again: source {1}, target {2}",
           cid,
           from.pins().pin(cid),
           to.pins().pin(cid));
@@ -542,14 +542,14 @@ public final class Move implements AutoCloseable {
     } else if (++passes < PASSES_MAX) {
       LOG.log(
           Logger.Level.WARNING,
-          "{0} pins differed and were copied again; all are compared once more",
+          "{0} pins differed and were copied again; starting another comparison pass",
           state.differing());
       save(state.withCompared("", 0, 0));
     } else {
       LOG.log(
           Logger.Level.ERROR,
-          "{0} pins differ however often they are copied; somebody else writes to the store {1}."
-              + " The move is paused: see to it, then resume, or abort",
+          "{0} pins still differ after repeated copying; another process is writing to store {1}."
+              + " The move is paused. Stop that process and resume the move, or abort it",
           state.differing(),
           to.name());
       passes = 0;

@@ -9,18 +9,18 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Instant;
 
-/// The recorded state of a move: enough to resume after a crash at any point.
+/// The persistent state of a move, which is enough to resume after a crash at any point.
 ///
-/// @param from the store that served when it began
-/// @param epoch grows with every switch
-/// @param cursor the CID after which copying or comparing continues; empty to begin
-/// @param number of the last replicated change
-/// @param copied number of copied pins
-/// @param compared number of pins compared in this pass
-/// @param differing number of these that differed though both stores were at rest
-/// @param rate the most pins copied or compared per second; 0 for no limit
-/// @param started when it began
-/// @param operations operations up to this time are copied
+/// @param from the store that was active when the move started
+/// @param epoch increases with every switch
+/// @param cursor the CID after which copying or comparing resumes; empty at the start
+/// @param number the number of the last replicated change
+/// @param copied the number of copied pins
+/// @param compared the number of pins compared in this pass
+/// @param differing the number of compared pins that differed with no change in flight
+/// @param rate the maximum number of pins copied or compared per second; 0 for no limit
+/// @param started when the move started
+/// @param operations the time up to which operations have been copied
 public record MoveState(
     String from,
     String to,
@@ -168,7 +168,9 @@ public record MoveState(
           Instant.parse(json.required("operations").asText()));
     } catch (IOException | IllegalArgumentException e) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.CORRUPT, "invalid_record", "the record of a move is damaged"), e);
+          Problem.of(
+              Problem.Kind.CORRUPT, "invalid_record", "the stored state of the move is corrupt"),
+          e);
     }
   }
 }

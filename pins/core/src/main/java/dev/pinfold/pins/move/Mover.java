@@ -6,10 +6,10 @@ import java.time.Clock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The one move of a server, if there is one: begins it, resumes it when the server starts, and
-/// passes commands on.
+/// Manages a server's move between stores: starts it, resumes it at startup, and forwards operator
+/// commands to it. A server runs at most one move.
 ///
-/// Safe for use by many threads.
+/// Thread-safe.
 public final class Mover implements AutoCloseable {
 
   private final Serving serving;
@@ -20,9 +20,9 @@ public final class Mover implements AutoCloseable {
   /// Opens stores other than the configured one.
   @FunctionalInterface
   public interface Opener {
-    /// The store of that name; the same instance each time.
+    /// Opens the named store. Repeated calls return the same instance.
     ///
-    /// @throws ProblemException if there is none of that name, or it cannot be opened
+    /// @throws ProblemException if the name is unknown or the store cannot be opened
     Backend open(String name);
   }
 
@@ -32,11 +32,11 @@ public final class Mover implements AutoCloseable {
     this.clock = clock;
   }
 
-  /// Selects the store that serves, and resumes a move that is under way.
+  /// Selects the active store and resumes a move in progress.
   ///
-  /// @param configured the store that the configuration names
-  /// @throws ProblemException `store_moved` if its pins have been moved to another one,
-  ///     `store_incomplete` if a move to it was given up, and what the opener throws
+  /// @param configured the store named in the configuration
+  /// @throws ProblemException `store_moved` if its pins were moved to another store,
+  ///     `store_incomplete` if a move to it was aborted, or any error of the opener
   public static Mover start(Backend configured, Opener others, Clock clock) {
     Mover mover = new Mover(new Serving(configured), others, clock);
     MoveState record = Move.onRecord(configured.registry());
@@ -52,8 +52,8 @@ public final class Mover implements AutoCloseable {
               Problem.of(
                       Problem.Kind.CONFLICT,
                       "store_incomplete",
-                      "a move to this store was given up, and it has not all pins: let the"
-                          + " configuration name the store \""
+                      "this store is incomplete because a move to it was aborted; change the"
+                          + " configuration to use the store \""
                           + record.from()
                           + "\"")
                   .with("store", configured.name()));
@@ -66,7 +66,7 @@ public final class Mover implements AutoCloseable {
         Problem.of(
                 Problem.Kind.CONFLICT,
                 "store_moved",
-                "all pins were moved from this store: let the configuration name the store \""
+                "all pins were moved out of this store; change the configuration to use the store \""
                     + record.to()
                     + "\"")
             .with("store", record.from())
@@ -121,7 +121,10 @@ public final class Mover implements AutoCloseable {
   private Backend other(String to) {
     if (to.equals(serving.name())) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.CONFLICT, "already_there", "the pins are in that store already")
+          Problem.of(
+                  Problem.Kind.CONFLICT,
+                  "already_there",
+                  "the target store is already the active store")
               .with("store", to));
     }
     return others.open(to);
@@ -143,13 +146,13 @@ public final class Mover implements AutoCloseable {
     if (told == null) {
       throw new ProblemException(
           Problem.of(
-              Problem.Kind.NOT_FOUND, "no_move", "no pins are being moved; begin a move first"));
+              Problem.Kind.NOT_FOUND, "no_move", "no move is in progress; start a move first"));
     }
     command.accept(told);
     return told.status();
   }
 
-  /// Stops a move; the next start resumes it.
+  /// Stops the move's thread. The move resumes at the next startup.
   @Override
   public synchronized void close() {
     if (move != null) {

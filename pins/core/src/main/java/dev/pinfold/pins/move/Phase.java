@@ -2,7 +2,7 @@ package dev.pinfold.pins.move;
 
 import java.util.Locale;
 
-/// Phases of a move.
+/// The phases of a move.
 public enum Phase {
   /// Copies every pin.
   COPYING,
@@ -29,9 +29,9 @@ public enum Phase {
     return this == FINALISED || this == ABORTED;
   }
 
-  /// The phase of that name.
+  /// Returns the phase with this name.
   ///
-  /// @throws IllegalArgumentException if there is none
+  /// @throws IllegalArgumentException if the name is unknown
   static Phase of(String word) {
     return valueOf(word.toUpperCase(Locale.ROOT));
   }

@@ -5,9 +5,10 @@ import dev.pinfold.pins.ReadCache;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.RequestIndex;
 
-/// The one of two stores that serves. Writes pass a gate, which a switch closes.
+/// The active store: the one that serves requests before, during and after a move. A switch to the
+/// other store blocks writes while it runs.
 ///
-/// Safe for use by many threads.
+/// Thread-safe.
 public final class Serving {
 
   private final Gate gate = new Gate();

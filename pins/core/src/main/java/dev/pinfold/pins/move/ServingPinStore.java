@@ -27,9 +27,9 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The pins of the store that serves. Page tokens name their store: those of the other one are
-/// refused, as they name places that are not there. The numbers of the feed are per store, too; a
-/// number that lies ahead is answered with `changes_gone`.
+/// Delegates to the active pin store. Page tokens include the store's name, and tokens of the other
+/// store are rejected. Change numbers are also specific to a store, so a number beyond the end of
+/// the feed fails with `changes_gone`.
 final class ServingPinStore implements PinStore {
 
   private static final char SEPARATOR = '~';
@@ -91,8 +91,8 @@ final class ServingPinStore implements PinStore {
           Problem.of(
               Problem.Kind.INVALID,
               "invalid_page_token",
-              "the page token is not one that was given out, or the pins were moved since: begin"
-                  + " with the first page"));
+              "the page token is invalid, or the server has switched stores since it was issued; restart"
+                  + " from the first page"));
     }
     return token.substring(start.length());
   }
@@ -141,7 +141,7 @@ final class ServingPinStore implements PinStore {
           Problem.of(
                   Problem.Kind.NOT_FOUND,
                   "changes_gone",
-                  "the changes behind that number are no longer there: read all pins, then follow"
+                  "the changes after that number are no longer available; read all pins, then follow the feed"
                       + " from the last change")
               .with("after", after)
               .with("last", last));

@@ -5,7 +5,7 @@ import java.util.SortedMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// The records of the store that serves.
+/// Delegates to the registry of the active store.
 final class ServingRegistry implements Registry {
 
   private final Serving serving;

@@ -1,19 +1,19 @@
-/// Moves all pins from one store to another while they are used.
+/// Online migration of all pins from one store to another.
 ///
 /// ```
 /// COPYING → CATCHING_UP → VERIFYING → READY → (switch) → SOAKING → (finalise) → FINALISED
 ///    └────────────── abort ────────────┘            └── (back) → the other way round, READY
 /// ```
 ///
-/// 1. The number of the source's last change is noted, then every pin is copied.
-/// 2. What changed since is copied again, by the feed, and goes on being so.
-/// 3. Every pin of both stores is compared.
-/// 4. The switch closes the gate, lets the follower come to the end of the feed, copies operations
-///    and small records, notes that the other store serves, and opens the gate on it.
-/// 5. From then on the follower runs the other way, so that the way back loses nothing.
+/// 1. The move records the source's last change number and copies every pin.
+/// 2. It follows the change feed and copies every changed pin again.
+/// 3. It compares every pin in both stores.
+/// 4. The switch blocks writes, waits for the follower to reach the end of the feed, copies
+///    operations and registry records, records the new active store, and unblocks writes.
+/// 5. The follower then replicates in the opposite direction, so switching back loses nothing.
 ///
-/// Nothing is lost by a crash: each step can be done again, and its progress is on record in the
-/// store that the pins come from.
+/// A crash loses nothing, because every step is idempotent and its progress is recorded in the
+/// source store.
 @NullMarked
 package dev.pinfold.pins.move;
 

@@ -7,14 +7,13 @@ import dev.pinfold.pins.PinEvent;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The result of a command on a pin. A store writes it atomically.
+/// The effect of a command on a pin. A store writes it atomically.
 ///
-/// @param before null if there was none
-/// @param after null if the pin is gone; the same as `before` if nothing changes
-/// @param put requests that are made or changed, beyond the status that all requests of the pin
-///     share
-/// @param removed requests that are removed
-/// @param outcome the answer, once this is written
+/// @param before the previous pin, or null if it did not exist
+/// @param after the new pin; null if it is removed, and the same object as `before` if unchanged
+/// @param put the created or updated requests, excluding those of which only the status changes
+/// @param removed the removed requests
+/// @param outcome the result to return after the write
 public record Change(
     @Nullable Pin before,
     @Nullable Pin after,

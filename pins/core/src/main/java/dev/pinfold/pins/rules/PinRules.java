@@ -11,7 +11,7 @@ import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinEvent;
-import dev.pinfold.pins.rules.Placing.Retry;
+import dev.pinfold.pins.rules.PlacementRules.Retry;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,22 +21,23 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The life cycle of a pin: the change that each command makes. All stores use these rules, so they
-/// differ only in how they keep pins. `DESIGN.md` of this module draws the life cycle.
+/// The state machine of a pin, which computes the change for each command. All stores use these
+/// rules and differ only in how they persist pins. This module's `DESIGN.md` has the diagram.
 ///
-/// Each assignment has an epoch; acknowledgements of another epoch change nothing. The epoch is the
-/// version of the pin that made the assignment, so it grows across removal and return, too.
+/// Each assignment has an epoch, and an acknowledgement for another epoch has no effect. The epoch
+/// is the pin version that created the assignment, so it increases even if the pin is removed and
+/// created again.
 ///
-/// [Requesting] has the commands of owners, [Placing] chooses the peers; this class has the
-/// commands about placements.
+/// This class handles the commands on placements. [RequestRules] handles the commands on requests,
+/// and [PlacementRules] assigns peers.
 ///
-/// Pure: no clock, no randomness, no I/O.
+/// The rules are pure functions, with no clock, randomness or I/O.
 public final class PinRules {
 
   /// The most requests that one pin can have.
   public static final int REQUESTS_MAX = 10_000;
 
-  /// The most of them that one owner can make, so that there is room for others.
+  /// The maximum number of requests per owner on one pin, which leaves capacity for other owners.
   public static final int OWN_REQUESTS_MAX = 1_000;
 
   /// The most characters that are kept of a peer's error.
@@ -48,12 +49,12 @@ public final class PinRules {
     this.retries = retries;
   }
 
-  /// The change that `command` makes to `pin`.
+  /// Computes the change that `command` makes to `pin`.
   ///
-  /// @param pin null if there is none
-  /// @param requests finds the requests of the pin
-  /// @param version greater than every version that the pin had, also before it was removed
-  /// @return what to write, or an empty change with the reason
+  /// @param pin the current pin, or null if it does not exist
+  /// @param requests looks up the pin's requests
+  /// @param version greater than every earlier version of the pin, including removed ones
+  /// @return the change to write; if the command is rejected, an empty change with the reason
   public Change apply(
       @Nullable Pin pin,
       Command command,
@@ -62,9 +63,9 @@ public final class PinRules {
       long version) {
     try {
       return switch (command) {
-        case Command.Want want -> Requesting.want(pin, want, requests, now, version);
-        case Command.Release release -> Requesting.release(pin, release, requests, now, version);
-        case Command.HandOver over -> Requesting.handOver(pin, over, requests, now, version);
+        case Command.Want want -> RequestRules.want(pin, want, requests, now, version);
+        case Command.Release release -> RequestRules.release(pin, release, requests, now, version);
+        case Command.HandOver over -> RequestRules.handOver(pin, over, requests, now, version);
         case Command.Assign assign -> assign(require(pin), assign, now, version);
         case Command.Acknowledge acknowledge -> acknowledge(pin, acknowledge, now, version);
         case Command.Recover recover -> recover(require(pin), recover, now, version);
@@ -88,7 +89,7 @@ public final class PinRules {
       }
     }
     Pin after =
-        Placing.place(
+        PlacementRules.place(
             pin.withAllocations(allocations).with(placements, pin.status(), now, version),
             assign.allocator(),
             pin.spec().userAllocations(),
@@ -162,11 +163,12 @@ public final class PinRules {
         events.add(PinEvent.on(peer, PinEvent.Kind.UNPINNED, "", now));
       }
     }
-    Pin after = pin.with(placements, Placing.status(pin, placements), now, version);
+    Pin after = pin.with(placements, PlacementRules.status(pin, placements), now, version);
     if (told.size() > 0) {
       after = after.withSize(told.size());
     }
-    return changed(pin, Placing.settle(after, told.allocator(), now, version, events), events);
+    return changed(
+        pin, PlacementRules.settle(after, told.allocator(), now, version, events), events);
   }
 
   private Placement failed(Placement placement, String error, Instant now) {
@@ -193,9 +195,12 @@ public final class PinRules {
         events.add(PinEvent.on(peer, PinEvent.Kind.RECOVERED, "", now));
       }
     }
-    return !Placing.dueNow(placements, now) && events.isEmpty()
+    return !PlacementRules.dueNow(placements, now) && events.isEmpty()
         ? unchanged(pin)
-        : changed(pin, pin.with(placements, Placing.status(pin, placements), now, version), events);
+        : changed(
+            pin,
+            pin.with(placements, PlacementRules.status(pin, placements), now, version),
+            events);
   }
 
   private static Change verify(@Nullable Pin pin, Command.Verify found, Instant now, long version) {
@@ -223,8 +228,9 @@ public final class PinRules {
     } else {
       return unchanged(pin);
     }
-    Pin after = pin.with(placements, Placing.status(pin, placements), now, version);
-    return changed(pin, Placing.settle(after, found.allocator(), now, version, events), events);
+    Pin after = pin.with(placements, PlacementRules.status(pin, placements), now, version);
+    return changed(
+        pin, PlacementRules.settle(after, found.allocator(), now, version, events), events);
   }
 
   private static boolean isWantedByAll(Pin pin) {
@@ -270,7 +276,7 @@ public final class PinRules {
           Problem.of(
                   Problem.Kind.CONFLICT,
                   "version_conflict",
-                  "the version is not the one that was expected")
+                  "the current version differs from the expected version; read it again and retry")
               .with("expected", expected)
               .with("found", found));
     }

@@ -4,16 +4,16 @@ import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// The delay before a failed peer tries again: `first`, doubled with each failure up to `longest`.
-/// After `attemptsMax` failures the peer waits until somebody recovers the pin.
+/// Exponential backoff for failed placements. The delay starts at `first` and doubles with each
+/// failure, up to `longest`. After `attemptsMax` failures, the placement waits for a recover.
 public record RetryPolicy(Duration first, Duration longest, int attemptsMax) {
 
   public static final RetryPolicy DEFAULT =
       new RetryPolicy(Duration.ofSeconds(10), Duration.ofHours(1), 20);
 
-  /// Time of the next attempt, or null for none.
+  /// Returns the time of the next attempt, or null if the attempts are used up.
   ///
-  /// @param attempts failures so far, at least 1
+  /// @param attempts the number of failures so far, at least 1
   @Nullable Instant next(Instant now, int attempts) {
     if (attempts >= attemptsMax) {
       return null;

@@ -4,7 +4,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.PinSpec;
 
-/// Texts that stores can keep: valid Unicode, as they write UTF-8.
+/// Ensures that strings are valid Unicode, because stores encode them as UTF-8.
 final class Texts {
 
   private Texts() {}
@@ -29,7 +29,7 @@ final class Texts {
           Problem.of(
                   Problem.Kind.INVALID,
                   "invalid_text",
-                  "a text has half of a surrogate pair, which is no character")
+                  "a string is not valid Unicode: it contains an unpaired surrogate")
               .with("field", field));
     }
   }

@@ -1,4 +1,4 @@
-/// The rules of the pin life cycle: pure functions, without clock, randomness and I/O.
+/// The state machine of a pin, as pure functions without clock, randomness or I/O.
 @NullMarked
 package dev.pinfold.pins.rules;
 

@@ -4,15 +4,15 @@ import java.time.Instant;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// A change of the server as a whole, and who made it. What happens to one pin is a
+/// An audit log entry for a server-wide change. Changes to a single pin are recorded as a
 /// [dev.pinfold.pins.PinEvent].
 ///
-/// @param kind the word of a [Kind]; another one if a later version stored it
-/// @param caller who asked: the name of a token or user, never a secret; `configuration` for what
-///     a server found changed
-/// @param requestId names the request, as in its answer and in the log; or `start`
-/// @param owner whose things were changed; null if nobody's
-/// @param details what was changed, in words; may be empty
+/// @param kind the name of a [Kind], or an unknown name that a later version stored
+/// @param caller the name of the token or user, never a secret; `configuration` for a configuration
+///     change that a server detected
+/// @param requestId the request id from the response and the log, or `start`
+/// @param owner the affected owner, or null
+/// @param details a description of the change; may be empty
 public record AuditEvent(
     Instant at,
     String kind,

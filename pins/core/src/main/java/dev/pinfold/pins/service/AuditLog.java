@@ -17,12 +17,12 @@ import java.util.Map;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
-/// Who changed what, the newest first: kept for some time, and up to [#EVENTS_MAX].
+/// The audit log, listed newest first. It is limited by a retention period and by [#EVENTS_MAX].
 ///
-/// Safe for use by many threads.
+/// Thread-safe.
 public final class AuditLog {
 
-  /// The kind of the records. Their ids go backwards in time, and stand in their member `id`.
+  /// The registry kind of the entries. Ids sort newest first and are repeated in the field `id`.
   public static final String KIND = "audit";
 
   /// The most events that are kept.
@@ -117,7 +117,7 @@ public final class AuditLog {
 
   /// A page of events.
   ///
-  /// @param next the token of the next page; null if there is none
+  /// @param next the token of the next page; null on the last page
   public record Page(List<AuditEvent> events, @Nullable String next) {}
 
   /// Events, the newest first.

@@ -10,18 +10,18 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Allocates peers like IPFS Cluster's balanced allocator: evenly over the values of the configured
-/// tags, and to the peers with the most free space for each pin that they have yet to do.
+/// Allocates peers like IPFS Cluster's balanced allocator. It spreads copies evenly over the values
+/// of the configured tags and prefers the peers with the most free space per queued pin.
 ///
-/// A pin is kept at its most peers:
+/// It keeps a pin at its maximum replication factor:
 ///
-/// 1. While at least the fewest of its peers are there, those that are away count as peers, and
-///    nobody takes over from them. Below that, others do.
-/// 2. Peers that are lost stay peers of the pin, so that they keep their copies for their return.
-/// 3. A peer that has given up is replaced, up to as many times as the pin has peers.
-/// 4. Of too many peers, the first choices stay, and the others go once all of those hold the pin.
+/// 1. Lost peers count towards the maximum while the remaining peers meet the minimum. Below the
+///    minimum, other peers take over.
+/// 2. Lost peers stay allocated, so they still have their copies when they return.
+/// 3. A peer that has used up its attempts is replaced, at most as often as the maximum factor.
+/// 4. If a pin has too many peers, the surplus ones unpin after all first choices hold the pin.
 ///
-/// For one command. Safe for use by many threads.
+/// An instance serves one command. Thread-safe.
 final class BalancedAllocator implements Allocator {
 
   /// Code of the problem that there are too few candidates.
@@ -49,9 +49,9 @@ final class BalancedAllocator implements Allocator {
           Problem.of(
                   Problem.Kind.LIMIT,
                   "too_many_peers_for_pin",
-                  "a pin on all peers needs "
+                  "cannot pin on all peers in a cluster of more than "
                       + PEERS_OF_PIN_MAX
-                      + " of them at most: say on how many it should be")
+                      + " peers; set a replication factor")
               .with("peers", everyone.size())
               .with("allowed", PEERS_OF_PIN_MAX));
     }

@@ -15,11 +15,11 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// The peers as they were at one moment, with a tree of those that can take pins: a level for each
-/// tag to balance over, then the peers. Peers without room or without one of the tags are not in
-/// it.
+/// A snapshot of the peers for allocation. The eligible peers are the leaves of a tree with one
+/// level per balancing tag. A peer is not eligible if it has no free space or lacks one of the
+/// tags.
 ///
-/// Safe for use by many threads.
+/// Thread-safe.
 final class Candidates {
 
   /// The most shares that a draw compares at each level: those with the most free space.
@@ -35,11 +35,11 @@ final class Candidates {
   private final Consumer<List<Absence>> missing;
   private final Share root;
 
-  /// @param tags tags to balance over, the most important first
-  /// @param alive peers that live and are well
-  /// @param kept whether a peer keeps its pins: it is there, or is waited for
-  /// @param queue the number of pins that a peer has yet to do
-  /// @param missing is told the peers that cannot take a pin for which they are missing
+  /// @param tags the tags to balance over, most important first
+  /// @param alive the peers whose agent and daemon are up
+  /// @param kept tests whether a peer keeps its pins, because it is not lost or is expected to join
+  /// @param queue returns a peer's number of queued pins
+  /// @param missing receives the unavailable and full peers when a pin gets too few peers
   Candidates(
       List<String> tags,
       Collection<String> everyone,
@@ -71,9 +71,9 @@ final class Candidates {
     this.root = share(tags, able, least, queue);
   }
 
-  /// A peer that cannot take pins.
+  /// A peer that cannot accept pins.
   ///
-  /// @param full whether it has no room; else it is silent, or its daemon is down
+  /// @param full true if it has no free space; false if its agent or daemon is down
   record Absence(String peer, boolean full) {}
 
   /// A peer, or the peers with one value of a tag.
@@ -215,7 +215,7 @@ final class Candidates {
         }
       }
       if (best == null) {
-        throw new IllegalStateException("a share with peers left has no such part");
+        throw new IllegalStateException("a share has remaining peers, but none of its parts does");
       }
       return best;
     }

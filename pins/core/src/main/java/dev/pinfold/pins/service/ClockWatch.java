@@ -6,13 +6,13 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 
-/// Notices that the clock was set, or that the server stood still, as a virtual machine does that
-/// is suspended or moved.
+/// Detects clock jumps and process stalls, such as those of a suspended or migrated virtual
+/// machine.
 ///
-/// After a gap, peers get the time to be heard that they have after a start. After a clock that was
-/// ahead, what was due by it is due now.
+/// After a forward jump or a stall, peers get the same grace period as after a restart. After a
+/// backward jump, work that was scheduled by the wrong clock becomes due immediately.
 ///
-/// Used by one thread, more often than peers send heartbeats.
+/// Not thread-safe. It must be called more often than peers send heartbeats.
 public final class ClockWatch {
 
   private static final Logger LOG = System.getLogger(ClockWatch.class.getName());
@@ -32,7 +32,7 @@ public final class ClockWatch {
     this.clock = clock;
     this.gap = settings.heartbeat().multipliedBy(3);
     Instant now = clock.instant();
-    // The clock may have been set while the server was away.
+    // The clock may have changed while the server was stopped.
     Instant heard = peers.lastSeen();
     this.last = heard.isAfter(now) ? heard : now;
   }
@@ -48,7 +48,11 @@ public final class ClockWatch {
       work.clockSetBack();
       sweeps.clockSetBack(now);
     } else if (last.plus(gap).isBefore(now)) {
-      LOG.log(Logger.Level.WARNING, "nothing was done from {0} to {1}", last, now);
+      LOG.log(
+          Logger.Level.WARNING,
+          "the server stalled or the clock jumped from {0} to {1}",
+          last,
+          now);
       peers.resume();
     }
     last = now;

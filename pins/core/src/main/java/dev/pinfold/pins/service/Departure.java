@@ -9,10 +9,10 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// An owner who is being removed.
+/// An owner removal in progress.
 ///
-/// @param to who gets its requests; null if they are taken back
-/// @param requests how many there were at the beginning
+/// @param to the owner that receives the requests; null if they are deleted
+/// @param requests the number of requests when the removal started
 public record Departure(String owner, @Nullable String to, Instant begun, long requests) {
 
   private static final JsonMapper JSON = new JsonMapper();

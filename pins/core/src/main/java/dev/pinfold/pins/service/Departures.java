@@ -17,13 +17,13 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Removes owners, with their requests or after these have become another owner's. From the first
-/// moment on their tokens hold no more, and nothing of theirs is changed but by this. Requests go a
-/// page at a time; the owner goes last.
+/// Removes owners, and either deletes their requests or transfers them to another owner. An owner's
+/// tokens are invalid from the start of the removal, and nothing else may change its data. The
+/// requests are processed page by page, and the owner is deleted last.
 ///
-/// What is to be done is on record, so that it goes on after a restart.
+/// A removal is persisted and resumes after a restart.
 ///
-/// Safe for use by many threads.
+/// Thread-safe.
 public final class Departures {
 
   private static final String KIND = "departures";
@@ -48,7 +48,7 @@ public final class Departures {
   /// that has gone.
   private final Map<String, @Nullable String> tokens = new HashMap<>();
 
-  /// When to look again whether another server has begun one, while there is none.
+  /// While idle, the time of the next check for removals that another server started.
   private Instant next = Instant.MIN;
 
   public Departures(PinService service, Owners owners, Registry registry, Clock clock) {
@@ -78,7 +78,7 @@ public final class Departures {
           Problem.of(
                   Problem.Kind.CONFLICT,
                   "owner_has_pins",
-                  "the owner has pins: they can be removed with it, or handed over to another")
+                  "the owner still has pins; remove them with the owner or hand them over to another owner")
               .with("owner", name)
               .with("requests", requests));
     }
@@ -96,7 +96,9 @@ public final class Departures {
     if (owner.number() == heir.number()) {
       throw new ProblemException(
           Problem.of(
-                  Problem.Kind.INVALID, "invalid_owner", "an owner is handed over to another one")
+                  Problem.Kind.INVALID,
+                  "invalid_owner",
+                  "cannot hand an owner's pins over to the same owner")
               .with("owner", name));
     }
     heir.checkStays();
@@ -108,7 +110,7 @@ public final class Departures {
           Problem.of(
                   Problem.Kind.LIMIT,
                   "quota_exceeded",
-                  "the other owner would have more pins than its quota allows")
+                  "the hand-over would exceed the receiving owner's pin quota; raise the quota first")
               .with("owner", to)
               .with("used", used)
               .with("more", requests)
@@ -124,7 +126,7 @@ public final class Departures {
             Problem.of(
                     Problem.Kind.CONFLICT,
                     "owner_receives",
-                    "the owner is being given the pins of another: wait until it has them")
+                    "the owner is receiving another owner's pins; wait for the hand-over to finish")
                 .with("owner", owner.name())
                 .with("from", other.owner()));
       }

@@ -12,9 +12,10 @@ import java.util.Map;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
-/// Figures of the last hour and day, in fixed memory. They begin with the start of this server.
+/// A fixed-size, in-memory time series of pin metrics for the last hour and day. It starts empty
+/// when the server starts.
 ///
-/// Safe for use by many threads.
+/// Thread-safe.
 public final class History {
 
   /// A stretch of time, and how often a sample is taken in it.
@@ -32,11 +33,11 @@ public final class History {
     }
   }
 
-  /// The figures of one moment.
+  /// The metrics at one point in time.
   ///
-  /// @param waiting placements that are queued or under way
-  /// @param failed placements whose last attempt has failed
-  /// @param pinned acknowledgements of peers to this server so far
+  /// @param waiting the number of queued and in-progress placements
+  /// @param failed the number of placements whose last attempt failed
+  /// @param pinned the cumulative number of completed pins that peers reported to this server
   public record Sample(Instant at, long pins, long waiting, long failed, long pinned) {}
 
   private final PinService service;

@@ -13,11 +13,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/// Periodic work: expires requests, forgets old operations, reads the heartbeats that other servers
-/// received, and sweeps the pins when peers come or go.
+/// Runs the periodic background tasks: it expires requests, deletes old operations, reads the
+/// heartbeats that other servers received, releases replaced roots, and reallocates pins when peers
+/// join or leave.
 ///
-/// One thread. A failed step is logged, and tried again in the next round, whatever it failed of:
-/// this work must not end before the server does.
+/// It uses one thread. Any failure of a step is logged and the step is retried in the next round,
+/// because these tasks must run for as long as the server does.
 public final class Housekeeping implements AutoCloseable {
 
   private static final Logger LOG = System.getLogger(Housekeeping.class.getName());
@@ -143,7 +144,7 @@ public final class Housekeeping implements AutoCloseable {
         seldom.say(
             kind,
             more ->
-                LOG.log(Logger.Level.WARNING, "housekeeping failed; it is tried again" + more, e));
+                LOG.log(Logger.Level.WARNING, "housekeeping failed and will be retried" + more, e));
       } catch (OutOfMemoryError _) {
         // The next round tells it, if it fails too.
       }

@@ -6,10 +6,10 @@ import java.time.Instant;
 
 /// A tenant.
 ///
-/// @param number names the owner in ids of requests; never reused
-/// @param name unique, 1 to 64 letters, digits, `.`, `_`, `-`, `@`
-/// @param suspended whether it may only read
-/// @param leaving whether it is being removed, see [Departures]
+/// @param number identifies the owner in request ids; never reused
+/// @param name a unique name of 1 to 64 letters, digits, `.`, `_`, `-` or `@`
+/// @param suspended whether the owner is read-only
+/// @param leaving whether [Departures] is removing the owner
 public record Owner(
     int number, String name, Quota quota, boolean suspended, boolean leaving, Instant created) {
 
@@ -29,7 +29,10 @@ public record Owner(
     checkStays();
     if (suspended) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.CONFLICT, "owner_suspended", "the owner may only read")
+          Problem.of(
+                  Problem.Kind.CONFLICT,
+                  "owner_suspended",
+                  "the owner is suspended and has read-only access")
               .with("owner", name));
     }
   }

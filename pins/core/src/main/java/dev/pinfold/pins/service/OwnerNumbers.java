@@ -6,9 +6,9 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Checks the numbers of owners: requests know their owner by number, so two owners with the same
-/// one would have each other's pins. That comes about where a backup is loaded over records that a
-/// server has made since.
+/// Checks and repairs owner numbers. Requests refer to their owner by number, so two owners with
+/// the same number would share their pins. This can happen if a backup is loaded over records that
+/// a server created later.
 public final class OwnerNumbers {
 
   private static final int PAGE = 1_000;
@@ -17,7 +17,7 @@ public final class OwnerNumbers {
   private final boolean repair;
   private final Consumer<Finding> findings;
 
-  /// An error.
+  /// An inconsistency.
   ///
   /// @param mended whether it was repaired
   public record Finding(String code, String details, boolean mended) {}
@@ -64,13 +64,19 @@ public final class OwnerNumbers {
       // Nothing tells whose the requests are.
       findings.accept(
           new Finding(
-              "owner_number_shared", number + " is that of " + other + " and " + name, false));
+              "owner_number_shared",
+              "owners " + other + " and " + name + " share number " + number,
+              false));
       return;
     }
     if (repair) {
       registry.put(Owners.NUMBERS, id, Owners.numbered(name));
     }
-    findings.accept(new Finding("owner_number_unnamed", number + " is that of " + name, repair));
+    findings.accept(
+        new Finding(
+            "owner_number_unnamed",
+            "number " + number + " is not mapped to its owner " + name,
+            repair));
   }
 
   private boolean has(String name, int number) {
@@ -94,7 +100,10 @@ public final class OwnerNumbers {
     findings.accept(
         new Finding(
             "owner_number_given_again",
-            "the next owner would get " + next + ", and there are owners up to " + (free - 1),
+            "the next owner would get number "
+                + next
+                + ", but numbers are in use up to "
+                + (free - 1),
             repair));
   }
 }

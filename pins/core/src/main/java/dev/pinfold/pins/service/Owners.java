@@ -22,10 +22,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Owners, who have [Tokens]. Several servers may share them: changes reach the others within ten
-/// seconds.
+/// Manages owners and their [Tokens]. If several servers share a store, a change reaches the other
+/// servers within ten seconds.
 ///
-/// Safe for use by many threads.
+/// Thread-safe.
 public final class Owners {
 
   static final String OWNERS = "owners";
@@ -118,7 +118,7 @@ public final class Owners {
 
   private static ProblemException notFound(String name) {
     return new ProblemException(
-        Problem.of(Problem.Kind.NOT_FOUND, "owner_not_found", "there is no owner of that name")
+        Problem.of(Problem.Kind.NOT_FOUND, "owner_not_found", "owner not found")
             .with("owner", name));
   }
 
@@ -152,7 +152,7 @@ public final class Owners {
           Problem.of(
                   Problem.Kind.INVALID,
                   "invalid_owner",
-                  "an owner's name has 1 to 64 letters, digits, '.', '_', '-' or '@'")
+                  "an owner name must consist of 1 to 64 letters, digits, '.', '_', '-' or '@'")
               .with("owner", name));
     }
     if (find(name) != null) {
@@ -181,11 +181,11 @@ public final class Owners {
 
   private static ProblemException exists(String name) {
     return new ProblemException(
-        Problem.of(Problem.Kind.CONFLICT, "owner_exists", "there is an owner of that name")
+        Problem.of(Problem.Kind.CONFLICT, "owner_exists", "an owner with this name already exists")
             .with("owner", name));
   }
 
-  /// The owner of that name, created if there is none.
+  /// Returns the owner with this name, creating it if necessary.
   public synchronized Owner ensure(String name) {
     Owner owner = find(name);
     if (owner != null) {
@@ -213,7 +213,7 @@ public final class Owners {
     return changed;
   }
 
-  /// Records that an owner is being removed: its tokens hold no more.
+  /// Marks an owner as being removed, which invalidates its tokens.
   synchronized void leave(String name) {
     Owner owner = require(name);
     put(new Owner(owner.number(), name, owner.quota(), owner.suspended(), true, owner.created()));

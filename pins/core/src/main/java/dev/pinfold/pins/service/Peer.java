@@ -4,12 +4,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
-/// An IPFS peer, as in the last heartbeat of its agent.
+/// An IPFS peer, as described by its agent's last heartbeat.
 ///
-/// @param id of the agent's peer, as placements name it
-/// @param freeBytes space for more content
-/// @param seen time of the last heartbeat
-/// @param joined time of the first heartbeat
+/// @param id the peer id that placements refer to
+/// @param freeBytes the space available for more content
+/// @param seen the time of the last heartbeat
+/// @param joined the time of the first heartbeat
 public record Peer(
     String id,
     String name,
@@ -23,7 +23,7 @@ public record Peer(
     Instant seen,
     Instant joined) {
 
-  /// Which ids there are, in words. They stand in keys and paths.
+  /// Describes the valid peer ids. They are restricted because they appear in keys and URL paths.
   public static final String IDS = "1 to 128 letters, digits, '.', ':', '_' or '-'";
 
   private static final int ID_CHARS_MAX = 128;

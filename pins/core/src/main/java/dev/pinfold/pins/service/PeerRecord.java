@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Peers as the registry has them: JSON, with the session of their agents.
+/// Encodes a peer, its agent's session and the start of its outage as a JSON registry record.
 final class PeerRecord {
 
   static final String SESSION = "session";

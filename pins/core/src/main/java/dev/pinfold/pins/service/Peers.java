@@ -25,13 +25,13 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// The known IPFS peers, and which of them are alive.
+/// Tracks the known IPFS peers and their liveness.
 ///
-/// Heartbeats are kept in memory, and persisted for restarts and other servers. A peer of which
-/// only times and sizes have changed is written twice per liveness timeout, and at least every
+/// Heartbeats are kept in memory and persisted for restarts and other servers. If only timestamps
+/// and sizes change, a peer is persisted twice per liveness timeout, and at least every
 /// [#KEEP_EVERY_MOST].
 ///
-/// Safe for use by many threads.
+/// Thread-safe.
 public final class Peers {
 
   private static final String PEERS = "peers";
@@ -49,7 +49,7 @@ public final class Peers {
   private final Registry registry;
   private final ServiceSettings settings;
   private final Clock clock;
-  private final Latecomers latecomers;
+  private final JoinGracePeriod gracePeriod;
   private final PinChecks checks;
   private final ConcurrentSkipListMap<String, Peer> peers = new ConcurrentSkipListMap<>();
   private final Map<String, Instant> kept = new HashMap<>();
@@ -86,7 +86,7 @@ public final class Peers {
     this.registry = registry;
     this.settings = settings;
     this.clock = clock;
-    this.latecomers = new Latecomers(registry, clock);
+    this.gracePeriod = new JoinGracePeriod(registry, clock);
     this.checks = new PinChecks(registry);
     this.started = clock.instant();
     registry
@@ -157,7 +157,7 @@ public final class Peers {
   /// Reads the heartbeats that other servers received.
   public void refresh() {
     SortedMap<String, byte[]> records = registry.list(PEERS, "", PEERS_MAX);
-    latecomers.refresh();
+    gracePeriod.refresh();
     synchronized (this) {
       records.forEach(this::learn);
       for (String id : List.copyOf(peers.keySet())) {
@@ -211,14 +211,17 @@ public final class Peers {
   public synchronized boolean heartbeat(Peer told, String session) {
     if (!Peer.isId(told.id())) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.INVALID, "invalid_peer", "a peer's id has " + Peer.IDS)
+          Problem.of(Problem.Kind.INVALID, "invalid_peer", "a peer id must consist of " + Peer.IDS)
               .with("peer", told.id()));
     }
     Instant now = clock.instant();
     Peer before = peers.get(told.id());
     if (before == null && peers.size() >= PEERS_MAX) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.LIMIT, "too_many_peers", "there are as many peers as are allowed")
+          Problem.of(
+                  Problem.Kind.LIMIT,
+                  "too_many_peers",
+                  "the cluster has reached the maximum number of peers; remove a peer first")
               .with("allowed", PEERS_MAX));
     }
     if (before == null) {
@@ -273,7 +276,7 @@ public final class Peers {
           Problem.of(
                   Problem.Kind.CONFLICT,
                   "peer_removed",
-                  "the peer was removed; it joins again when its agent is started again")
+                  "the peer was removed; restart its agent to rejoin")
               .with("peer", id));
     }
     registry.remove(REMOVED, id);
@@ -344,7 +347,8 @@ public final class Peers {
     }
   }
 
-  /// Whether pins wait for peers that have returned, or that have room again. Forgets those.
+  /// Returns whether a peer that pins were waiting for is back or has free space again, and clears
+  /// the records of such peers.
   boolean takeReturned() {
     Instant now = clock.instant();
     boolean away = takeReturned(AWAY, peer -> isWell(peer, now));
@@ -387,14 +391,14 @@ public final class Peers {
     return checks;
   }
 
-  Latecomers latecomers() {
-    return latecomers;
+  JoinGracePeriod gracePeriod() {
+    return gracePeriod;
   }
 
   /// True if the peer keeps its pins: it is not lost, or has yet to join and is waited for.
   boolean isKept(String id) {
     Peer peer = find(id);
-    return peer == null ? latecomers.areAwaited() : !isLost(peer);
+    return peer == null ? gracePeriod.areAwaited() : !isLost(peer);
   }
 
   /// Returns whether the peer's agent has been unresponsive, or its daemon down, for longer than
@@ -426,7 +430,7 @@ public final class Peers {
     long version = changes;
     Instant now = clock.instant();
     Choice last = choice;
-    boolean patient = latecomers.areAwaited();
+    boolean patient = gracePeriod.areAwaited();
     if (last == null || !last.holds(version, patient, now)) {
       last = choose(version, patient, now);
       choice = last;
@@ -451,7 +455,7 @@ public final class Peers {
       boolean lost = isLost(peer, now);
       keeping.put(peer.id(), !lost);
       if (lives || !lost) {
-        // Until then nothing changes for the peer by itself.
+        // The peer's state cannot change before this time without a heartbeat.
         Instant next = lives ? heard(peer).plus(silence()) : lostAt(peer);
         until = next.isBefore(until) ? next : until;
       }
@@ -478,7 +482,7 @@ public final class Peers {
   /// Candidates, and the time for which they are as good as new ones.
   ///
   /// @param version of the peers that they were made from
-  /// @param patient whether latecomers were waited for
+  /// @param patient whether the join grace period was running
   /// @param from time when they were made
   /// @param until last moment at which the state of all peers is unchanged
   private record Choice(

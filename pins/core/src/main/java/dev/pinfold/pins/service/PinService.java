@@ -30,9 +30,9 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The use cases of owners: pin, replace, unpin, recover.
+/// Implements the operations of owners: pin, replace, unpin and recover.
 ///
-/// Safe for use by many threads. A change is durable when the call returns.
+/// Thread-safe. A change is durable when the call returns.
 public final class PinService {
 
   private static final String NOT_PINNED = "not_pinned";
@@ -182,8 +182,8 @@ public final class PinService {
         true);
   }
 
-  /// Applies the submissions that fit into the owner's quota. A change of an existing request needs
-  /// no room, and a repeated operation has its first outcome whatever room there is.
+  /// Applies the submissions that fit into the owner's quota. Updates of existing requests and
+  /// repeated operations succeed even if the quota is used up.
   private List<Outcome> applyWithinQuota(Owner owner, List<Submission> submissions) {
     int granted = quotas.reserve(owner, submissions.size());
     try {

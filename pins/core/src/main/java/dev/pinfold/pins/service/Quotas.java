@@ -5,11 +5,11 @@ import dev.pinfold.pins.PinStore;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Enforces how many requests an owner may have. Exact: requests on their way to the store count,
-/// so parallel connections cannot exceed the quota; and they are not counted twice, so nobody is
-/// refused wrongly.
+/// Enforces an owner's limit on pin requests exactly. Requests in flight are counted, so parallel
+/// connections cannot exceed the quota. They are never counted twice, so no request is rejected
+/// wrongly.
 ///
-/// Safe for use by many threads.
+/// Thread-safe.
 final class Quotas {
 
   private final PinStore store;
@@ -60,7 +60,9 @@ final class Quotas {
   /// The problem of an owner without room.
   Problem exceeded(Owner owner) {
     return Problem.of(
-            Problem.Kind.LIMIT, "quota_exceeded", "the owner has as many pins as its quota allows")
+            Problem.Kind.LIMIT,
+            "quota_exceeded",
+            "the owner's pin quota is used up; remove pins or raise the quota")
         .with("owner", owner.name())
         .with("used", used(owner))
         .with("allowed", owner.quota().pinsMax());

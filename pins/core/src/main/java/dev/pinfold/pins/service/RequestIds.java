@@ -8,13 +8,13 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/// Generates the ids of requests.
+/// Generates request ids.
 ///
-/// No two requests of an owner share a millisecond, because clients page through lists by the
-/// milliseconds of `created`: under load the time of ids runs ahead of the clock, up to
-/// [#LEAD_MAX_MILLIS], and only beyond that do two share one.
+/// Each request of an owner gets its own millisecond, because clients paginate by `created`. Under
+/// load, the timestamps therefore run ahead of the clock by up to [#LEAD_MAX_MILLIS]. Only beyond
+/// that limit do requests share a millisecond.
 ///
-/// Safe for use by many threads.
+/// Thread-safe.
 final class RequestIds {
 
   private static final int STRIPES = 4_096;

@@ -17,10 +17,10 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Lists and counts the requests of one owner, or of all. Stores have lists by owner, so a page of
-/// all costs a look-up for each owner, whatever they have pinned.
+/// Lists and counts the requests of one owner or of all owners. Stores index requests by owner, so
+/// a page across all owners costs one lookup per owner.
 ///
-/// Safe for use by many threads.
+/// Thread-safe.
 public final class RequestSearch {
 
   /// Stands for all owners in a query.
@@ -42,9 +42,9 @@ public final class RequestSearch {
     this.owners = owners;
   }
 
-  /// Requests, the newest first.
+  /// A page of requests, newest first.
   ///
-  /// @param next the id to go on behind; null if there are no more
+  /// @param next the id to resume after; null on the last page
   public record Page(List<PinRequest> requests, @Nullable RequestId next) {}
 
   /// Lists requests.
@@ -153,7 +153,7 @@ public final class RequestSearch {
           Problem.of(
                   Problem.Kind.INVALID,
                   "too_many_owners",
-                  "the owners are too many to search the pins of all: name an owner, or a CID")
+                  "there are too many owners to search across all of them; specify an owner or a CID")
               .with("allowed", OWNERS_MAX));
     }
     return numbers;

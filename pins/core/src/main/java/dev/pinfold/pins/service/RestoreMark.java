@@ -11,11 +11,11 @@ import java.time.Instant;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// The mark of a store that came from a backup. It holds unpins back until the operator lets them
-/// go: the store may lack requests that came later, and have removals that were taken back, and a
-/// copy that is unpinned may be the last.
+/// Marks a store as restored from a backup, and suspends unpins until the operator resumes them. A
+/// restored store may lack later requests and may contain unpins that were later reversed, so an
+/// unpin could remove the last copy of wanted content.
 ///
-/// Safe for use by many threads.
+/// Thread-safe.
 public final class RestoreMark {
 
   private static final String KIND = "server";

@@ -68,7 +68,7 @@ record Retention(Cid successorCid, RequestId successor) {
   /// Returns whether the successor still exists and is not yet replicated well enough to release
   /// the root. A failed successor still needs the root, because it can be recovered.
   ///
-  /// @param next the pin of [#successorCid], or null if there is none
+  /// @param next the pin of [#successorCid], or null if it does not exist
   boolean isNeeded(Pin root, @Nullable Pin next, Outages outages) {
     RequestRef request = next == null ? null : find(next);
     if (next == null || request == null) {

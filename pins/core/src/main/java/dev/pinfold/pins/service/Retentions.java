@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /// Keeps a replaced root pinned until its successor is pinned or removed, and then releases it.
 ///
 /// The stored [Retention]s are the only durable state. A change to a successor's pin on this server
-/// triggers a check in the next housekeeping round. A slow pass over all retentions covers
+/// triggers a check in the next housekeeping round. A slow scan of all retentions covers
 /// restarts, outages and changes made by other servers.
 ///
 /// Thread-safe.

@@ -3,15 +3,16 @@ package dev.pinfold.pins.service;
 import java.time.Duration;
 import java.util.List;
 
-/// Settings of the service.
+/// The configuration of the pin service.
 ///
-/// @param replicationMin for requests that say 0; -1 for all peers
-/// @param replicationMax likewise
-/// @param allocateBy tags to balance allocations over, the most important first
-/// @param heartbeat interval of heartbeats; a peer is down after three missed ones
-/// @param reallocateAfter how long a peer may be down before its pins go to others; zero for never
-/// @param lease how long a peer may be silent about work that it was handed
-/// @param operationsKept how long operations are remembered
+/// @param replicationMin the default minimum replication factor; -1 for all peers
+/// @param replicationMax the default maximum replication factor; -1 for all peers
+/// @param allocateBy the tags to balance allocations over, most important first
+/// @param heartbeat the heartbeat interval; a peer is down after three missed heartbeats
+/// @param reallocateAfter how long a peer's agent or daemon may be down before other peers take
+///     over its pins; zero disables reallocation
+/// @param lease how long a peer may go without reporting on work before it is handed out again
+/// @param operationsKept the retention period of idempotency keys
 public record ServiceSettings(
     int replicationMin,
     int replicationMax,

@@ -7,7 +7,7 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 
-/// The services over one store, wired to each other. None has a thread.
+/// The services of one store, wired together. None of them starts a thread.
 public record Services(
     PinService pins,
     RequestSearch search,

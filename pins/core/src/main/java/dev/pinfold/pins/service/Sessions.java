@@ -17,13 +17,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Sessions of browsers. A session stands for the token that began it, for [#LENGTH] at most, on
-/// every server of the store.
+/// Manages browser sessions. A session acts as the token that created it, lasts at most [#LENGTH],
+/// and is valid on every server of the store.
 ///
-/// A token's sessions are one record. It has hashes of their secrets, and the token's hash masked
-/// by each secret: who reads the store can use none, nor guess at the operator's token.
+/// All sessions of a token are stored in one record. It contains the hash of each session secret,
+/// and the token's hash masked with each secret. Read access to the store therefore allows neither
+/// using a session nor guessing the operator's token offline.
 ///
-/// Safe for use by many threads.
+/// Thread-safe.
 public final class Sessions {
 
   /// How long a session lasts.

@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A change of some parts of a spec. What is null or empty stays as it is.
+/// A partial update of a spec. Null or empty components leave their option unchanged.
 ///
-/// @param keep whether the request expires no more
-/// @param metadata entries that are added or replaced
+/// @param keep whether to remove the expiry
+/// @param metadata the entries to add or replace
 public record SpecEdit(
     @Nullable String name,
     @Nullable Instant expireAt,

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Map;
 
-/// Bounds and defaults of requests.
+/// Validates the options of requests and fills in the defaults.
 final class SpecRules {
 
   private static final int NAME_BYTES_MAX = 1_024;
@@ -43,7 +43,8 @@ final class SpecRules {
     int min = spec.replicationMin() == 0 ? settings.replicationMin() : spec.replicationMin();
     int max = spec.replicationMax() == 0 ? settings.replicationMax() : spec.replicationMax();
     if (min < -1 || max < -1 || min > REPLICATION_MAX || max > REPLICATION_MAX) {
-      throw replication("a replication factor is -1 for all peers, or 1 to " + REPLICATION_MAX);
+      throw replication(
+          "a replication factor must be -1 for all peers, or between 1 and " + REPLICATION_MAX);
     }
     if (min > max) {
       throw replication("cluster.replication_factor_min is larger than max");
@@ -68,7 +69,7 @@ final class SpecRules {
     for (Map.Entry<String, String> entry : spec.metadata().entrySet()) {
       if (entry.getKey().isEmpty()) {
         throw new ProblemException(
-            Problem.of(Problem.Kind.INVALID, "invalid_metadata", "a key of the metadata is empty")
+            Problem.of(Problem.Kind.INVALID, "invalid_metadata", "a metadata key must not be empty")
                 .with("field", "metadata"));
       }
       bound(
@@ -109,7 +110,7 @@ final class SpecRules {
           Problem.of(
                   Problem.Kind.INVALID,
                   code,
-                  "the " + field + " has " + found + " " + unit + "; allowed are " + allowed)
+                  field + " too large: " + found + " " + unit + ", but the limit is " + allowed)
               .with("field", field)
               .with("found", found)
               .with("allowed", allowed));

@@ -22,14 +22,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Sweeps through all pins when peers come or go. A new peer gets the pins that all peers should
-/// hold, and those with too few peers; others take over where a lost or removed peer leaves too
-/// few. When a peer returns that a pin had to do without, there is a sweep, too; without such a pin
-/// there is none. And there is one when the wait for [Latecomers] is over.
+/// Reallocates pins by scanning all of them when the set of peers changes.
 ///
-/// Progress is persisted, so a restart resumes. One sweep runs at a time.
+/// A new peer is assigned the pins that all peers should hold and the pins with too few peers.
+/// Other peers take over if a lost or removed peer leaves a pin with too few copies. The return of
+/// a peer starts a sweep only if some pin was short of peers in the meantime. The end of the
+/// [JoinGracePeriod] also starts one.
 ///
-/// Safe for use by many threads.
+/// One sweep runs at a time. Its progress is persisted, so it resumes after a restart.
+///
+/// Thread-safe.
 public final class Sweeps {
 
   private static final String SWEEPS = "sweeps";
@@ -65,7 +67,7 @@ public final class Sweeps {
     JOINED,
     LOST,
     REMOVED,
-    /// Peers are back that pins had to do without, or latecomers have not come.
+    /// A peer that pins were waiting for has returned, or the join grace period has ended.
     SHORT,
     /// The pins were stored under other rules.
     RULES,
@@ -75,12 +77,12 @@ public final class Sweeps {
 
   void joined(String peer) {
     if (service.store().placementCounts(peer).values().stream().anyMatch(count -> count > 0)) {
-      peers.latecomers().expect();
+      peers.gracePeriod().expect();
     }
     begin(Reason.JOINED, peer);
   }
 
-  /// Records that a peer was removed for good.
+  /// Starts a sweep for a peer that was permanently removed.
   public void removed(String peer) {
     begin(Reason.REMOVED, peer);
   }
@@ -119,7 +121,7 @@ public final class Sweeps {
   synchronized boolean step() {
     beginShort();
     beginRules();
-    peers.latecomers().whenOver(() -> begin(Reason.SHORT, ""));
+    peers.gracePeriod().whenOver(() -> begin(Reason.SHORT, ""));
     Map.Entry<String, byte[]> first = registry.list(SWEEPS, "", SWEEPS_MAX).firstEntry();
     return first != null && step(first.getKey(), Progress.decode(first.getValue()));
   }
@@ -153,7 +155,7 @@ public final class Sweeps {
     @Nullable Cid last = progress.after().isEmpty() ? null : Cid.parse(progress.after());
     List<Pin> page = service.store().page(last, PAGE);
     // The sweep may be of another server, for a peer that has joined there.
-    peers.latecomers().refresh();
+    peers.gracePeriod().refresh();
     List<Submission> changes = new ArrayList<>();
     for (Pin pin : page) {
       if (concerns(reason, about, pin)) {

@@ -7,8 +7,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps values that are their own subjects, for as long as it may take a server to learn of what
-/// another has changed.
+/// A cache whose keys are also its subjects. Entries expire after the maximum time that a server
+/// may take to see another server's change.
 public final class TimedCache implements ReadCache {
   private final Cache<String, @Nullable Record> kept = Owners.remembering();
 

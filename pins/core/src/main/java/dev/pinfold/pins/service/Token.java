@@ -3,13 +3,13 @@ package dev.pinfold.pins.service;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// The record of a token: its hash, never its text.
+/// The stored record of a token. It contains the token's hash and never the secret.
 ///
-/// @param hash SHA-256 of the token, in hexadecimal digits
-/// @param owner whose pins it is for; null if it is one of the server's own API
-/// @param label what it is for, in the owner's words; the name of who uses the server's own API
-/// @param right the word for what may be done with it; null for all that an owner may do
-/// @param expires null for never
+/// @param hash the SHA-256 hash of the token, in hexadecimal
+/// @param owner the owner that the token acts as; null for an admin API token
+/// @param label the owner's description of the token, or the user name of an admin API token
+/// @param right the name of the token's permission; null for all permissions of an owner
+/// @param expires when the token expires; null for never
 public record Token(
     String hash,
     @Nullable String owner,
@@ -33,7 +33,7 @@ public record Token(
     return hash.substring(0, 12);
   }
 
-  /// Who asks with it.
+  /// Returns the name that identifies the token's user in logs.
   public String caller() {
     return owner == null ? label : owner;
   }

@@ -21,10 +21,10 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Tokens of owners, and of who uses the server's own API. Only their hashes are kept. That one is
-/// taken back reaches other servers within ten seconds.
+/// Manages the tokens of owners and of admin API users. Only hashes are stored. A revocation
+/// reaches other servers within ten seconds.
 ///
-/// Safe for use by many threads.
+/// Thread-safe.
 public final class Tokens {
 
   private static final String KIND = "tokens";
@@ -64,7 +64,8 @@ public final class Tokens {
     owners.require(owner).checkStays();
     if (label.length() > LABEL_MAX) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.INVALID, "invalid_label", "a label has up to 255 characters"));
+          Problem.of(
+              Problem.Kind.INVALID, "invalid_label", "a label must not exceed 255 characters"));
     }
     return issued(owner, label, right, expires);
   }
@@ -81,7 +82,7 @@ public final class Tokens {
           Problem.of(
                   Problem.Kind.INVALID,
                   "invalid_label",
-                  "a name has 1 to 64 letters, digits, '.', '_', '-' or '@'")
+                  "a name must consist of 1 to 64 letters, digits, '.', '_', '-' or '@'")
               .with("found", name));
     }
     return issued(null, name, right, expires);
@@ -178,9 +179,9 @@ public final class Tokens {
 
   // ---- taking back
 
-  /// Takes a token back.
+  /// Revokes a token.
   ///
-  /// @param id the first digits of its hash, or all of them
+  /// @param id the token's hash or a prefix of it
   /// @throws ProblemException `token_not_found`, `token_ambiguous`
   public Token revoke(String id) {
     List<Token> found =
@@ -188,14 +189,16 @@ public final class Tokens {
     if (found.size() > 1) {
       throw new ProblemException(
           Problem.of(
-              Problem.Kind.CONFLICT, "token_ambiguous", "several tokens begin with these digits"));
+              Problem.Kind.CONFLICT,
+              "token_ambiguous",
+              "several token ids start with this prefix; give more digits"));
     }
     if (found.isEmpty()) {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.NOT_FOUND,
                   "token_not_found",
-                  "no token has an id that begins with these digits, of which 6 are needed")
+                  "no token id starts with this prefix, or the prefix is shorter than 6 digits")
               .with("token", id));
     }
     remove(found.getFirst());

@@ -5,12 +5,12 @@ import dev.pinfold.model.PinSpec;
 import dev.pinfold.pins.Operation;
 import org.jspecify.annotations.Nullable;
 
-/// A pin that an owner asks for.
+/// The pin parameters with which an owner creates or updates a request.
 ///
-/// @param keyed whether it changes the owner's request on the CID if there is one, as the cluster
-///     API does; else it is always a new request
-/// @param operation null if the client named none
-/// @param expectedVersion of the request that it changes; null for any, or none
+/// @param keyed true to update the owner's existing keyed request on the CID, as the cluster API
+///     does; false to always create a new request
+/// @param operation the idempotency key, or null if the client gave none
+/// @param expectedVersion the version that the existing request must have; null skips the check
 public record Wish(
     Cid cid,
     PinSpec spec,

@@ -5,11 +5,11 @@ import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Operation;
 import org.jspecify.annotations.Nullable;
 
-/// A request that an owner takes back: an unpin.
+/// The unpin parameters with which an owner removes a request.
 ///
-/// @param id of the request; null for the owner's keyed one on the CID
-/// @param operation null if the client named none
-/// @param expectedVersion of the request; null for any
+/// @param id the request's id; null for the owner's keyed request on the CID
+/// @param operation the idempotency key, or null if the client gave none
+/// @param expectedVersion the version that the request must have; null skips the check
 public record Withdrawal(
     Cid cid,
     @Nullable RequestId id,

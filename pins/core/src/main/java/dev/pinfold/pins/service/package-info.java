@@ -1,6 +1,6 @@
-/// The pin service: who may pin what, which peers take it, what happens when time passes.
+/// The pin service: owners, tokens, quotas, peer allocation and background tasks.
 ///
-/// This package does not know how pins are stored, nor how requests arrive.
+/// This package depends on no particular store and on no network protocol.
 @NullMarked
 package dev.pinfold.pins.service;
 

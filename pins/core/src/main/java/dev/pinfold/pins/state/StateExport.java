@@ -22,10 +22,10 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Writes the state of a store while it is used. Each pin is as it was at one moment, and all that
-/// was acknowledged before the last pins were read is there.
+/// Exports the full state of a store while it is in use. Each exported pin is internally
+/// consistent, and the export includes every change acknowledged before its last pins were read.
 ///
-/// Used by one thread.
+/// Not thread-safe.
 public final class StateExport {
 
   private static final int PINS = 500;
@@ -93,7 +93,7 @@ public final class StateExport {
     try {
       return StateJson.MAPPER.readTree(json);
     } catch (IOException e) {
-      throw new UncheckedIOException("A record is JSON", e);
+      throw new UncheckedIOException("a registry record is not valid JSON", e);
     }
   }
 

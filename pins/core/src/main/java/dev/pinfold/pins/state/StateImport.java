@@ -26,12 +26,12 @@ import java.util.Map;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Puts the state that a [StateExport] wrote into an empty store, which nobody uses meanwhile.
+/// Imports a [StateExport] into an empty store that is not in use.
 ///
-/// Until all of it is there, the store has a mark, and [#requireWhole] refuses it. What was broken
-/// off is done again from the beginning, with the same lines.
+/// The store is marked as incomplete until the import finishes, and [#requireWhole] rejects it. An
+/// interrupted import must be repeated from the start with the same file.
 ///
-/// Used by one thread.
+/// Not thread-safe.
 public final class StateImport {
 
   private static final int BATCH = 500;
@@ -52,9 +52,9 @@ public final class StateImport {
   /// @param at when the state was exported
   public record Restored(Instant at, long pins) {}
 
-  /// Puts all lines.
+  /// Imports all lines.
   ///
-  /// @param progress is told how many lines are done
+  /// @param progress receives the number of lines processed so far
   /// @throws ProblemException `target_not_empty`, `state_unreadable`, `state_newer`,
   ///     `state_cut_off`
   /// @throws IOException if reading fails
@@ -72,7 +72,7 @@ public final class StateImport {
           Problem.of(
                   Problem.Kind.CONFLICT,
                   "store_incomplete",
-                  "a state was to be restored here, and only a part of it is there: restore it"
+                  "the store is incomplete because a restore did not finish; run the restore"
                       + " again from the same file")
               .with("store", store.name()));
     }
@@ -84,14 +84,14 @@ public final class StateImport {
       StateLine first = read.hasNextValue() ? read.nextValue() : null;
       Begin begin = first == null ? null : first.begin();
       if (begin == null) {
-        throw unreadable("it does not begin as a state does", null);
+        throw unreadable("the first line is not the header of a state export", null);
       }
       if (begin.format() > StateLine.FORMAT) {
         throw new ProblemException(
             Problem.of(
                     Problem.Kind.INVALID,
                     "state_newer",
-                    "a newer version of Pinfold wrote this state: restore it with that")
+                    "a newer version of Pinfold wrote this export; restore it with that version")
                 .with("format", begin.format()));
       }
       lines = 1;
@@ -113,7 +113,7 @@ public final class StateImport {
             Problem.of(
                     Problem.Kind.INVALID,
                     "state_cut_off",
-                    "the file ends before the state does: its end was lost")
+                    "the export is truncated or lines are missing; use a complete file")
                 .with("lines", lines));
       }
       RestoreMark.set(into.registry(), begin.at());
@@ -129,7 +129,7 @@ public final class StateImport {
         Problem.of(
                 Problem.Kind.INVALID,
                 "state_unreadable",
-                "this is no state that \"pinfold export --all\" wrote, or it is damaged")
+                "the file is corrupt or was not written by \"pinfold export --all\"")
             .with("line", lines + 1)
             .with("reason", reason),
         cause);
@@ -146,7 +146,7 @@ public final class StateImport {
           Problem.of(
                   Problem.Kind.CONFLICT,
                   "target_not_empty",
-                  "the store has pins or owners of its own: restore into an empty one")
+                  "the store already contains pins or owners; restore into an empty store")
               .with("pins", there));
     }
     into.registry().put(KIND, MARK, ours);
@@ -179,7 +179,7 @@ public final class StateImport {
     try {
       return StateJson.MAPPER.writeValueAsBytes(small.value());
     } catch (JsonProcessingException e) {
-      throw new UncheckedIOException("What was read can be written", e);
+      throw new UncheckedIOException("cannot serialize an imported record", e);
     }
   }
 

@@ -19,8 +19,8 @@ import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.function.Function;
 
-/// The JSON of [lines][StateLine] and of jobs: each record as an object with its components, so a
-/// component that is renamed is a new format.
+/// Serializes [state lines][StateLine] and jobs as JSON. The field names are the names of the
+/// record components, so renaming a component changes the stored format.
 public final class StateJson {
 
   static final JsonMapper MAPPER = mapper();

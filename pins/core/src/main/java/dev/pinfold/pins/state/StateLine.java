@@ -7,8 +7,8 @@ import dev.pinfold.pins.PinImage;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// A line of the state; one of its members is there. The first line is a [Begin], the last an
-/// [End]. Of two lines about a pin the later one counts.
+/// One line of a state export, with exactly one non-null field. The first line is a [Begin] and the
+/// last an [End]. A later line for a pin overrides an earlier one.
 ///
 /// @param gone a pin that was removed after its line was written
 record StateLine(

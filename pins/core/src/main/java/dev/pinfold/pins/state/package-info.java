@@ -1,5 +1,6 @@
-/// The whole state of a store as lines of JSON, which any store takes over: pins with their
-/// placements, requests and events, operations, owners, tokens, peers, and who changed what.
+/// Exports and imports the full state of a store as NDJSON that any store can load. The state
+/// includes pins, placements, requests, events, operations, owners, tokens, peers and the audit
+/// log.
 @NullMarked
 package dev.pinfold.pins.state;
 

@@ -43,18 +43,19 @@ import org.jspecify.annotations.Nullable;
 
 /// Stores pins in the embedded document engine.
 ///
-/// | collection | id | holds |
+/// | collection | id | content |
 /// |---|---|---|
 /// | `pins` | CID | see [PinDocument] |
 /// | `requests` | [RequestKey] | see [RequestDocument] |
-/// | `events` | CID | the last events of the CID |
-/// | `operations` | owner and operation id | the first outcome, until it is forgotten |
-/// | `relayed` | likewise | that of a request which a member of a cluster may try again |
+/// | `events` | CID | the most recent events of the CID |
+/// | `operations` | owner and operation id | the first outcome, until it expires |
+/// | `relayed` | owner and operation id | the first outcome of a request that a cluster member may
+/// retry |
 ///
-/// A command is one transaction on the documents of its pin. Counts are counters of the engine, in
-/// the same commit.
+/// A command is one transaction on the documents of its pin. Counts are engine counters that are
+/// updated in the same commit.
 ///
-/// Safe for use by many threads. Calls are native and block the carrier of a virtual thread.
+/// Thread-safe. Calls run native code and block the carrier thread of a virtual thread.
 public final class DocumentPinStore implements MovablePinStore {
 
   static final String PINS = "pins";
@@ -71,8 +72,8 @@ public final class DocumentPinStore implements MovablePinStore {
 
   private final Database database;
   private final Function<List<Submission>, List<Outcome>> applying;
-  private final Writing writing;
-  private final Installing installing;
+  private final CommandWriter writing;
+  private final ImageInstaller installing;
   private final Lists lists;
   private final RequestLists requests;
 
@@ -81,7 +82,7 @@ public final class DocumentPinStore implements MovablePinStore {
     this(database, rules, clock, null);
   }
 
-  /// @param loading applies commands in the place of transactions; null for none
+  /// @param loading a bulk loader that applies commands instead of transactions, or null
   DocumentPinStore(
       Database database,
       PinRules rules,
@@ -90,16 +91,16 @@ public final class DocumentPinStore implements MovablePinStore {
     this.database = database;
     this.applying = loading == null ? this::transact : loading;
     Versions versions = new Versions(database);
-    this.writing = new Writing(versions, rules, clock);
-    this.installing = new Installing(database, versions);
+    this.writing = new CommandWriter(versions, rules, clock);
+    this.installing = new ImageInstaller(database, versions);
     this.lists = new Lists(database);
     this.requests = new RequestLists(database);
-    Indexing.create(database);
+    PinIndexes.create(database);
   }
 
-  /// Prepares a database for the operations of members of a cluster, which end by themselves.
+  /// Prepares a database to store the operations that cluster members relay. They expire by TTL.
   public static void expectRelayed(Database database) {
-    Indexing.createRelayed(database);
+    PinIndexes.createRelayed(database);
   }
 
   // ---- writing
@@ -175,7 +176,7 @@ public final class DocumentPinStore implements MovablePinStore {
       for (Operation operation : operations) {
         ValueReader first =
             Objects.requireNonNull(documents.get(OperationDocument.collection(operation))).next();
-        outcomes.add(first == null ? null : Writing.repeat(first, operation));
+        outcomes.add(first == null ? null : CommandWriter.repeat(first, operation));
       }
     }
     return outcomes;
@@ -380,7 +381,7 @@ public final class DocumentPinStore implements MovablePinStore {
     // In one view: a request whose status changes meanwhile is counted once.
     try (ReadView view = database.readView()) {
       for (PinStatus status : PinStatus.values()) {
-        counts.put(status, view.counter(Counting.requests(owner, status)));
+        counts.put(status, view.counter(CounterDeltas.requests(owner, status)));
       }
     }
     return counts;
@@ -391,7 +392,7 @@ public final class DocumentPinStore implements MovablePinStore {
     Map<PlacementStatus, Long> counts = new EnumMap<>(PlacementStatus.class);
     try (ReadView view = database.readView()) {
       for (PlacementStatus status : PlacementStatus.values()) {
-        counts.put(status, view.counter(Counting.placements(peer, status)));
+        counts.put(status, view.counter(CounterDeltas.placements(peer, status)));
       }
     }
     return counts;

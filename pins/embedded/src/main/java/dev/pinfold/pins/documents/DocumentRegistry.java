@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// Stores small records in the document engine: a collection per kind.
+/// A registry in the document engine, with one collection per kind.
 public final class DocumentRegistry implements Registry {
 
   /// Kinds of which there can be many. Their records have their ids in a member, which is indexed.
@@ -28,7 +28,7 @@ public final class DocumentRegistry implements Registry {
   public DocumentRegistry(Database database) {
     this.database = database;
     for (String kind : ORDERED) {
-      Indexing.ensure(database.collection(kind), BY_ID, IndexOptions.DEFAULT, "id");
+      PinIndexes.ensure(database.collection(kind), BY_ID, IndexOptions.DEFAULT, "id");
     }
   }
 

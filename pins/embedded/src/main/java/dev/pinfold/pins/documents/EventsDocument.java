@@ -7,12 +7,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/// The events of a CID as a document of the collection `events`, whose id is the CID:
+/// Encodes the events of a CID as a document in the collection `events`, with the CID as its id:
 ///
 /// ```
-/// events [[<milliseconds>, <kind>, <owner>, "<peer>", "<details>"]]    the oldest first
-/// gone                                                                 the time of the last, if
-/// the pin went with it
+/// events [[<milliseconds>, <kind>, <owner>, "<peer>", "<details>"]]    oldest first
+/// gone      the time of the last event, if it removed the pin
 /// ```
 final class EventsDocument {
 

@@ -31,7 +31,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// Queues and scans: all reads in an order that the store has by itself.
+/// Reads work queues and scans, which follow the store's own key order.
 final class Lists {
 
   private static final Path GONE = Path.parse(EventsDocument.GONE);
@@ -121,7 +121,7 @@ final class Lists {
           continue;
         }
         try (IndexCursor cursor =
-            view.entries(DocumentPinStore.PINS, Indexing.BY_PENDING)
+            view.entries(DocumentPinStore.PINS, PinIndexes.BY_PENDING)
                 .prefix(queue.prefix())
                 .behind(behind)
                 .open()) {
@@ -153,10 +153,10 @@ final class Lists {
   private static List<Queue> queues(ReadView view, Set<PlacementStatus> statuses) {
     Set<Queue> queues = new HashSet<>();
     view.counters(
-        Counting.PLACEMENTS,
+        CounterDeltas.PLACEMENTS,
         (counter, count) -> {
           int end = counter.lastIndexOf('/');
-          String peer = end < 0 ? "" : counter.substring(Counting.PLACEMENTS.length(), end);
+          String peer = end < 0 ? "" : counter.substring(CounterDeltas.PLACEMENTS.length(), end);
           PlacementStatus status = PlacementStatus.of(Integer.parseInt(counter.substring(end + 1)));
           if (!peer.isEmpty() && statuses.contains(status)) {
             for (char lane : PinDocument.lanes(status)) {
@@ -183,7 +183,7 @@ final class Lists {
           Problem.of(
               Problem.Kind.INVALID,
               "invalid_page_token",
-              "the page token is not one that was given out"),
+              "the page token is invalid; restart from the first page"),
           e);
     }
   }
@@ -211,7 +211,7 @@ final class Lists {
         String queue = PinDocument.queue(peer, lane);
         List<String> ids = new ArrayList<>();
         try (IndexCursor cursor =
-            view.entries(DocumentPinStore.PINS, Indexing.BY_PENDING)
+            view.entries(DocumentPinStore.PINS, PinIndexes.BY_PENDING)
                 .prefix(queue)
                 .atMost(queue + PinDocument.hex(now.toEpochMilli()))
                 .open()) {
@@ -235,7 +235,7 @@ final class Lists {
   boolean isIdle(String peer) {
     try (ReadView view = database.readView();
         IndexCursor cursor =
-            view.entries(DocumentPinStore.PINS, Indexing.BY_PENDING)
+            view.entries(DocumentPinStore.PINS, PinIndexes.BY_PENDING)
                 .atLeast(PinDocument.queue(peer, PinDocument.Lane.FRESH))
                 .lessThan(PinDocument.queue(peer, PinDocument.Lane.GIVEN_UP))
                 .open()) {
@@ -247,7 +247,7 @@ final class Lists {
     List<PinRequest> due = new ArrayList<>();
     try (ReadView view = database.readView();
         IndexCursor cursor =
-            view.entries(DocumentPinStore.REQUESTS, Indexing.BY_EXPIRY)
+            view.entries(DocumentPinStore.REQUESTS, PinIndexes.BY_EXPIRY)
                 .atMost(SpecFields.millis(by))
                 .open()) {
       while (due.size() < max && cursor.next()) {
@@ -274,7 +274,9 @@ final class Lists {
     List<String> old = new ArrayList<>();
     try (ReadView view = database.readView();
         IndexCursor cursor =
-            view.entries(collection, Indexing.BY_TIME).lessThan(SpecFields.millis(before)).open()) {
+            view.entries(collection, PinIndexes.BY_TIME)
+                .lessThan(SpecFields.millis(before))
+                .open()) {
       while (old.size() < max && cursor.next()) {
         old.add(cursor.id());
       }

@@ -13,13 +13,13 @@ import java.util.HexFormat;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// An operation that was done as a document of the collection `operations`, whose id is
+/// Encodes a completed operation as a document in the collection `operations`, with the id
 /// `<owner>/<operation id>`:
 ///
 /// ```
-/// hash, at, cid       what was asked, when, and of which pin
-/// request, made       the request's key and document, as they were then; left out if none
-/// pin                 the pin's document, likewise
+/// hash, at, cid       the request's hash, the completion time and the pin's CID
+/// request, made       the request's key and document at that time; omitted without a request
+/// pin                 the pin's document at that time; omitted without a pin
 /// ```
 final class OperationDocument {
 

@@ -18,20 +18,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// A pin as a document of the collection `pins`, whose id is the CID:
+/// Encodes a pin as a document in the collection `pins`, with the CID as its id:
 ///
 /// ```
-/// name, type, mode, min, max, meta, expires ...    the leading request's, see SpecFields
-/// at, atNanos                                      when that was made
+/// name, type, mode, min, max, meta, expires ...    the leading request's options, see SpecFields
+/// at, atNanos                                      the leading request's creation time
 /// requests ["<key> kr 2 3"]                        k keyed, n not; r recursive, d direct; min, max
-/// allocations ["<peer>"]                           left out if nobody was chosen
+/// allocations ["<peer>"]                           omitted if empty
 /// placements {"<peer>": {status, epoch, assigned, observed, due, attempts, error}}
-/// pending ["<peer>|<lane>|<due>"]                  of unsettled placements: the work queue
+/// pending ["<peer>|<lane>|<due>"]                  the work queue entries of unsettled placements
 /// status, size, updated, version
 /// ```
 ///
-/// A placement omits what it shares with the pin: an epoch equal to the version, times equal to the
-/// last update.
+/// A placement omits an epoch that equals the pin's version and times that equal its last update.
 final class PinDocument {
 
   /// Separates the parts of an entry of the work queue; no peer's name contains it.

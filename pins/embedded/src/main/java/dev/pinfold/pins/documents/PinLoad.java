@@ -23,15 +23,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/// Makes a new store of many pins with one request each, by a [Loader].
+/// Bulk-loads a new store with pins that have one request each, using a [Loader].
 ///
-/// Each command is applied as if there were no such pin. Of several on one CID the last counts, and
-/// of those that ask for there to be none, the first: as in a store that serves. Requests and
-/// counts are derived in the end, from the pins that stay.
+/// Each command is applied as if its pin did not exist. As in a running store, the last command for
+/// a CID wins, but the first one wins among commands that require the request to be absent.
+/// Requests and counts are derived from the remaining pins at the end.
 ///
-/// Events of a command that gives way to one without events stay.
+/// If a command without events supersedes one with events, those events are kept.
 ///
-/// Many threads may apply commands; all else is for one.
+/// Commands may be applied concurrently. The other methods are not thread-safe.
 public final class PinLoad {
 
   private final Loader loader;
@@ -74,7 +74,7 @@ public final class PinLoad {
   ///
   /// @param reached where a later try is to go on
   public void mark(String reached) {
-    // Commands that are under way have smaller numbers than those of a later try, too.
+    // The margin keeps commands in flight below the numbers that a resumed load uses.
     loader.mark(commands.get() + Integer.MAX_VALUE + " " + reached);
   }
 
@@ -91,7 +91,7 @@ public final class PinLoad {
 
   private Outcome apply(Submission submission, long number, Instant now, long version) {
     if (!(submission.command() instanceof Command.Want want) || submission.operation() != null) {
-      throw new IllegalArgumentException("a load takes new requests only: " + submission);
+      throw new IllegalArgumentException("a bulk load accepts only new requests: " + submission);
     }
     Change change = rules.apply(null, want, _ -> null, now, version);
     Pin made = change.after();
@@ -124,17 +124,17 @@ public final class PinLoad {
     return pin;
   }
 
-  /// Writes requests, indexes and counts, and puts the store in its place.
+  /// Writes requests, indexes and counts, and moves the store to its final location.
   ///
-  /// @param progress is told the number of records that are written, and may throw
+  /// @param progress receives the number of records written so far, and may throw to cancel
   /// @return the number of pins
   public long finish(LongConsumer progress) {
-    List<Counting> counts = new ArrayList<>();
+    List<CounterDeltas> counts = new ArrayList<>();
     long pins =
         loader.end(
             DocumentPinStore.PINS,
             () -> {
-              Counting counting = new Counting();
+              CounterDeltas counting = new CounterDeltas();
               counts.add(counting);
               return (id, document) -> derive(id, document, counting);
             },
@@ -144,14 +144,14 @@ public final class PinLoad {
           Problem.of(
               Problem.Kind.CONFLICT,
               "request_exists",
-              "two requests have got the same id: delete what was loaded, and begin again"));
+              "two requests were assigned the same id; delete the loaded data and start again"));
     }
     return loader
         .finish(transaction -> counts.forEach(counting -> counting.addTo(transaction)), progress)
         .getOrDefault(DocumentPinStore.PINS, 0L);
   }
 
-  private void derive(String id, ValueReader document, Counting counting) {
+  private void derive(String id, ValueReader document, CounterDeltas counting) {
     Pin pin = PinDocument.decode(Cid.parse(id), document);
     RequestRef ref = pin.requests().getFirst();
     PinRequest request =

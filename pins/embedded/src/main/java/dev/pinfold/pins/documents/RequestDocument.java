@@ -11,14 +11,14 @@ import java.time.Instant;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A request as a document of the collection `requests`, whose id is a [RequestKey]:
+/// Encodes a request as a document in the collection `requests`, with a [RequestKey] as its id:
 ///
 /// ```
-/// cid, owner, created (by the id), status, version, keyed (left out if not)
-/// search                          the name in lower case, left out if there is none
-/// name                            left out if it is all in lower case
+/// cid, owner, created (from the id), status, version, keyed (omitted if false)
+/// search                          the name in lower case; omitted if the name is empty
+/// name                            omitted if it equals search
 /// type, mode, min, max, meta, expires ...    see SpecFields
-/// at, atNanos                     when it was made, left out if that is as of the id
+/// at, atNanos                     the creation time; omitted if it equals the id's timestamp
 /// ```
 final class RequestDocument {
 

@@ -4,8 +4,8 @@ import dev.pinfold.model.RequestId;
 import java.util.Arrays;
 import java.util.UUID;
 
-/// Id of a request's document: the 128 bits of the request's id in 22 characters with the same
-/// order. Short, because every index entry repeats it.
+/// Encodes the 128 bits of a request id as a 22-character document id with the same sort order. The
+/// id is short because every index entry repeats it.
 final class RequestKey {
 
   /// 64 characters in the order of their code points.
@@ -45,10 +45,10 @@ final class RequestKey {
     return new String(text);
   }
 
-  /// @throws IllegalArgumentException if it is no id of a request's document
+  /// @throws IllegalArgumentException if the key is invalid
   static RequestId parse(String key) {
     if (key.length() != LENGTH) {
-      throw new IllegalArgumentException("no key of a request: " + key);
+      throw new IllegalArgumentException("invalid request key: " + key);
     }
     long high = 0;
     long low = 0;
@@ -56,7 +56,7 @@ final class RequestKey {
       char c = key.charAt(i);
       long bits = c < 128 ? VALUES[c] : -1;
       if (bits < 0) {
-        throw new IllegalArgumentException("no key of a request: " + key);
+        throw new IllegalArgumentException("invalid request key: " + key);
       }
       int shift = 126 - 6 * i;
       if (shift >= 64) {

@@ -27,12 +27,14 @@ import java.util.PriorityQueue;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Lists of an owner's requests, the newest first.
+/// Lists an owner's requests, newest first.
 ///
-/// CIDs drive a query, else what [Leading] chooses. Other conditions are checked on the documents.
-/// A rare prefix of a name drives, too. Other parts of a name are searched among the newest
-/// documents first; rare ones then in the index of names, whose entries contain the name: that
-/// costs as much as the owner has names, without reading documents.
+/// A query with CIDs reads those pins. Other queries use the index that [IndexChooser] chooses, or
+/// the
+/// name index for a rare name prefix. The remaining conditions are checked on the documents.
+///
+/// A substring of a name is first searched in the newest documents. If it is rare, the search
+/// continues in the name index. That scans all of the owner's names but reads no documents.
 final class RequestLists {
 
   private static final int LIMIT_MAX = 1_000;
@@ -57,11 +59,12 @@ final class RequestLists {
     RequestQuery query = simple(asked);
     if (max < 1 || max > LIMIT_MAX) {
       throw new ProblemException(
-          Problem.of(Problem.Kind.INVALID, "invalid_limit", "a page has 1 to 1000 requests")
+          Problem.of(
+                  Problem.Kind.INVALID, "invalid_limit", "the page size must be between 1 and 1000")
               .with("found", max)
               .with("allowed", LIMIT_MAX));
     }
-    Newest.Place behind = place(token);
+    NewestFirstCursor.Place behind = place(token);
     try (ReadView view = database.readView()) {
       Page page = new Page(view, query, max);
       NameMatch name = query.name();
@@ -73,7 +76,7 @@ final class RequestLists {
           && query.tags().isEmpty()) {
         part(view, query, name, behind, page);
       } else {
-        try (Newest newest = Leading.open(view, query, behind)) {
+        try (NewestFirstCursor newest = IndexChooser.open(view, query, behind)) {
           page.addAll(newest, Integer.MAX_VALUE);
         }
       }
@@ -90,25 +93,25 @@ final class RequestLists {
   }
 
   static String token(RequestId behind) {
-    return new Newest.Place(behind.millis(), RequestKey.of(behind)).token();
+    return new NewestFirstCursor.Place(behind.millis(), RequestKey.of(behind)).token();
   }
 
   static RequestId idIn(String token) {
     return RequestKey.parse(Objects.requireNonNull(place(token)).key());
   }
 
-  private static Newest.@Nullable Place place(@Nullable String token) {
+  private static NewestFirstCursor.@Nullable Place place(@Nullable String token) {
     if (token == null) {
       return null;
     }
     try {
-      return Newest.Place.parse(token);
+      return NewestFirstCursor.Place.parse(token);
     } catch (IllegalArgumentException e) {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
               "invalid_page_token",
-              "the page token is not one that was given out"),
+              "the page token is invalid; restart from the first page"),
           e);
     }
   }
@@ -117,12 +120,13 @@ final class RequestLists {
     RequestQuery query = simple(asked);
     if (query.isByStatus()) {
       try (ReadView view = database.readView()) {
-        return new Tally(Leading.requests(view, query.owner(), Leading.statuses(query)), true);
+        return new Tally(
+            IndexChooser.requests(view, query.owner(), IndexChooser.statuses(query)), true);
       }
     }
-    if (Leading.isDecidedByEntries(query)) {
+    if (IndexChooser.isDecidedByEntries(query)) {
       try (ReadView view = database.readView()) {
-        int count = Leading.count(view, query, max == Integer.MAX_VALUE ? max : max + 1);
+        int count = IndexChooser.count(view, query, max == Integer.MAX_VALUE ? max : max + 1);
         return new Tally(Math.min(count, max), count <= max);
       }
     }
@@ -137,9 +141,9 @@ final class RequestLists {
     return new Tally(Math.min(count, max), token == null && count <= max);
   }
 
-  private static List<Newest.Place> places(
-      ReadView view, RequestQuery query, Newest.@Nullable Place behind) {
-    TreeSet<Newest.Place> places = new TreeSet<>();
+  private static List<NewestFirstCursor.Place> places(
+      ReadView view, RequestQuery query, NewestFirstCursor.@Nullable Place behind) {
+    TreeSet<NewestFirstCursor.Place> places = new TreeSet<>();
     for (Cid cid : query.cids()) {
       ValueReader document = view.read(DocumentPinStore.PINS, cid.toString());
       if (document == null) {
@@ -147,7 +151,8 @@ final class RequestLists {
       }
       Pin pin = PinDocument.decode(cid, document);
       for (RequestRef ref : pin.requests()) {
-        Newest.Place place = new Newest.Place(ref.id().millis(), RequestKey.of(ref.id()));
+        NewestFirstCursor.Place place =
+            new NewestFirstCursor.Place(ref.id().millis(), RequestKey.of(ref.id()));
         if (ref.owner() == query.owner() && (behind == null || place.compareTo(behind) > 0)) {
           places.add(place);
         }
@@ -157,24 +162,28 @@ final class RequestLists {
   }
 
   private static void part(
-      ReadView view, RequestQuery query, NameMatch name, Newest.@Nullable Place behind, Page page) {
+      ReadView view,
+      RequestQuery query,
+      NameMatch name,
+      NewestFirstCursor.@Nullable Place behind,
+      Page page) {
     if (name.kind() == NameMatch.Kind.PREFIX && isInEntries(NameMatch.lowerCase(name.text()))) {
-      List<Newest.Place> few = few(view, query, name, behind);
+      List<NewestFirstCursor.Place> few = few(view, query, name, behind);
       if (few != null) {
         page.addAll(few);
         return;
       }
     }
-    try (Newest newest = Leading.open(view, query, behind)) {
+    try (NewestFirstCursor newest = IndexChooser.open(view, query, behind)) {
       for (int rounds = 0; page.found.size() >= rounds * COMMON; rounds++) {
         if (page.addAll(newest, LOOK_MAX)) {
           return;
         }
       }
     }
-    Newest.Place last = page.last == null ? behind : page.last;
+    NewestFirstCursor.Place last = page.last == null ? behind : page.last;
     while (!page.isFull()) {
-      List<Newest.Place> named = named(view, query, name, last);
+      List<NewestFirstCursor.Place> named = named(view, query, name, last);
       if (named.isEmpty()) {
         return;
       }
@@ -185,15 +194,15 @@ final class RequestLists {
 
   /// All requests after `behind` whose names have the prefix, the newest first; null if they are so
   /// many that some are likely to be among the newest documents.
-  private static @Nullable List<Newest.Place> few(
-      ReadView view, RequestQuery query, NameMatch name, Newest.@Nullable Place behind) {
-    List<Newest.Place> places = new ArrayList<>();
+  private static @Nullable List<NewestFirstCursor.Place> few(
+      ReadView view, RequestQuery query, NameMatch name, NewestFirstCursor.@Nullable Place behind) {
+    List<NewestFirstCursor.Place> places = new ArrayList<>();
     try (IndexCursor cursor = names(view, query, name).open()) {
       for (int looked = 0; cursor.next(); looked++) {
         if (looked == FEW_MAX) {
           return null;
         }
-        Newest.Place place = named(cursor);
+        NewestFirstCursor.Place place = named(cursor);
         if (behind == null || place.compareTo(behind) > 0) {
           places.add(place);
         }
@@ -204,17 +213,17 @@ final class RequestLists {
   }
 
   /// The newest requests after `behind` whose names match, from the index of names.
-  private static List<Newest.Place> named(
-      ReadView view, RequestQuery query, NameMatch name, Newest.@Nullable Place behind) {
+  private static List<NewestFirstCursor.Place> named(
+      ReadView view, RequestQuery query, NameMatch name, NewestFirstCursor.@Nullable Place behind) {
     String search = name.parts().stream().max(Comparator.comparingInt(String::length)).orElse("");
     // The head is the oldest entry that is kept.
-    PriorityQueue<Newest.Place> kept = new PriorityQueue<>(Comparator.reverseOrder());
+    PriorityQueue<NewestFirstCursor.Place> kept = new PriorityQueue<>(Comparator.reverseOrder());
     try (IndexCursor cursor = names(view, query, name).open()) {
       while (cursor.next()) {
         // A name that is too long for an entry may match: its document decides.
         boolean candidate = !(cursor.value(1) instanceof String text) || text.contains(search);
         if (candidate) {
-          Newest.Place place = named(cursor);
+          NewestFirstCursor.Place place = named(cursor);
           if (behind == null || place.compareTo(behind) > 0) {
             kept.add(place);
             if (kept.size() > LIMIT_MAX + 1) {
@@ -224,14 +233,15 @@ final class RequestLists {
         }
       }
     }
-    List<Newest.Place> places = new ArrayList<>(kept);
+    List<NewestFirstCursor.Place> places = new ArrayList<>(kept);
     places.sort(Comparator.naturalOrder());
     return places;
   }
 
   /// Index entries of the names that can match.
   private static IndexScan names(ReadView view, RequestQuery query, NameMatch name) {
-    IndexScan all = view.entries(DocumentPinStore.REQUESTS, Indexing.BY_NAME).equal(query.owner());
+    IndexScan all =
+        view.entries(DocumentPinStore.REQUESTS, PinIndexes.BY_NAME).equal(query.owner());
     String search = NameMatch.lowerCase(name.text());
     return name.kind() == NameMatch.Kind.PREFIX && isInEntries(search) ? all.prefix(search) : all;
   }
@@ -241,8 +251,8 @@ final class RequestLists {
     return DocumentPinStore.utf8(search).length <= OrderedKey.TEXT_BYTES_MAX;
   }
 
-  private static Newest.Place named(IndexCursor cursor) {
-    return new Newest.Place(((Number) cursor.value(2)).longValue(), cursor.id());
+  private static NewestFirstCursor.Place named(IndexCursor cursor) {
+    return new NewestFirstCursor.Place(((Number) cursor.value(2)).longValue(), cursor.id());
   }
 
   // ---- pages
@@ -256,7 +266,7 @@ final class RequestLists {
     private final RequestQuery query;
     private final int max;
     private final List<PinRequest> found = new ArrayList<>();
-    private Newest.@Nullable Place last;
+    private NewestFirstCursor.@Nullable Place last;
     private boolean more;
     private long bytes;
 
@@ -274,13 +284,13 @@ final class RequestLists {
     }
 
     /// @return whether the page is full, or the list is at its end
-    boolean addAll(Newest newest, int lookMax) {
+    boolean addAll(NewestFirstCursor newest, int lookMax) {
       int looked = 0;
       // First as many as may suffice, then more and more at a time.
       int step = Math.min(max + 1, 64);
       while (looked < lookMax) {
-        List<Newest.Place> places = new ArrayList<>();
-        Newest.Place place = null;
+        List<NewestFirstCursor.Place> places = new ArrayList<>();
+        NewestFirstCursor.Place place = null;
         while (places.size() < step && (place = newest.next()) != null) {
           places.add(place);
         }
@@ -294,12 +304,15 @@ final class RequestLists {
       return false;
     }
 
-    void addAll(Collection<Newest.Place> places) {
-      List<Newest.Place> ordered = List.copyOf(places);
+    void addAll(Collection<NewestFirstCursor.Place> places) {
+      List<NewestFirstCursor.Place> ordered = List.copyOf(places);
       for (int from = 0; from < ordered.size() && !more; ) {
-        List<Newest.Place> some = ordered.subList(from, Math.min(ordered.size(), from + reading));
+        List<NewestFirstCursor.Place> some =
+            ordered.subList(from, Math.min(ordered.size(), from + reading));
         List<@Nullable ValueReader> documents =
-            view.read(DocumentPinStore.REQUESTS, some.stream().map(Newest.Place::key).toList());
+            view.read(
+                DocumentPinStore.REQUESTS,
+                some.stream().map(NewestFirstCursor.Place::key).toList());
         long read = 1;
         for (int i = 0; i < some.size() && !more; i++) {
           ValueReader document = documents.get(i);
@@ -312,7 +325,7 @@ final class RequestLists {
       }
     }
 
-    private void add(Newest.Place place, @Nullable ValueReader document) {
+    private void add(NewestFirstCursor.Place place, @Nullable ValueReader document) {
       if (document != null) {
         PinRequest request = RequestDocument.decode(RequestKey.parse(place.key()), document);
         if (query.matches(request)) {

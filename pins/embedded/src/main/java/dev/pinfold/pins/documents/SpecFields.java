@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// Members of a document with the spec of a request. Defaults are left out.
+/// Encodes the options of a request as document fields. Default values are omitted.
 final class SpecFields {
 
   private SpecFields() {}

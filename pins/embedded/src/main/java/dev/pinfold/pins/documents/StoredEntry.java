@@ -8,11 +8,11 @@ import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The entry of a [PinDocument], whose texts stay where they lie.
+/// A pinset entry that reads its strings directly from a stored [PinDocument], without copying.
 ///
-/// @param shared its requests if there are several; what a single one wants is in the options
-/// @param meta before its first member
-/// @param peers before the first allocation
+/// @param shared the pin's requests if it has several; a single request is described by the options
+/// @param meta a reader positioned before the first metadata field
+/// @param peers a reader positioned before the first allocation
 record StoredEntry(
     String cid,
     PinSpec options,
@@ -58,7 +58,7 @@ record StoredEntry(
     return elements.next() && !elements.next();
   }
 
-  /// Members lie in the order in which the collection first saw their names.
+  /// Fields are stored in the order in which the collection first saw their names.
   private static boolean isSorted(ValueReader members) {
     String last = "";
     while (members.next()) {

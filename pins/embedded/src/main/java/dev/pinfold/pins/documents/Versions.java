@@ -2,10 +2,10 @@ package dev.pinfold.pins.documents;
 
 import dev.pinfold.documents.Database;
 
-/// Assigns versions to changes of pins: the number of the commit plus a base, which grows when pins
-/// are installed from a store with greater versions. The base is a counter of the engine.
+/// Assigns pin versions. A version is the commit number plus a base, which is an engine counter.
+/// The base increases when pins are installed from a store with higher versions.
 ///
-/// Safe for use by many threads.
+/// Thread-safe.
 final class Versions {
 
   private static final String BASE = "versions/base";

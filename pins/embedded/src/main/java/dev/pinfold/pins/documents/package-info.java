@@ -1,6 +1,6 @@
-/// Pins in the document engine: documents, indexes and counters, and what commands write of them.
+/// The pin store on the embedded document engine: its documents, indexes and counters.
 ///
-/// This package does not decide what becomes of a pin: the rules do.
+/// This package persists the changes that the pin rules compute and makes no decisions of its own.
 @NullMarked
 package dev.pinfold.pins.documents;
 

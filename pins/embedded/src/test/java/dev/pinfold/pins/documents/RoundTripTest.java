@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What is read is what was written, whatever pins say: as bytes, and through the engine.
+/// Checks that arbitrary pins survive encoding and decoding, as bytes and through the engine.
 @Tag("lengths")
 class RoundTripTest {
 
@@ -255,7 +255,7 @@ class RoundTripTest {
     Map<Cid, Pin> pins = new HashMap<>();
     Map<RequestId, PinRequest> requests = new HashMap<>();
     try (Database database = Database.open(directory)) {
-      Indexing.create(database);
+      PinIndexes.create(database);
       for (int i = 0; i < 300; i++) {
         Pin pin = pin();
         pins.put(pin.cid(), pin);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Who did what: told the newest first, kept for a while.
+/// Tests the order and retention of the audit log.
 class AuditLogTest {
 
   private static final Duration KEPT = Duration.ofDays(10);

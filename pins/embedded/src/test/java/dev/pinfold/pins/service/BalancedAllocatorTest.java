@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// Choosing peers, by the rules of IPFS Cluster's balanced allocator.
+/// Tests peer allocation against the rules of IPFS Cluster's balanced allocator.
 class BalancedAllocatorTest {
 
   private static final List<Peer> THREE =

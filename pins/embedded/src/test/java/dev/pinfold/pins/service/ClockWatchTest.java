@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A clock that jumps, or a server that stands still, costs no copy and no work.
+/// Checks that clock jumps and server stalls lose no copies and no work.
 class ClockWatchTest {
 
   private static final Duration DAY = Duration.ofDays(1);

@@ -8,7 +8,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// Threads that begin together.
+/// Runs tasks on threads that start simultaneously.
 final class Crowd {
 
   private Crowd() {}

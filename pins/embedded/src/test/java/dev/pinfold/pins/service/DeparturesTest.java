@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Owners that go: what was theirs, and what others have with them.
+/// Tests owner removal, including pins that the owner shares with others.
 class DeparturesTest {
 
   /// More than a step has.

@@ -20,8 +20,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Lists and counts where statuses have more requests than those of the contract, so that other
-/// indexes lead.
+/// Tests lists and counts with more requests per status than the store contract uses, so that
+/// different indexes are chosen.
 class ManyRequestsTest {
 
   private static final int PINS = 2_600;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What a backup leaves that was loaded over the records of a server's first start.
+/// Tests the repair of owner numbers after a backup was loaded over a newly started server.
 class OwnerNumbersTest {
 
   @TempDir Path directory;

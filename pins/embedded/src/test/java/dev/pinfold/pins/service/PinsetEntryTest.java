@@ -21,7 +21,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Entries that are read as they lie show what whole pins do.
+/// Checks that pinset entries read directly from storage match those of decoded pins.
 class PinsetEntryTest {
 
   private static final int PINS = 600;

@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// The whole service on a database in a directory.
+/// A test fixture with the complete pin service on an embedded database.
 final class Stage implements AutoCloseable {
 
   static final Instant START = Instant.parse("2026-03-01T12:00:00Z");

@@ -24,8 +24,8 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/// Many commands at once, each for itself.
-abstract class BatchesContract extends Theme {
+/// Tests that the commands of a batch are applied independently.
+abstract class BatchesContract extends ContractSection {
 
   private static final Allocator ON_A = Samples.firstOf("a");
   private static final PinSpec ONE = Samples.some(1, 1);

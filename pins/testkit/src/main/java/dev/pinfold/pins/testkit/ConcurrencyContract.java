@@ -34,8 +34,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/// Many threads at once: after each test, all that is kept is counted again.
-abstract class ConcurrencyContract extends Theme {
+/// Tests concurrent access. All counts and lists are verified after each test.
+abstract class ConcurrencyContract extends ContractSection {
 
   private static final int THREADS = 16;
   private static final Allocator ON_A = Samples.firstOf("a");
@@ -115,7 +115,7 @@ abstract class ConcurrencyContract extends Theme {
 
   // ---- everything at once
 
-  /// Sends commands by chance about a few pins, which everybody else does, too.
+  /// Sends random commands for a few pins that all senders share.
   private final class Sender {
     private static final int CIDS = 25;
     private static final List<String> PEERS = List.of("a", "b", "c", "d");
@@ -334,7 +334,7 @@ abstract class ConcurrencyContract extends Theme {
       assertTrue(count >= 0);
       counted += count;
     }
-    assertTrue(counted >= stays.size(), "what is there is counted at any moment");
+    assertTrue(counted >= stays.size(), "existing requests are always counted");
     assertNull(store.request(RequestId.of(1, 99, 1)));
   }
 }

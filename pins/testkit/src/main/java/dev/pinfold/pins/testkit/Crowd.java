@@ -9,7 +9,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// Threads that begin together.
+/// Runs tasks on threads that start simultaneously.
 public final class Crowd {
 
   private Crowd() {}

@@ -7,8 +7,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/// Keeps what a pin has of its peers, then takes those that are preferred, then the first of the
-/// others. Peers that have given up are replaced. A pin that cannot have enough stays as it is.
+/// An allocator that keeps a pin's current peers, then adds preferred peers, then others in list
+/// order. It replaces peers that have used up their attempts. If there are too few peers, it leaves
+/// the allocation unchanged.
 record FirstOf(List<String> peers) implements Allocator {
 
   @Override

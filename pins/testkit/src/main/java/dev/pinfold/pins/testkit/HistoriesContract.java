@@ -21,8 +21,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Events of pins, and the feed of changes.
-abstract class HistoriesContract extends Theme {
+/// Tests pin events and the change feed.
+abstract class HistoriesContract extends ContractSection {
 
   private static final Cid CID = Samples.v1(1);
   private static final Allocator ON_A = Samples.firstOf("a");

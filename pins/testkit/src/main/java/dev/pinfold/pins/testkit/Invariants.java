@@ -30,7 +30,7 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// What is true of every pin, and of every store while nobody writes.
+/// The invariants of every pin, and of every store that has no concurrent writes.
 public final class Invariants {
 
   private static final Instant FAR = Instant.ofEpochMilli(1L << 46);

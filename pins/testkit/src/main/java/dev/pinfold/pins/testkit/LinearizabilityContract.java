@@ -11,8 +11,8 @@ import dev.pinfold.pins.testkit.history.Recorder;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// What many ask of a few pins at once is answered as if they had taken turns.
-abstract class LinearizabilityContract extends Theme {
+/// Checks that concurrent commands on a few pins are linearizable.
+abstract class LinearizabilityContract extends ContractSection {
 
   private static final int CLIENTS = 8;
   private static final List<Cid> CIDS = List.of(Samples.v1(1), Samples.v1(2), Samples.v0(3));

@@ -42,8 +42,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// Lists of an owner's requests by every condition, compared with a model in memory.
-abstract class ListsContract extends Theme {
+/// Compares request lists under every filter with an in-memory model.
+abstract class ListsContract extends ContractSection {
 
   private static final Allocator ON_A = Samples.firstOf("a");
   private static final PinSpec ONE = Samples.some(1, 1);
@@ -110,7 +110,7 @@ abstract class ListsContract extends Theme {
 
   @Test
   void rareNamesAreFoundHoweverManyThereAre() {
-    // Words whose lower case depends on what stands beside them, and names that are long.
+    // Words with context-dependent lower case, and long names.
     String lengthy = "x".repeat(700);
     PinRequest sigma = named("ΟΔΟΣΑΒ");
     PinRequest dotted = named("İstanbul");

@@ -42,13 +42,13 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/// Taking over what another store has kept.
-abstract class MovesContract extends Theme {
+/// Tests the installation of data from another store.
+abstract class MovesContract extends ContractSection {
 
   private static final Cid CID = Samples.v1(1);
   private static final Allocator ON_AB = Samples.on("a", "b");
 
-  /// Greater than any version that a store has by itself.
+  /// Higher than any version that a store assigns.
   private static final long FAR = 1L << 52;
 
   MovesContract(PinStoreContract contract) {

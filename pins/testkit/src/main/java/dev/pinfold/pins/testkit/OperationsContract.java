@@ -29,8 +29,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// A command with an operation is done once; given again, it has its first outcome.
-abstract class OperationsContract extends Theme {
+/// Tests idempotency: a repeated operation is applied once and returns its first outcome.
+abstract class OperationsContract extends ContractSection {
 
   private static final Cid CID = Samples.v1(1);
   private static final Allocator ON_A = Samples.firstOf("a");
@@ -52,7 +52,7 @@ abstract class OperationsContract extends Theme {
   void givenAgainItHasItsFirstOutcome() {
     Operation operation = operation(ALICE, "op", "x");
     Outcome.Done first = store.apply(with(operation, another(ALICE, CID, ONE, ON_A))).orThrow();
-    // The one who asks again makes an id anew.
+    // A retry generates a new request id.
     assertRepeats(first, store.apply(with(operation, another(ALICE, CID, ONE, ON_A))));
     assertEquals(1, pin(CID).requests().size());
     assertEquals(first.pin(), pin(CID));

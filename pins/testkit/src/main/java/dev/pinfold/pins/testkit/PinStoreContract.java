@@ -5,8 +5,8 @@ import dev.pinfold.pins.rules.RetryPolicy;
 import java.time.Clock;
 import org.junit.jupiter.api.Nested;
 
-/// What every [PinStore] does, as tests. A store passes them by a subclass that says how it is
-/// opened:
+/// The contract tests that every [PinStore] must pass. To run them, write a subclass that opens the
+/// store:
 ///
 /// ```java
 /// class DocumentPinStoreTest extends PinStoreContract {
@@ -20,10 +20,10 @@ import org.junit.jupiter.api.Nested;
 /// }
 /// ```
 ///
-/// After each test all that the store keeps is counted again, see [Invariants].
+/// After each test, [Invariants] verifies all counts, lists and queues.
 ///
-/// Each clause is tried once, with small sizes and short histories. A subclass that is tagged
-/// `contracts` overrides [#atLength()] and tries the same clauses with large ones.
+/// By default, the tests use small sizes and short histories. A subclass with the tag `contracts`
+/// overrides [#atLength()] to run them with large ones.
 public abstract class PinStoreContract {
 
   /// Opens a store that is empty. Called once for each instance of this class.

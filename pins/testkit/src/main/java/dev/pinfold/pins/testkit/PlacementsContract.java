@@ -22,8 +22,8 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// Assignments of pins to peers, and what peers say of them.
-abstract class PlacementsContract extends Theme {
+/// Tests the assignment of pins to peers and the reports of peers.
+abstract class PlacementsContract extends ContractSection {
 
   private static final Cid CID = Samples.v0(1);
   private static final Allocator ON_A = Samples.firstOf("a");
@@ -115,7 +115,7 @@ abstract class PlacementsContract extends Theme {
     assertEquals(PinStatus.QUEUED, pin(CID).status());
     done(told(CID, "b", Observation.FAILED));
     done(told(CID, "b", Observation.FAILED));
-    assertEquals(PinStatus.QUEUED, pin(CID).status(), "it is tried again");
+    assertEquals(PinStatus.QUEUED, pin(CID).status(), "a retry is scheduled");
     done(told(CID, "b", Observation.FAILED));
     assertEquals(PinStatus.FAILED, pin(CID).status());
     done(told(CID, "c", Observation.PINNED));
@@ -369,7 +369,7 @@ abstract class PlacementsContract extends Theme {
     assertStale(PinIntent.RELEASED, 0, new Command.Verify(Samples.v0(2), "a", true));
   }
 
-  // ---- choosing anew
+  // ---- reallocation
 
   @Test
   void choosingAnewMovesWhatMustMove() {
@@ -377,7 +377,7 @@ abstract class PlacementsContract extends Theme {
     settle(CID);
     Pin before = pin(CID);
     done(new Command.Assign(CID, Samples.firstOf("a", "b", "c"), null, null));
-    assertEquals(before, pin(CID), "who has enough keeps them");
+    assertEquals(before, pin(CID), "a pin with enough peers keeps them");
     done(new Command.Assign(CID, Samples.firstOf("b", "c"), null, null));
     assertEquals(List.of("b", "c"), pin(CID).allocations());
     assertEquals(PlacementStatus.UNPIN_QUEUED, placement(CID, "a").status());

@@ -37,8 +37,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/// Work of peers, what is unsettled, what is due, and going through all pins.
-abstract class QueuesContract extends Theme {
+/// Tests work queues, lists of unsettled pins, expiry and full scans.
+abstract class QueuesContract extends ContractSection {
 
   private static final Allocator ON_A = Samples.firstOf("a");
   private static final Allocator ON_ABC = Samples.on("a", "b", "c");
@@ -61,6 +61,15 @@ abstract class QueuesContract extends Theme {
   }
 
   // ---- work
+
+  @Test
+  void unsettledPinsIncludeAPeerWhoseCountsWereReadBeforeItsFirstPin() {
+    assertEquals(0, store.placementCounts("a").get(PlacementStatus.QUEUED));
+    done(keyed(ALICE, Samples.v1(1), ONE, ON_A));
+    assertEquals(
+        List.of(Samples.v1(1).toString()),
+        Invariants.unsettled(store, null, Invariants.UNSETTLED, 10));
+  }
 
   @Test
   void theMostUrgentComesFirstThenTheOldest() {
@@ -357,7 +366,7 @@ abstract class QueuesContract extends Theme {
       page.forEach(pin -> order.add(pin.cid()));
       last = order.getLast();
       if (gone.size() < 3) {
-        // The page goes on behind a pin that is no more.
+        // The next page resumes after a pin that has been removed.
         done(release(ALICE, last, ON_A));
         settle(last);
         gone.add(last);

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What every [Registry] does, as tests. A registry passes them by a subclass that says how it is
-/// opened.
+/// The contract tests that every [Registry] must pass. To run them, write a subclass that opens the
+/// registry.
 public abstract class RegistryContract {
 
   private Registry registry;

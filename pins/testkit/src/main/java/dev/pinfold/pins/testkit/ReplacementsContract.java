@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 
 /// Tests that the service, running on the store, keeps a replaced root pinned until its successor
 /// is pinned or removed, and no longer.
-abstract class ReplacementsContract extends Theme {
+abstract class ReplacementsContract extends ContractSection {
 
   private static final Cid A = Samples.v1(1);
   private static final Cid B = Samples.v1(2);

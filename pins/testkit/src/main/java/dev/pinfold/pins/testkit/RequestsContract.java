@@ -33,8 +33,8 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 
-/// Making, changing and taking back requests, and what a pin wants by all that are on it.
-abstract class RequestsContract extends Theme {
+/// Tests creating, updating and removing requests, and how a pin combines several requests.
+abstract class RequestsContract extends ContractSection {
 
   private static final Cid CID = Samples.v1(1);
   private static final Allocator ON_AB = Samples.firstOf("a", "b");

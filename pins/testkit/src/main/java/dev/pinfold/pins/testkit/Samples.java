@@ -7,7 +7,7 @@ import dev.pinfold.pins.Allocator;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// Small values to test with.
+/// Sample values for tests.
 public final class Samples {
 
   /// Wants all peers there are.

@@ -7,9 +7,9 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.concurrent.atomic.AtomicReference;
 
-/// A clock that stands still until it is moved.
+/// A clock that tests advance manually.
 ///
-/// Safe for use by many threads.
+/// Thread-safe.
 public final class SettableClock extends Clock {
 
   private final AtomicReference<Instant> now;

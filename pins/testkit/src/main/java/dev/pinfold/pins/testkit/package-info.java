@@ -1,4 +1,4 @@
-/// The contract of a PinStore as tests. This package does not know any store.
+/// The contract tests for pin stores and registries. This package depends on no particular store.
 @NullMarked
 package dev.pinfold.pins.testkit;
 

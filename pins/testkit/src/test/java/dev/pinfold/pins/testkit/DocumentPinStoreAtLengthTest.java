@@ -2,7 +2,7 @@ package dev.pinfold.pins.testkit;
 
 import org.junit.jupiter.api.Tag;
 
-/// The contract at length, for the store on the document engine.
+/// Runs the store contract with large sizes on the embedded store.
 @Tag("contracts")
 class DocumentPinStoreAtLengthTest extends DocumentPinStoreTest {
 

@@ -10,7 +10,7 @@ import java.time.Clock;
 import java.util.Objects;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The contract, for the store on the document engine.
+/// Runs the store contract on the embedded store.
 class DocumentPinStoreTest extends PinStoreContract {
 
   @TempDir Path directory;

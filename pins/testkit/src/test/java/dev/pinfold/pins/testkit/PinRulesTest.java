@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The rules by themselves: sequences of commands by chance, and what holds after each of them.
+/// Tests the rules without a store, checking invariants after each command of random sequences.
 class PinRulesTest {
 
   private static final Cid CID = Samples.v1(1);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Histories of pins are linearizable while leaders go in the middle of calls.
+/// Checks that pin histories stay linearizable when failovers interrupt calls.
 @Tag("members")
 class ReplicatedLinearizabilityTest {
 
@@ -28,7 +28,7 @@ class ReplicatedLinearizabilityTest {
 
   @Test
   void whileLeadersAreStoppedAndCutOff(@TempDir Path directory) throws IOException {
-    PinRules rules = new PinRules(Theme.RETRIES);
+    PinRules rules = new PinRules(ContractSection.RETRIES);
     Recorder recorder = new Recorder();
     try (TestCluster cluster = new TestCluster(directory)) {
       cluster.startAll().delay(Duration.ofMillis(2));
@@ -36,7 +36,9 @@ class ReplicatedLinearizabilityTest {
           new TroubledLeader<>(
                   cluster,
                   PinStore.class,
-                  database -> new DocumentPinStore(database, rules, new SettableClock(Theme.START)))
+                  database ->
+                      new DocumentPinStore(
+                          database, rules, new SettableClock(ContractSection.START)))
               .once();
       for (int round = 0; round < 10; round++) {
         round(round, cluster, store, recorder);
@@ -44,7 +46,7 @@ class ReplicatedLinearizabilityTest {
       Invariants.check(store);
       cluster.assertSame();
     }
-    recorder.assertLinearizable(rules, Theme.START);
+    recorder.assertLinearizable(rules, ContractSection.START);
     assertTrue(
         recorder.calls().stream()
             .anyMatch(
@@ -64,7 +66,7 @@ class ReplicatedLinearizabilityTest {
             cluster.depose(round % 2 == 0);
           } else {
             int number = round * CLIENTS + i;
-            RandomClient client = new RandomClient(number, number, cids, Theme.START);
+            RandomClient client = new RandomClient(number, number, cids, ContractSection.START);
             IntStream.range(0, 60)
                 .forEach(_ -> TestCluster.ifLeading(() -> client.ask(store, recorder)));
           }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The contract on three members, whose leader goes in each clause.
+/// Runs the store contract on three members, with a failover in each test.
 @Tag("members")
 class ReplicatedPinStoreTest extends PinStoreContract {
 

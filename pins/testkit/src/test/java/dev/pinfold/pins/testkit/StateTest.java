@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The whole state of a store as lines, and back into an empty one.
+/// Exports the full state of a store and imports it into an empty one.
 class StateTest {
 
   private static final Instant START = Instant.parse("2026-03-01T12:00:00Z");
@@ -66,7 +66,7 @@ class StateTest {
     opened.add(database);
     return new Backend(
         name,
-        new DocumentPinStore(database, new PinRules(Theme.RETRIES), clock),
+        new DocumentPinStore(database, new PinRules(ContractSection.RETRIES), clock),
         new DocumentRegistry(database));
   }
 

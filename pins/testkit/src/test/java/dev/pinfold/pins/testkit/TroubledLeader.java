@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Function;
 
-/// A store that is on whichever of three members leads.
+/// A store that follows the current leader of three members.
 final class TroubledLeader<T> {
 
   private final TestCluster cluster;

@@ -6,10 +6,10 @@ import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.Submission;
 import org.jspecify.annotations.Nullable;
 
-/// Something that a client asked of a store, and what it was told. It took place somewhere between
-/// when it was asked and when it was answered.
+/// A client's call to a store, with its response. The call took effect at some time between its
+/// invocation and its response.
 ///
-/// Times are of one monotonic clock.
+/// All times come from one monotonic clock.
 public sealed interface Call {
 
   /// Who asked.

@@ -16,19 +16,17 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Tells whether a history of one pin is linearizable: whether its calls can be put in an order in
-/// which each comes after all that were answered before it was asked, and in which each answer is
-/// what the rules say.
+/// Checks whether the history of one pin is linearizable. It is if the calls have a sequential
+/// order that respects their real-time order and in which every response matches the rules.
 ///
-/// The search is that of Wing and Gong ("Testing and verifying concurrent objects", 1993), which
-/// tries what may come next and goes back where nothing can, with Lowe's memory of what was tried
-/// ("Testing for linearizability", 2017): the same calls placed, in whatever order, with the same
-/// state need no second try. Events are in a linked list from which placed calls are lifted, as in
-/// Knossos and Porcupine.
+/// The checker uses the backtracking search of Wing and Gong ("Testing and verifying concurrent
+/// objects", 1993) with Lowe's memoization ("Testing for linearizability", 2017): a set of
+/// linearized calls with a given state is explored only once. As in Knossos and Porcupine, events
+/// form a linked list from which linearized calls are removed.
 ///
-/// What was refused for a reason that is the store's and not the rules' took no place, and never
-/// will: such a call may not be seen in any answer. A change of unknown outcome may take any place
-/// after it was asked, or none.
+/// A call that the store rejected for its own reasons, rather than by the rules, must never take
+/// effect. A change with an unknown outcome may take effect at any time after its invocation, or
+/// never.
 public final class Linearizability {
 
   /// So many states are looked at. A history of some hundred calls takes some thousand.
@@ -52,7 +50,7 @@ public final class Linearizability {
     /// The call; null if this is an answer.
     final @Nullable Call call;
 
-    /// The answer; null if there is none that counts, or if this is one.
+    /// The matching response; null if no response counts, or if this event is itself a response.
     @Nullable Node answer;
 
     @Nullable Node before;
@@ -151,7 +149,7 @@ public final class Linearizability {
     Iterator<PinState> options = null;
     while (left > 0) {
       if (node == null) {
-        throw new IllegalStateException("a call that must be placed has an answer behind it");
+        throw new IllegalStateException("a call that must be linearized has no later response");
       }
       if (options == null) {
         if (node.call == null) {
@@ -214,7 +212,7 @@ public final class Linearizability {
     node.putBack();
   }
 
-  /// Keeps the longest beginning, and what may come behind it.
+  /// Records the longest linearizable prefix and the calls that could follow it.
   private void note() {
     if (placed.size() <= longest.size()) {
       return;

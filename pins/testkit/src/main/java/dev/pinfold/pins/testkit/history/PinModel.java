@@ -15,12 +15,12 @@ import java.util.Objects;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// A pin of which one thing is asked at a time: the rules, an outcome for each operation, and
-/// versions that grow.
+/// The sequential specification of one pin: the rules, one outcome per operation, and increasing
+/// versions.
 ///
-/// Which version a change gets is the store's affair, and not every answer tells it: that of a
-/// release does not, nor one that never came. Then it may be any that somebody saw, or one that
-/// nobody did. For the latter one stands for all: the least that there is.
+/// The store chooses the version of a change, and the response does not always reveal it, for
+/// example after a release or a lost response. The version may then be any observed version or an
+/// unobserved one. The lowest possible version represents all unobserved ones.
 final class PinModel {
 
   private final PinRules rules;
@@ -144,8 +144,8 @@ final class PinModel {
             && problem.code().equals("operation_reused");
   }
 
-  /// The versions that a change may get. As all that are told must come, and in their order, none
-  /// is beyond the next of them.
+  /// Returns the versions that a change can have. All observed versions must occur in order, so no
+  /// candidate exceeds the next observed version.
   private List<Long> versions(PinState state, Call.Change call) {
     long least = state.version() + 1;
     Long next = told.ceiling(least);

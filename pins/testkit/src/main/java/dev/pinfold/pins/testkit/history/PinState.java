@@ -10,11 +10,11 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// One pin, with all that later answers depend on.
+/// The state of one pin that determines later responses.
 ///
-/// @param requests on it, with the status of the pin
+/// @param requests the pin's requests, with the pin's status
 /// @param past the outcomes of operations, by owner and id
-/// @param version of the last change, also if the pin has gone since
+/// @param version the version of the last change, even if it removed the pin
 record PinState(
     @Nullable Pin pin,
     Map<RequestId, PinRequest> requests,

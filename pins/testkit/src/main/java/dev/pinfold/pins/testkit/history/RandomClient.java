@@ -24,11 +24,11 @@ import java.util.Map;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/// A client that asks by chance, of a few pins that others change, too: what it says of versions
-/// and epochs is what it saw last, which may be late. It gives what has an operation again now and
-/// then, and until it is told what became of it.
+/// A client that sends random commands for a few pins that other clients also change. It uses the
+/// versions and epochs that it saw last, which may be stale. It repeats commands with an operation
+/// at random, and always until it learns their outcome.
 ///
-/// Used by one thread.
+/// Not thread-safe.
 public final class RandomClient {
 
   private static final List<String> PEERS = List.of("a", "b", "c");
@@ -158,7 +158,7 @@ public final class RandomClient {
     return Allocator.fixed(peers.subList(0, 1 + random.nextInt(2)), PEERS);
   }
 
-  /// Takes note of what it was told.
+  /// Records a response.
   public void answered(Submission submission, Outcome outcome) {
     Cid cid = submission.command().cid();
     boolean isUnknown = outcome instanceof Outcome.Unknown;

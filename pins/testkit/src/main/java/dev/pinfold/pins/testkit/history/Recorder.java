@@ -16,9 +16,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// Notes what is asked of stores and what they answer.
+/// Records calls to stores and their responses.
 ///
-/// Safe for use by many threads.
+/// Thread-safe.
 public final class Recorder {
 
   private final ConcurrentLinkedQueue<Call> calls = new ConcurrentLinkedQueue<>();

@@ -9,7 +9,7 @@ import dev.pinfold.pins.Submission;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What was found out about a history.
+/// The result of a linearizability check.
 public sealed interface Verdict {
 
   /// There is an order in which all of it could have been asked one at a time.
@@ -21,10 +21,10 @@ public sealed interface Verdict {
     }
   }
 
-  /// There is none.
+  /// The history is not linearizable.
   ///
-  /// @param longest the longest beginning that was found
-  /// @param stuck what was under way behind it, none of which can come next
+  /// @param longest the longest linearizable prefix that was found
+  /// @param stuck the calls in flight after that prefix, none of which can come next
   record Broken(List<Call> longest, List<Call> stuck) implements Verdict {
 
     private static final int SHOWN = 8;

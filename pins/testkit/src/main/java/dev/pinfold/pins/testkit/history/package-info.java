@@ -1,5 +1,5 @@
-/// Histories of what many clients asked of a store at once, and whether they could have taken
-/// turns. This package does not know any store.
+/// Records histories of concurrent calls to a store and checks them for linearizability. This
+/// package depends on no particular store.
 @NullMarked
 package dev.pinfold.pins.testkit.history;
 

@@ -13,7 +13,7 @@ import java.time.Instant;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/// A pin as a store would keep it, but for a fault that strikes now and then.
+/// A single-pin store with an injected fault that occurs at random.
 final class FaultyPin {
 
   /// What can be wrong with a store.

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// The checker takes what is in order for that, and finds what is not.
+/// Checks that the checker accepts linearizable histories and rejects the others.
 class LinearizabilityTest {
 
   private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");

@@ -1,6 +1,6 @@
 package dev.pinfold.pins.testkit.world;
 
-/// Who made a pin change.
+/// The cause of a change to a pin.
 enum Cause {
   /// An owner, or an operator.
   WISH,

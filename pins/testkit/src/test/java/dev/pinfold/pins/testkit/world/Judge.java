@@ -16,7 +16,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Looks at each change of a pin, and at all pins once trouble has ended.
+/// Checks every change to a pin, and checks all pins after fault injection has ended.
 final class Judge {
 
   /// A broken promise.

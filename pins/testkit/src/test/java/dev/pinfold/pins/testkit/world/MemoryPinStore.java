@@ -29,8 +29,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The rules over maps, with all that the service asks of a store. Owners' lists, the feed and
-/// operations are left out. Used by one thread.
+/// An in-memory store with the operations that the service needs. It has no pagination of requests,
+/// change feed or idempotency keys. Not thread-safe.
 final class MemoryPinStore implements PinStore {
 
   private final PinRules rules;

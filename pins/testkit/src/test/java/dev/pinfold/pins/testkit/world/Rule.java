@@ -1,6 +1,6 @@
 package dev.pinfold.pins.testkit.world;
 
-/// Promises to owners and operators that a world must not see broken.
+/// The guarantees to owners and operators that a simulation checks.
 enum Rule {
   /// No copy is unpinned that is wanted where it is, or without which there are too few.
   COPIES_STAY,

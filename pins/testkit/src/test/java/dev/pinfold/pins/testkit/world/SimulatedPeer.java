@@ -19,8 +19,8 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// An IPFS daemon with its agent, which does what an agent does: heartbeats, a verification at its
-/// start, work, acknowledgements.
+/// Simulates an IPFS daemon and its agent: heartbeats, verification at startup, work and
+/// acknowledgements.
 final class SimulatedPeer {
 
   /// Bytes of each content.

@@ -47,8 +47,9 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// A server, its peers and its owners, with all trouble that peers have. Clock and chance come from
-/// the seed; there are no threads. [Judge] looks at every change.
+/// A deterministic simulation of a server, its peers and its owners, with injected peer faults. The
+/// seed determines the clock and all randomness, and there are no threads. [Judge] checks every
+/// change.
 final class World {
 
   /// Opens a store.

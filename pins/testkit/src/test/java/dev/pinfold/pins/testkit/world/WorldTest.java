@@ -10,8 +10,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Worlds in which peers come, go, fail and fill up while owners pin: copies are kept as promised.
-/// A failure names its seed and its last steps; `-Dworld.first=SEED -Dworld.count=1` does it again.
+/// Checks the replication guarantees while peers join, leave, fail and fill up. A failure prints
+/// its seed and last steps; `-Dworld.first=SEED -Dworld.count=1` reproduces it.
 @Tag("lengths")
 class WorldTest {
 

@@ -1,4 +1,4 @@
-/// Simulations of a whole service with its peers and owners, each from one seed.
+/// Deterministic simulations of the service with its peers and owners.
 @NullMarked
 package dev.pinfold.pins.testkit.world;
 

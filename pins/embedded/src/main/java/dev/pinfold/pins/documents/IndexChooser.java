@@ -15,10 +15,9 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Chooses the index that drives a list of an owner's requests: of entries of the metadata and tags
-/// the rarest, else a whole name, else priorities that few requests have, else status and time.
-/// Statuses that few requests have come before metadata and tags.
-final class Leading {
+/// Chooses the index for a query on an owner's requests. The order of preference is: rare statuses,
+/// the rarest metadata entry or tag, an exact name, rare priorities, and finally status and time.
+final class IndexChooser {
 
   /// The most conditions, beside the first, that are looked up in an index.
   private static final int CONDITIONS_MAX = 4;
@@ -29,7 +28,7 @@ final class Leading {
   /// So many requests of a status are few: reading all of them takes as long as some pages.
   private static final int FEW_MAX = 1_000;
 
-  private Leading() {}
+  private IndexChooser() {}
 
   /// An entry that a request must have in an index of owner, values and time.
   private record Condition(String index, List<Object> values) {
@@ -39,9 +38,10 @@ final class Leading {
     }
 
     /// Requests that have it.
-    Newest newest(ReadView view, RequestQuery query, Newest.@Nullable Place behind) {
-      return new Newest(
-          List.of(Leading.newest(scan(view, query.owner()), query, behind)),
+    NewestFirstCursor newest(
+        ReadView view, RequestQuery query, NewestFirstCursor.@Nullable Place behind) {
+      return new NewestFirstCursor(
+          List.of(IndexChooser.newest(scan(view, query.owner()), query, behind)),
           1 + values.size(),
           behind);
     }
@@ -52,8 +52,8 @@ final class Leading {
     query
         .metadata()
         .forEach(
-            (key, value) -> conditions.add(new Condition(Indexing.BY_META, List.of(key, value))));
-    query.tags().forEach(tag -> conditions.add(new Condition(Indexing.BY_TAG, List.of(tag))));
+            (key, value) -> conditions.add(new Condition(PinIndexes.BY_META, List.of(key, value))));
+    query.tags().forEach(tag -> conditions.add(new Condition(PinIndexes.BY_TAG, List.of(tag))));
     return conditions;
   }
 
@@ -62,11 +62,12 @@ final class Leading {
   }
 
   /// Entries that all requests of a query have, the newest first.
-  static Newest open(ReadView view, RequestQuery query, Newest.@Nullable Place behind) {
+  static NewestFirstCursor open(
+      ReadView view, RequestQuery query, NewestFirstCursor.@Nullable Place behind) {
     List<Condition> conditions = conditions(query);
     if (!conditions.isEmpty() && !hasRareStatuses(view, query)) {
       Condition first = rarest(view, query.owner(), conditions);
-      Newest lead = first.newest(view, query, behind);
+      NewestFirstCursor lead = first.newest(view, query, behind);
       conditions.stream()
           .filter(other -> !other.equals(first))
           .limit(CONDITIONS_MAX)
@@ -77,7 +78,7 @@ final class Leading {
     for (Condition each : alternatives(view, query)) {
       cursors.add(newest(each.scan(view, query.owner()), query, behind));
     }
-    Newest lead = new Newest(cursors, 2, behind);
+    NewestFirstCursor lead = new NewestFirstCursor(cursors, 2, behind);
     conditions.stream()
         .limit(CONDITIONS_MAX)
         .forEach(other -> lead.within(other.newest(view, query, behind)));
@@ -93,12 +94,12 @@ final class Leading {
   static long requests(ReadView view, int owner, Set<PinStatus> statuses) {
     long count = 0;
     for (PinStatus status : statuses) {
-      count += view.counter(Counting.requests(owner, status));
+      count += view.counter(CounterDeltas.requests(owner, status));
     }
     return count;
   }
 
-  /// Whether entries of indexes tell which requests match, without their documents.
+  /// Returns whether the index covers the query, so that no document has to be read.
   static boolean isDecidedByEntries(RequestQuery query) {
     return query.withTimes(null, null).withMetadata(Map.of()).withTags(Set.of()).isByStatus()
         && conditions(query).stream()
@@ -136,7 +137,7 @@ final class Leading {
   private static List<Condition> alternatives(ReadView view, RequestQuery query) {
     NameMatch name = query.name();
     if (name != null && name.kind() == NameMatch.Kind.WHOLE && !name.text().isEmpty()) {
-      return List.of(new Condition(Indexing.BY_NAME, List.of(NameMatch.lowerCase(name.text()))));
+      return List.of(new Condition(PinIndexes.BY_NAME, List.of(NameMatch.lowerCase(name.text()))));
     }
     List<Condition> alternatives = new ArrayList<>();
     // Normal is what documents leave out.
@@ -145,7 +146,8 @@ final class Leading {
           .priorities()
           .forEach(
               priority ->
-                  alternatives.add(new Condition(Indexing.BY_PRIORITY, List.of(priority.word()))));
+                  alternatives.add(
+                      new Condition(PinIndexes.BY_PRIORITY, List.of(priority.word()))));
       return alternatives;
     }
     return ofStatuses(view, query.owner(), statuses(query));
@@ -155,15 +157,15 @@ final class Leading {
     List<Condition> alternatives = new ArrayList<>();
     for (PinStatus status : statuses) {
       // The index may have to step over old entries of a status that no request has now.
-      if (view.counter(Counting.requests(owner, status)) > 0) {
-        alternatives.add(new Condition(Indexing.BY_STATUS, List.of(status.number())));
+      if (view.counter(CounterDeltas.requests(owner, status)) > 0) {
+        alternatives.add(new Condition(PinIndexes.BY_STATUS, List.of(status.number())));
       }
     }
     return alternatives;
   }
 
   private static IndexCursor newest(
-      IndexScan scan, RequestQuery query, Newest.@Nullable Place behind) {
+      IndexScan scan, RequestQuery query, NewestFirstCursor.@Nullable Place behind) {
     IndexScan bounded = inTime(scan, query);
     return (behind == null ? bounded : bounded.atMost(behind.created())).descending().open();
   }

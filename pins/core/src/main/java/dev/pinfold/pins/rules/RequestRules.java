@@ -11,7 +11,7 @@ import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinEvent;
-import dev.pinfold.pins.rules.Placing.Retry;
+import dev.pinfold.pins.rules.PlacementRules.Retry;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,10 +22,10 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// Puts requests on a pin and takes them off. The pin is then placed as the requests together ask.
-final class Requesting {
+/// Adds, updates and removes the requests of a pin, then updates its placements to match.
+final class RequestRules {
 
-  private Requesting() {}
+  private RequestRules() {}
 
   /// Makes a request, or changes one that the owner has.
   ///
@@ -69,7 +69,7 @@ final class Requesting {
       retry = Retry.ALL;
     }
     Pin after =
-        Placing.place(
+        PlacementRules.place(
             wanted, want.allocator(), preferred(wanted, spec), true, retry, now, version, events);
     PinRequest request =
         new PinRequest(id, want.cid(), want.keyed(), spec, want.created(), after.status(), version);
@@ -96,7 +96,7 @@ final class Requesting {
           Problem.of(
                   Problem.Kind.LIMIT,
                   "too_many_requests_on_cid",
-                  "the CID has as many requests on it as are allowed")
+                  "the CID has reached the maximum number of pin requests")
               .with("allowed", PinRules.REQUESTS_MAX));
     }
     if (isNew
@@ -107,7 +107,7 @@ final class Requesting {
           Problem.of(
                   Problem.Kind.LIMIT,
                   "too_many_own_requests_on_cid",
-                  "the owner has as many requests on the CID as are allowed")
+                  "the owner has reached the maximum number of pin requests for this CID")
               .with("allowed", PinRules.OWN_REQUESTS_MAX));
     }
     PinSpec spec = want.spec();
@@ -151,7 +151,7 @@ final class Requesting {
     PinEvent.Kind kind = expiredBy == null ? PinEvent.Kind.RELEASED : PinEvent.Kind.EXPIRED;
     events.add(PinEvent.by(release.owner(), kind, now));
     Pin after =
-        Placing.place(
+        PlacementRules.place(
             left,
             release.allocator(),
             left.spec().userAllocations(),

@@ -8,9 +8,9 @@ import dev.pinfold.documents.value.Path;
 import dev.pinfold.pins.Operation;
 import java.util.Arrays;
 
-/// Indexes of the store. Each serves one kind of list, and begins with the owner or the peer, so
-/// that a list costs what it returns, whatever others store.
-final class Indexing {
+/// Defines the store's indexes. Each serves one kind of list and starts with the owner or the peer,
+/// so the cost of a list does not depend on other owners' or peers' data.
+final class PinIndexes {
 
   /// Requests by owner, status, time.
   static final String BY_STATUS = "by-status";
@@ -36,7 +36,7 @@ final class Indexing {
   /// Operations, and events of CIDs without a pin, by time.
   static final String BY_TIME = "by-time";
 
-  private Indexing() {}
+  private PinIndexes() {}
 
   static void create(Database database) {
     // The order of their first use decides the order of locks: pins before what hangs on them.

@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Merges entries of several index ranges, the newest first; those of one millisecond by descending
-/// key. Reads one entry ahead of each range, and those of one millisecond as a whole.
+/// Merges several index ranges, newest first and by descending key within a millisecond. It reads
+/// one entry ahead in each range, and reads all entries of a millisecond together.
 ///
-/// Intersects several such lists, as long as none is much longer than the first: that costs a step
-/// in each, where a document would have to be read.
+/// It can also intersect such lists if none is much longer than the first. Advancing each list is
+/// then cheaper than reading the documents.
 ///
-/// Used by one thread; closing it closes the cursors.
-final class Newest implements AutoCloseable {
+/// Not thread-safe. Closing it closes the underlying cursors.
+final class NewestFirstCursor implements AutoCloseable {
 
   /// The most steps for a list to catch up with the first one before it is left out: it then has
   /// nearly everything, or entries where the first one has none.
@@ -36,11 +36,11 @@ final class Newest implements AutoCloseable {
       return created + "." + key;
     }
 
-    /// @throws IllegalArgumentException if it is no token
+    /// @throws IllegalArgumentException if the token is invalid
     static Place parse(String token) {
       int dot = token.indexOf('.');
       if (dot < 1) {
-        throw new IllegalArgumentException("no page token");
+        throw new IllegalArgumentException("invalid page token");
       }
       Place place = new Place(Long.parseLong(token.substring(0, dot)), token.substring(dot + 1));
       RequestKey.parse(place.key);
@@ -65,15 +65,15 @@ final class Newest implements AutoCloseable {
   private final ArrayDeque<Place> ready = new ArrayDeque<>();
 
   /// Lists that must have an entry, too.
-  private final List<Newest> others = new ArrayList<>();
+  private final List<NewestFirstCursor> others = new ArrayList<>();
 
   /// These lists, and the ones that were left out.
-  private final List<Newest> owned = new ArrayList<>();
+  private final List<NewestFirstCursor> owned = new ArrayList<>();
 
   /// @param cursors descending, of ranges in which all values before the time are fixed
   /// @param timeField position of the time among the values of an entry
   /// @param behind position to continue after; null for all
-  Newest(List<IndexCursor> cursors, int timeField, @Nullable Place behind) {
+  NewestFirstCursor(List<IndexCursor> cursors, int timeField, @Nullable Place behind) {
     this.cursors = cursors;
     this.timeField = timeField;
     this.behind = behind;
@@ -93,7 +93,7 @@ final class Newest implements AutoCloseable {
 
   /// Skips entries that another list lacks, as far as that is cheap: all conditions are checked on
   /// the documents anyway.
-  void within(Newest other) {
+  void within(NewestFirstCursor other) {
     others.add(other);
     owned.add(other);
   }
@@ -108,7 +108,7 @@ final class Newest implements AutoCloseable {
   }
 
   private boolean isInOthers(Place place) {
-    for (Newest other : List.copyOf(others)) {
+    for (NewestFirstCursor other : List.copyOf(others)) {
       int steps = 0;
       Place at = other.peek();
       while (at != null && at.compareTo(place) < 0 && steps < STEPS_MAX) {
@@ -152,7 +152,7 @@ final class Newest implements AutoCloseable {
 
   @Override
   public void close() {
-    owned.forEach(Newest::close);
+    owned.forEach(NewestFirstCursor::close);
     cursors.forEach(IndexCursor::close);
   }
 }

@@ -18,10 +18,10 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Assigns a pin to the peers that its requests ask for, and has the others unpin it.
-final class Placing {
+/// Assigns a pin to the peers that its requests need and schedules an unpin on all other peers.
+final class PlacementRules {
 
-  private Placing() {}
+  private PlacementRules() {}
 
   /// Peers that have the pin already and are assigned it again.
   enum Retry {
@@ -59,8 +59,8 @@ final class Placing {
             allocator.allocate(
                 new Allocator.Demand(
                     current(pin),
-                    retry == Retry.ALL ? Set.of() : peers(pin, Placing::isPinned),
-                    retry == Retry.NONE ? peers(pin, Placing::isGivenUp) : Set.of(),
+                    retry == Retry.ALL ? Set.of() : peers(pin, PlacementRules::isPinned),
+                    retry == Retry.NONE ? peers(pin, PlacementRules::isGivenUp) : Set.of(),
                     Math.max(1, min),
                     Math.max(1, max),
                     preferred,
@@ -110,14 +110,14 @@ final class Placing {
         };
   }
 
-  /// Places a pin anew if a peer has given up, or if it is on more peers than it needs.
+  /// Reallocates a pin if a peer has used up its attempts or the pin has too many peers.
   static Pin settle(
       Pin pin, @Nullable Allocator allocator, Instant now, long version, List<PinEvent> events) {
     if (allocator == null
         || pin.isReleased()
         || pin.replicationMin() < 0
         || (pin.allocations().size() <= pin.replicationMax()
-            && pin.placements().values().stream().noneMatch(Placing::isGivenUp))) {
+            && pin.placements().values().stream().noneMatch(PlacementRules::isGivenUp))) {
       return pin;
     }
     List<String> preferred = pin.spec().userAllocations();

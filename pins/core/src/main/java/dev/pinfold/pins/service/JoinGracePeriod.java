@@ -8,11 +8,11 @@ import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/// The wait for peers that imported pins name, and that have never joined. Agents are started one
-/// by one: the first must not be given the pins of all others.
+/// The grace period for peers that imported pins refer to but that have never joined. Agents start
+/// one at a time, and the first one must not be assigned the pins of all the others.
 ///
-/// It is on record, for restarts and other servers. Safe for use by many threads.
-final class Latecomers {
+/// The deadline is persisted for restarts and other servers. Thread-safe.
+final class JoinGracePeriod {
 
   private static final String KIND = "server";
   private static final String ID = "latecomers";
@@ -25,7 +25,7 @@ final class Latecomers {
   /// When the last of those peers joined; null if there is no wait.
   private volatile @Nullable Instant since;
 
-  Latecomers(Registry registry, Clock clock) {
+  JoinGracePeriod(Registry registry, Clock clock) {
     this.registry = registry;
     this.clock = clock;
     refresh();
@@ -37,7 +37,7 @@ final class Latecomers {
     since = record == null ? null : Instant.ofEpochMilli(Long.parseLong(new String(record, UTF_8)));
   }
 
-  /// Begins the wait anew, as one of those peers has joined.
+  /// Restarts the grace period, because one of the expected peers has joined.
   synchronized void expect() {
     Instant now = clock.instant();
     registry.put(KIND, ID, Long.toString(now.toEpochMilli()).getBytes(UTF_8));
@@ -53,7 +53,7 @@ final class Latecomers {
   /// If the wait is over, runs `sequel` and then forgets the wait.
   synchronized void whenOver(Runnable sequel) {
     if (isOver()) {
-      // Another server may have begun it anew.
+      // Another server may have restarted the grace period.
       refresh();
     }
     if (isOver()) {

@@ -27,7 +27,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Applies commands inside transactions: reads a pin, applies the rules, writes the result.
-final class Writing {
+final class CommandWriter {
 
   private static final Path STATUS = Path.parse("status");
 
@@ -35,7 +35,7 @@ final class Writing {
   private final PinRules rules;
   private final Clock clock;
 
-  Writing(Versions versions, PinRules rules, Clock clock) {
+  CommandWriter(Versions versions, PinRules rules, Clock clock) {
     this.versions = versions;
     this.rules = rules;
     this.clock = clock;
@@ -79,7 +79,7 @@ final class Writing {
           Problem.of(
                   Problem.Kind.CONFLICT,
                   "operation_reused",
-                  "the operation id was used for another request before")
+                  "the operation id was already used for a different request; use a new id")
               .with("operation", operation.id()));
     }
     return new Outcome.Done(first.pin(), first.request(), true);
@@ -87,7 +87,7 @@ final class Writing {
 
   /// Applies submissions about different pins.
   List<Outcome> apply(DatabaseTransaction transaction, List<Submission> submissions) {
-    Counting counting = new Counting();
+    CounterDeltas counting = new CounterDeltas();
     List<Outcome> outcomes = new ArrayList<>(submissions.size());
     for (Submission submission : submissions) {
       outcomes.add(apply(transaction, counting, submission));
@@ -96,7 +96,8 @@ final class Writing {
     return outcomes;
   }
 
-  private Outcome apply(DatabaseTransaction transaction, Counting counting, Submission submission) {
+  private Outcome apply(
+      DatabaseTransaction transaction, CounterDeltas counting, Submission submission) {
     Operation operation = submission.operation();
     if (operation != null) {
       ValueReader first =
@@ -134,7 +135,7 @@ final class Writing {
 
   static void write(
       DatabaseTransaction transaction,
-      Counting counting,
+      CounterDeltas counting,
       String id,
       Change change,
       boolean audited) {
@@ -161,7 +162,7 @@ final class Writing {
               Problem.of(
                       Problem.Kind.CONFLICT,
                       "request_exists",
-                      "there is a request of that id on another CID")
+                      "a request with this id already exists on another CID")
                   .with("request", request.id()));
         }
         counting.request(request.owner(), had, -1);
@@ -182,7 +183,11 @@ final class Writing {
 
   /// Updates the status of the pin's other requests.
   private static void restate(
-      DatabaseTransaction transaction, Counting counting, Change change, Pin after, PinStatus had) {
+      DatabaseTransaction transaction,
+      CounterDeltas counting,
+      Change change,
+      Pin after,
+      PinStatus had) {
     byte[] status = DocumentPinStore.utf8(Integer.toString(after.status().number()));
     for (RequestRef ref : after.requests()) {
       boolean written = false;

@@ -22,8 +22,8 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Installs pins and operations of another store, and lists operations for one.
-final class Installing {
+/// Installs pins and operations from another store, and lists operations for export.
+final class ImageInstaller {
 
   /// Pins or operations per transaction.
   private static final int TRANSACTION_MAX = 256;
@@ -31,7 +31,7 @@ final class Installing {
   private final Database database;
   private final Versions versions;
 
-  Installing(Database database, Versions versions) {
+  ImageInstaller(Database database, Versions versions) {
     this.database = database;
     this.versions = versions;
   }
@@ -58,7 +58,7 @@ final class Installing {
     database.transact(
         access,
         transaction -> {
-          Counting counting = new Counting();
+          CounterDeltas counting = new CounterDeltas();
           int installed = 0;
           for (PinImage image : images) {
             installed += install(transaction, counting, image) ? 1 : 0;
@@ -69,7 +69,7 @@ final class Installing {
   }
 
   private static boolean install(
-      DatabaseTransaction transaction, Counting counting, PinImage image) {
+      DatabaseTransaction transaction, CounterDeltas counting, PinImage image) {
     String id = image.cid().toString();
     ValueReader document = transaction.read(DocumentPinStore.PINS, id);
     Pin before = document == null ? null : PinDocument.decode(image.cid(), document);
@@ -78,7 +78,7 @@ final class Installing {
     }
     Pin after = image.pin();
     if (before != null || after != null) {
-      Writing.write(
+      CommandWriter.write(
           transaction,
           counting,
           id,
@@ -110,7 +110,7 @@ final class Installing {
       stay.forEach(request -> ids.add(request.id()));
       gone.removeIf(ref -> ids.contains(ref.id()));
       for (RequestRef ref : gone) {
-        removed.add(Objects.requireNonNull(Writing.request(transaction, ref.id())));
+        removed.add(Objects.requireNonNull(CommandWriter.request(transaction, ref.id())));
       }
     }
     return removed;
@@ -149,7 +149,7 @@ final class Installing {
     byte[] last = {};
     try (ReadView view = database.readView();
         IndexCursor cursor =
-            view.entries(DocumentPinStore.OPERATIONS, Indexing.BY_TIME)
+            view.entries(DocumentPinStore.OPERATIONS, PinIndexes.BY_TIME)
                 .atLeast(SpecFields.millis(since))
                 .behind(behind)
                 .open()) {

@@ -9,14 +9,14 @@ import java.util.Map;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Names of the counters, and the effect of one transaction on them.
+/// Collects the counter updates of one transaction. The counters are named as follows:
 ///
 /// ```
 /// requests/<owner>/<status>      requests of an owner
 /// placements//<status>           placements of all peers
 /// placements/<peer>/<status>     placements of one
 /// ```
-final class Counting {
+final class CounterDeltas {
 
   static final String PLACEMENTS = "placements/";
 

@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
-/// What the parts of the contract share: an empty store for each test, ways to speak to it, and a
-/// check of all that it keeps when the test is over.
-abstract class Theme {
+/// The base class of the contract's sections. It opens an empty store for each test, provides
+/// helper methods, and checks the store's invariants after the test.
+abstract class ContractSection {
 
   static final int ALICE = 1;
   static final int BOB = 2;
@@ -44,7 +44,7 @@ abstract class Theme {
   private final AtomicInteger ids = new AtomicInteger();
   PinStore store;
 
-  Theme(PinStoreContract contract) {
+  ContractSection(PinStoreContract contract) {
     this.contract = contract;
   }
 
