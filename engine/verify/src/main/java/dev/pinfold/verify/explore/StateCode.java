@@ -29,7 +29,8 @@ public final class StateCode {
     this.leaderBits = bitsFor(configuration.leaderChanges());
     bits += transactions * (positionBits + woundBits + ageBits + lostBits) + leaderBits;
     if (bits > Long.SIZE - 1) {
-      throw new IllegalArgumentException(configuration.name() + " needs " + bits + " bits per state");
+      throw new IllegalArgumentException(
+          configuration.name() + " needs " + bits + " bits per state");
     }
   }
 

@@ -58,6 +58,8 @@ public final class CounterexampleSearch {
 
   private static @Nullable Counterexample example(Explorer.Outcome outcome) {
     Explorer.Finding finding = outcome.finding();
-    return finding == null ? null : new Counterexample(outcome.states(), finding.way(), List.of(), -1);
+    return finding == null
+        ? null
+        : new Counterexample(outcome.states(), finding.way(), List.of(), -1);
   }
 }

@@ -42,7 +42,8 @@ public final class MutantPage {
     return out.append(stories).toString();
   }
 
-  private static void story(StringBuilder out, Mutant mutant, CounterexampleSearch.Counterexample example) {
+  private static void story(
+      StringBuilder out, Mutant mutant, CounterexampleSearch.Counterexample example) {
     Configuration configuration = mutant.configuration();
     out.append("\n## " + mutant.name() + "\n\n" + mutant.title() + "\n" + mutant.why() + "\n\n");
     for (int t = 0; t < configuration.transactions(); t++) {
@@ -58,7 +59,8 @@ public final class MutantPage {
 
     out.append("\n```mermaid\n")
         .append(
-            TracePrinter.diagram(configuration, new Queued(configuration), whole(example), end(mutant, example)))
+            TracePrinter.diagram(
+                configuration, new Queued(configuration), whole(example), end(mutant, example)))
         .append("```\n");
   }
 
@@ -104,7 +106,8 @@ public final class MutantPage {
           TracePrinter.name(example.starving()) + " never commits, although scheduling is fair.";
       case SERIALIZABLE ->
           "Both committed, and each read a value from before the other's write. No serial order allows this.";
-      case EXCLUSION, STRICTNESS, CAN_FINISH, NO_OVERTAKING -> mutant.breaks().text() + " is violated.";
+      case EXCLUSION, STRICTNESS, CAN_FINISH, NO_OVERTAKING ->
+          mutant.breaks().text() + " is violated.";
     };
   }
 }

@@ -29,7 +29,8 @@ public final class Cspm {
   private Cspm(Configuration configuration) {
     if (configuration.agesChange() || configuration.leaderChanges() > 0) {
       throw new IllegalArgumentException(
-          configuration.name() + ": the CSPm model does not support changing ages or leader changes");
+          configuration.name()
+              + ": the CSPm model does not support changing ages or leader changes");
     }
     this.configuration = configuration;
     this.transactions = configuration.transactions();

@@ -248,7 +248,8 @@ public record Configuration(
     }
   }
 
-  /// A transaction's accesses, with the context that a locking strategy needs to turn them into steps.
+  /// A transaction's accesses, with the context that a locking strategy needs to turn them into
+  /// steps.
   ///
   /// @param shardsOf the shards on which an access needs locks
   public record Wanted(

@@ -130,7 +130,8 @@ public final class ProB {
         while ((entry = zip.getNextEntry()) != null) {
           Path file = home.resolve(entry.getName()).normalize();
           if (!file.startsWith(home)) {
-            throw new ToolFailure("archive entry is outside the target directory: " + entry.getName());
+            throw new ToolFailure(
+                "archive entry is outside the target directory: " + entry.getName());
           }
           if (entry.isDirectory()) {
             Files.createDirectories(file);
