@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Watches the machine during a measurement, for what makes its figure doubtful.
+/// Monitors the machine during a measurement and flags conditions that make the result unreliable.
 ///
-/// Compilers and stolen time are seen on Linux only.
+/// JIT compiler time and CPU steal time are available only on Linux.
 public final class Conditions {
 
   /// The share of all processors that others, or Java's compilers, may take.
@@ -25,7 +25,7 @@ public final class Conditions {
   /// The clocks of processes are too coarse for a shorter time.
   private static final long NANOS_MIN = 500_000_000;
 
-  private static final String COLD = "COLD: compilers";
+  private static final String COLD = "COLD: JIT compilers";
   private static final long TICK_NANOS = 10_000_000;
   private static final Path PROC = Path.of("/proc");
 
@@ -62,7 +62,7 @@ public final class Conditions {
     }
     double all = (double) nanos * Runtime.getRuntime().availableProcessors();
     List<String> doubts = new ArrayList<>();
-    doubt(doubts, "BUSY: others", (growth(others, now.others) + now.stolen - stolen) / all);
+    doubt(doubts, "BUSY: other processes", (growth(others, now.others) + now.stolen - stolen) / all);
     doubt(doubts, COLD, growth(compilers, now.compilers) / all);
     return doubts;
   }
@@ -74,7 +74,7 @@ public final class Conditions {
 
   private static void doubt(List<String> doubts, String who, double share) {
     if (share > SHARE_MAX) {
-      doubts.add(String.format(Locale.ROOT, "%s took %.0f %% of the processors", who, 100 * share));
+      doubts.add(String.format(Locale.ROOT, "%s used %.0f%% of the CPU", who, 100 * share));
     }
   }
 

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// Threads that do the same until all are done. When one fails, the others are told to end.
+/// Runs a task on several threads and waits for all of them. If one fails, the others are stopped.
 public final class Crew {
 
   /// What each does.
@@ -38,7 +38,7 @@ public final class Crew {
     }
     Exception first = crew.failure.get();
     if (first != null) {
-      throw new IOException("the work of a thread failed: " + first.getMessage(), first);
+      throw new IOException("a worker thread failed: " + first.getMessage(), first);
     }
   }
 

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.util.Random;
 
-/// The documents that are measured with.
+/// Generates the documents that the benchmarks use.
 final class Documents {
 
   private Documents() {}

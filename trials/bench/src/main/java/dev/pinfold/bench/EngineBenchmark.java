@@ -30,14 +30,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.zip.GZIPInputStream;
 
-/// The engine against its limits and its peers, each pair in the same run.
+/// Compares the document engine with bare RocksDB and PostgreSQL, each pair in the same run.
 ///
 /// `EngineBenchmark [--quick] PART…`, where a part is `put`, `get`, `fields`, `writers`, `hold`,
 /// `import FILE…`, `scale`, or `disk FILE…`.
 public final class EngineBenchmark {
 
   private static final int CACHED = 5_000;
-  private static final String CALLS = "the limit: its calls of RocksDB alone";
+  private static final String CALLS = "upper bound: RocksDB calls only";
 
   private final java.nio.file.Path directory;
   private final double seconds;
@@ -72,7 +72,7 @@ public final class EngineBenchmark {
         case "disk" -> benchmark.disk(files);
         default -> {
           if (!files.contains(part)) {
-            throw new IllegalArgumentException("there is no part " + part);
+            throw new IllegalArgumentException("unknown part: " + part);
           }
         }
       }
@@ -150,7 +150,7 @@ public final class EngineBenchmark {
       }
       database.compact();
       raw.compact();
-      measured("get it whole as JSON, cached")
+      measured("get the whole document as JSON, cached")
           .way("pinfold get", repeat(i -> documents.get(id(i % CACHED))))
           .way(
               "raw get + parse + serialise (streamed)",
@@ -296,7 +296,7 @@ public final class EngineBenchmark {
         Measured measured =
             measured(
                 clients
-                    + " writers, each its own field of the SAME document, durable"
+                    + " writers, each to its own field of the SAME document, durable"
                     + (holdMillis > 0 ? ", " + holdMillis + " ms of work under locks" : ""));
         measured.way("pinfold, path locks", clients(clients, holdMillis, hot));
         if (holdMillis == 0) {
@@ -407,7 +407,7 @@ public final class EngineBenchmark {
         first = first == 0 ? count / elapsed : first;
         System.out.printf(
             Locale.ROOT,
-            "  %,11d documents  %,9.0f /s  %,9.0f /s a core (CPU seconds)  goal 50,000 %s  rate of the smallest / this %.2f goal 1.30 %s%n",
+            "  %,11d documents  %,9.0f /s  %,9.0f /s per core (CPU seconds)  goal 50,000 %s  rate of the smallest / this %.2f goal 1.30 %s%n",
             count,
             count / elapsed,
             perCore,

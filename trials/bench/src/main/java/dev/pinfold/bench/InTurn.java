@@ -5,8 +5,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/// Does the same in several ways, in turn, some rounds, and takes the median of each way: so a
-/// machine whose speed drifts still tells which is faster.
+/// Alternates between several variants for a number of rounds and returns each variant's median.
+/// The comparison stays valid when the machine's speed drifts.
 public final class InTurn {
 
   private static final int ROUNDS_MIN = 3;
@@ -54,14 +54,14 @@ public final class InTurn {
         doubts.add(
             String.format(
                 Locale.ROOT,
-                "FEW ROUNDS: %d of way %d range from %s to %s",
+                "FEW ROUNDS: %d rounds of variant %d range from %s to %s",
                 rounds,
                 medians.size(),
                 Report.print(each[0]),
                 Report.print(each[rounds - 1])));
       }
     }
-    doubts.forEach(doubt -> System.err.println("  ... of the next figures: " + doubt));
+    doubts.forEach(doubt -> System.err.println("  ... applies to the next results: " + doubt));
     return medians;
   }
 

@@ -35,8 +35,8 @@ import org.rocksdb.StringAppendOperator;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
-/// The physical forms that a document could have, on bare RocksDB: without locks, feed, or counts.
-/// What the decision in docs/adr/0001-physical-form.md rests on.
+/// Compares storage layouts for documents on bare RocksDB, without locks, change feed or counters.
+/// The results support docs/adr/0001-physical-form.md.
 ///
 /// `LayoutBenchmark [--quick]`
 public final class LayoutBenchmark {
@@ -178,9 +178,9 @@ public final class LayoutBenchmark {
             bounded.db.write(bounded.buffered, batch);
           }
         };
-    new Measured(fields + " fields: write the document, packed already", seconds, rounds)
-        .way("packed records of bounded size", repeat(putBounded))
-        .way("one record a path", repeat(putPaths))
+    new Measured(fields + " fields: write the prepacked document", seconds, rounds)
+        .way("size-limited packed records", repeat(putBounded))
+        .way("one record per path", repeat(putPaths))
         .way("one packed value with overlays", repeat(putOverlay))
         .way("the JSON as one value", repeat(i -> raw.put("document-" + i % DOCUMENTS, json)))
         .run();
@@ -195,9 +195,9 @@ public final class LayoutBenchmark {
     }
     raw.compact();
     int first = schema.findField(NodeNames.ROOT, "field_0");
-    new Measured(fields + " fields: read the document whole as JSON", seconds, rounds)
+    new Measured(fields + " fields: read the whole document as JSON", seconds, rounds)
         .way(
-            "packed records of bounded size",
+            "size-limited packed records",
             repeat(
                 i -> {
                   byte[] whole =
@@ -205,7 +205,7 @@ public final class LayoutBenchmark {
                   JsonWriter.toJson(whole, 0, NodeNames.ROOT, schema);
                 }))
         .way(
-            "one record a path",
+            "one record per path",
             repeat(
                 i ->
                     JsonWriter.toJson(
@@ -222,7 +222,7 @@ public final class LayoutBenchmark {
         .run();
     new Measured(fields + " fields: set one", seconds, rounds)
         .way(
-            "packed records of bounded size",
+            "size-limited packed records",
             repeat(
                 i -> {
                   Step step = new Step.Field(first + i * 7 % fields);
@@ -236,7 +236,7 @@ public final class LayoutBenchmark {
                   }
                 }))
         .way(
-            "one record a path (blind)",
+            "one record per path (blind)",
             repeat(
                 i ->
                     paths.db.put(
@@ -256,15 +256,15 @@ public final class LayoutBenchmark {
                         "field_" + i * 7 % fields,
                         "a new value of 24 chars!")))
         .run();
-    new Measured(fields + " fields: read one, after those sets", seconds, rounds)
+    new Measured(fields + " fields: read one, after the updates", seconds, rounds)
         .way(
-            "packed records of bounded size",
+            "size-limited packed records",
             repeat(
                 i ->
                     DocumentLayout.readMember(
                         bounded, keys[i % DOCUMENTS], first + i * 7 % fields, fields > 128)))
         .way(
-            "one record a path",
+            "one record per path",
             repeat(i -> paths.get(pathKey(keys[i % DOCUMENTS], first + i * 7 % fields))))
         .way(
             "one packed value with overlays",
@@ -282,7 +282,7 @@ public final class LayoutBenchmark {
     }
     raw.compact();
     System.out.printf(
-        "%d fields: bytes on disk: bounded %,d, a path %,d, overlays %,d, JSON %,d%n",
+        "%d fields: bytes on disk: size-limited %,d, per path %,d, overlays %,d, JSON %,d%n",
         fields, size(bounded.db), size(paths.db), size(overlays.db), raw.bytesOnDisk());
   }
 

@@ -20,10 +20,11 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/// The cost of locks that nobody else wants, and of the granules that everybody shares: with
-/// `-t 64 -bm thrpt -tu ms` all threads announce their writes on one collection and on its columns,
-/// and no two exclude each other. (The average time says little there: more threads than processors
-/// mostly wait for a processor.) Run with `-prof gc` for the allocations.
+/// Measures uncontended locks and the granules that all transactions share.
+///
+/// With `-t 64 -bm thrpt -tu ms`, all threads take compatible intention locks on one collection and
+/// its columns. Use throughput mode for this: with more threads than cores, the average time mostly
+/// measures waiting for a CPU. Add `-prof gc` to measure allocations.
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 @Warmup(iterations = 3, time = 1)

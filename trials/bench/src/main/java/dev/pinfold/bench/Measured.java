@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// Runs two or more ways of doing the same [InTurn], and prints their medians and ratios.
+/// Runs two or more variants of an operation with [InTurn], and prints their medians and ratios.
 final class Measured {
 
   /// One way; returns how many operations it did in about the given time.
@@ -40,9 +40,9 @@ final class Measured {
     return this;
   }
 
-  /// Measures, and prints the ratio of the first way to each other against its goal.
+  /// Measures the variants, and prints the ratio of the first to each of the others.
   ///
-  /// @param goals for the ways behind the first, in order; 0 where there is none
+  /// @param goals the target ratios for the variants after the first, in order; 0 for none
   void run(double... goals) throws Exception {
     InTurn.warmUpWhileCold(WARM_UP_ROUNDS_MAX, ways);
     List<Double> rates = InTurn.medians(rounds, ways);

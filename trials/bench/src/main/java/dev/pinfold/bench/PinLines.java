@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 
-/// Pins by number: the same number is the same pin, in every form and every run.
+/// Generates pins deterministically from a number, in several formats.
 ///
-/// @param plain without names and metadata
+/// @param plain whether to omit names and metadata
 public record PinLines(boolean plain) {
 
   public static final List<String> PEERS =

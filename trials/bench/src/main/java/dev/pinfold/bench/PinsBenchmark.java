@@ -38,10 +38,10 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
-/// The pin store by itself: bulk import, lists, scans, start, disk.
+/// Measures the pin store without a server: bulk import, lists, scans, startup and disk usage.
 ///
-/// `PinsBenchmark PINS [--plain] [--postgres] [DIRECTORY]`: `--plain` for pins without names and
-/// metadata, `--postgres` to import the same into PostgreSQL, too.
+/// `PinsBenchmark PINS [--plain] [--postgres] [DIRECTORY]`. `--plain` omits names and metadata, and
+/// `--postgres` also imports the pins into PostgreSQL.
 public final class PinsBenchmark {
 
   private static final String[] PEERS = {
@@ -86,7 +86,7 @@ public final class PinsBenchmark {
           double other = load("PostgreSQL", pins, plain, () -> peer.new Client()::put);
           System.out.printf(
               Locale.ROOT,
-              "ratio %.2f; PostgreSQL has %.0f bytes a pin%n",
+              "ratio %.2f; PostgreSQL has %.0f bytes per pin%n",
               rate / other,
               (double) peer.bytes() / pins);
         }
@@ -94,13 +94,13 @@ public final class PinsBenchmark {
       database.compact();
       System.out.printf(
           Locale.ROOT,
-          "disk, with the work queued: %.0f bytes a pin%n",
+          "disk, with the work queued: %.0f bytes per pin%n",
           (double) size(directory) / store.pinCount());
       settle(store);
       database.compact();
       System.out.printf(
           Locale.ROOT,
-          "disk, settled: %.0f bytes a pin%n",
+          "disk, settled: %.0f bytes per pin%n",
           (double) size(directory) / store.pinCount());
       store.figures().forEach((group, figures) -> System.out.println(group + " " + figures));
       lists(store, owner.number());

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 
-/// The same pins in PostgreSQL, durable: the same two tables and the same indexes, prepared and
-/// batched.
+/// The PostgreSQL baseline for pins: equivalent tables and indexes, with durable, prepared and
+/// batched writes.
 public final class PinsPostgresPeer implements AutoCloseable {
 
   private static final List<String> SCHEMA =

@@ -21,8 +21,8 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
-/// The one-value way: each document is one RocksDB value, its JSON text. The limit and the peer of
-/// the engine, with the same options where they matter.
+/// The bare RocksDB baseline, which stores each document as one JSON value. It uses the engine's
+/// RocksDB options where they affect the result.
 final class RawStore implements AutoCloseable {
 
   private static final JsonFactory FACTORY = new JsonFactory();

@@ -11,12 +11,12 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Figures against their goals, for people and for machines.
+/// Prints benchmark results and their goals, as text or JSON.
 public final class Report {
 
   private static final JsonMapper JSON = new JsonMapper();
 
-  /// A part of a benchmark, which figures belong to.
+  /// A named group of measurements within a benchmark.
   public interface Part {
 
     /// What it is asked for by.
@@ -110,9 +110,10 @@ public final class Report {
     return String.format(Locale.ROOT, form, value);
   }
 
-  /// Runs parts in turn, each though others failed, and then says all figures that have a goal.
+  /// Runs the parts in order, continuing after failures, and then summarizes the results that have
+  /// a goal.
   ///
-  /// @return whether every part came to its end
+  /// @return whether every part completed
   public <P extends Part> boolean run(Collection<P> parts, Work<P> work) {
     boolean complete = true;
     for (P part : parts) {
@@ -135,9 +136,9 @@ public final class Report {
     conditions = new Conditions();
   }
 
-  /// A figure, with the doubts of [Conditions] about the time since the last figure or [#begin].
+  /// Reports a result, with any warnings from [Conditions] since the previous result or [#begin].
   ///
-  /// @param pins how many there were; or rows, where the part says so
+  /// @param pins the number of pins, or of rows for parts that measure rows
   /// @param goal null if there is none
   public void figure(
       Part part,

@@ -1,6 +1,6 @@
-/// Benchmarks of single parts and of whole workloads, also against PostgreSQL.
+/// Microbenchmarks and workload benchmarks, including comparisons with PostgreSQL.
 ///
-/// This package does not test anything: a number here fails no build.
+/// These are not tests. No result fails the build.
 @NullMarked
 package dev.pinfold.bench;
 

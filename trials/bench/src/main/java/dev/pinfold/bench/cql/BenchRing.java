@@ -26,8 +26,8 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/// The ring of a run, as an operator would run it, and keyspaces in it: with at most three replicas
-/// of each row, written and read by a quorum.
+/// The Cassandra ring of a benchmark run, with production settings. Its keyspaces have up to three
+/// replicas and use quorum reads and writes.
 final class BenchRing implements AutoCloseable {
 
   /// How long anything may take on nodes that share the cores of one machine.

@@ -27,9 +27,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.HdrHistogram.Histogram;
 import org.jspecify.annotations.Nullable;
 
-/// One change of a pin whose version is known, one after another by many clients: by the store; by
-/// the driver with the statements that the store would send; and the driver's conditional update of
-/// the same columns in the same table, and nothing else.
+/// Measures concurrent clients changing pins with an expected version: through the store, through
+/// the bare driver with the same statements, and through the driver with only the conditional
+/// update.
 final class ConditionalPart {
 
   private static final double TO_RAW = 0.9;
@@ -256,7 +256,7 @@ final class ConditionalPart {
     ratio("store / driver, UPDATE ... IF version", store / medians.get(2), Goal.atLeast(TO_RAW));
     ratio("store / driver, same statements", store / medians.get(1), null);
     ratio(
-        "the pin alone / all statements, both by the driver",
+        "driver: update only / all statements",
         medians.get(2) / medians.get(1),
         null);
   }

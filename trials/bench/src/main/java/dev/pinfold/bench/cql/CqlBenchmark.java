@@ -4,7 +4,7 @@ import dev.pinfold.bench.Report;
 import dev.pinfold.bench.cql.Plan.Part;
 import java.util.List;
 
-/// The store on CQL against the driver by itself; [Plan#USAGE] says how to run it.
+/// Compares the CQL store with the bare driver. See [Plan#USAGE] for usage.
 public final class CqlBenchmark {
 
   private CqlBenchmark() {}

@@ -34,12 +34,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// Measures how many bytes the rows of each table take, and writes them as the file that
-/// `pinfold plan` reckons with.
+/// Measures the row sizes of each table and writes the file that `pinfold plan` uses for its
+/// estimates.
 ///
-/// Pins lie close together, as they do where there are many: a row bears little of what a partition
-/// takes. Rows that are of different kinds though of one table are told apart by deleting one kind
-/// after the other and compacting in between.
+/// The pins share few partitions, as in a large store, so the partition overhead per row is small.
+/// Different kinds of row in one table are measured by deleting one kind at a time and compacting
+/// in between.
 public final class CqlSizes {
 
   private static final String KEYSPACE = "sizes";
@@ -137,9 +137,9 @@ public final class CqlSizes {
             new PinRules(RetryPolicy.DEFAULT),
             clock,
             "sizes")) {
-      note("searching " + count + " CIDs that lie close together");
+      note("searching " + count + " CIDs that share slots");
       sample = SamplePins.search(count, SlotKey.of(session));
-      note("making owners");
+      note("creating owners");
       owners(clock);
       note("pinning, settling, deleting");
       sample.fill(store, clock);

@@ -20,8 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// All pins: by a scan of the store, and by the driver, which reads the same columns of the same
-/// rows.
+/// Compares a full scan of the store with the bare driver reading the same rows and columns.
 final class ExportPart {
 
   private static final double TO_RAW = 0.7;

@@ -18,11 +18,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/// Fills tables with the rows that a store would write for new pins, as far as they are wanted:
-/// without conditions, and those of a partition together. That is some hundred times as fast as to
-/// decide each.
+/// Fills selected tables with the rows that the store would write for new pins. It writes
+/// unconditionally and batches by partition, which is several hundred times faster than a
+/// conditional write per pin.
 ///
-/// Used by one thread.
+/// Not thread-safe.
 final class Fill implements AutoCloseable {
 
   private static final int STATEMENT_ROWS = 64;
@@ -97,7 +97,7 @@ final class Fill implements AutoCloseable {
     static Partition of(BoundStatement row) {
       ByteBuffer key = row.getRoutingKey();
       if (key == null) {
-        throw new IllegalStateException("a statement without its partition");
+        throw new IllegalStateException("a statement has no partition key");
       }
       return new Partition(Recorder.table(row), key);
     }

@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 
-/// A clock that is set: for a past in which things happened at an even pace.
+/// A settable clock, used to generate evenly spaced timestamps in the past.
 final class FillClock extends Clock {
 
   private volatile long millis;

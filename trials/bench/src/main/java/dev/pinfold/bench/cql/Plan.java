@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
-/// What to run.
+/// The command-line options of the CQL benchmark.
 ///
-/// @param nodes of the ring; each row is on at most three of them
-/// @param rounds how often each way of doing something has its turn
-/// @param rows of the queues, ascending
+/// @param nodes the size of the ring; each row has at most three replicas
+/// @param rounds the number of rounds per variant
+/// @param rows the queue sizes, ascending
 record Plan(
     Set<Part> parts, int nodes, int rounds, List<Integer> rows, boolean quick, boolean json) {
 
@@ -21,13 +21,13 @@ record Plan(
       """
       Usage: ./dev bench-cql [OPTIONS] [PART...]
 
-      Parts: upsert conditional queue export; all of them without any.
-        --nodes N      nodes of the ring (3); with 1 it starts sooner, and figures mean less
-        --rounds N     rounds of each comparison (5; with --quick 3)
-        --quick        small and short: to see that it works
-        --rows N       rows of long queues (1,000,000; 100,000); short ones have a hundredth
-        --large        queues of 10,000,000 rows, too
-        --json         figures as lines of JSON on standard output, all else on standard error\
+      Parts: upsert conditional queue export (default: all).
+        --nodes N      Cassandra nodes (3); 1 starts faster, but is less representative
+        --rounds N     rounds per comparison (5; with --quick 3)
+        --quick        a short smoke test with small data sets
+        --rows N       rows in long queues (1,000,000; with --quick 100,000); short ones have 1%
+        --large        also measure queues of 10,000,000 rows
+        --json         print results as JSON lines on stdout, and everything else on stderr\
       """;
 
   private static final int LARGE = 10_000_000;
@@ -89,16 +89,16 @@ record Plan(
         return part;
       }
     }
-    throw new IllegalArgumentException("there is no part or option " + word);
+    throw new IllegalArgumentException("unknown part or option: " + word);
   }
 
   private static int number(String option, Deque<String> words, int most) {
     if (words.isEmpty() || !words.element().matches("\\d{1,9}")) {
-      throw new IllegalArgumentException(option + " lacks its number");
+      throw new IllegalArgumentException(option + " requires a number");
     }
     int number = Integer.parseInt(words.remove());
     if (number < 1 || number > most) {
-      throw new IllegalArgumentException(option + " is from 1 to " + most + ", not " + number);
+      throw new IllegalArgumentException(option + " must be from 1 to " + most + ", not " + number);
     }
     return number;
   }

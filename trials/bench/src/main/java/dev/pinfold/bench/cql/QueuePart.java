@@ -22,8 +22,8 @@ import java.util.Locale;
 import java.util.Set;
 import org.HdrHistogram.Histogram;
 
-/// What a peer is to do, and the first page of an owner's list, with few rows and with many: one
-/// call after another, on each size in turn.
+/// Measures how the latency of a peer's work queue and of an owner's first list page grows with the
+/// number of rows. Calls are sequential and alternate between the sizes.
 final class QueuePart {
 
   private static final String KEYSPACE = "bench_queue";
@@ -77,7 +77,7 @@ final class QueuePart {
 
   /// What is asked for.
   private enum Question {
-    WORK("what a peer is to do, " + POLL) {
+    WORK("work queue of a peer, " + POLL) {
       @Override
       int ask(CqlPinStore store, Rows rows) {
         return store.work(rows.peer(), PinIntent.HELD, Instant.now(), POLL).size();
@@ -89,7 +89,7 @@ final class QueuePart {
         return store.requests(RequestQuery.of(rows.owner()), PAGE, null).requests().size();
       }
     },
-    STATUS("first page of a status, " + PAGE) {
+    STATUS("first page by status, " + PAGE) {
       @Override
       int ask(CqlPinStore store, Rows rows) {
         RequestQuery queued = RequestQuery.of(rows.owner()).withStatuses(Set.of(PinStatus.QUEUED));
@@ -140,7 +140,7 @@ final class QueuePart {
     double seconds = (System.nanoTime() - start) / 1e9;
     report.figure(
         Part.QUEUE,
-        "pins put into the lists",
+        "pins added to the lists",
         rows.count(),
         rows.count() / seconds,
         "/s",
@@ -158,7 +158,7 @@ final class QueuePart {
         int found = question.ask(store, sizes.get(size));
         long took = System.nanoTime() - start;
         if (found != (question == Question.WORK ? POLL : PAGE)) {
-          throw new IllegalStateException(question.words + ": the answer has " + found);
+          throw new IllegalStateException(question.words + ": unexpected number of results: " + found);
         }
         if (i >= 0) {
           nanos.get(size).recordValue(took);
@@ -181,7 +181,7 @@ final class QueuePart {
         for (int percentile : new int[] {50, 99}) {
           report.figure(
               Part.QUEUE,
-              question.words + ", p" + percentile + " / with few rows",
+              question.words + ", p" + percentile + " / small data set",
               count,
               millis(each, percentile) / millis(small, percentile),
               "times",

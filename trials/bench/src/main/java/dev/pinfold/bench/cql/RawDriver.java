@@ -11,10 +11,10 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// The driver by itself: sends statements as fast as it can, as many at a time as one call of the
-/// store does, in no order.
+/// The bare driver baseline. It sends statements unordered and as fast as possible, with the same
+/// concurrency as one call of the store.
 ///
-/// @param session a connection with the options of the store's
+/// @param session a session with the same options as the store's
 record RawDriver(CqlSession session) {
 
   /// Returns when all are done.
@@ -34,7 +34,7 @@ record RawDriver(CqlSession session) {
                       failure.compareAndSet(null, error);
                     } else if (!answer.wasApplied()) {
                       failure.compareAndSet(
-                          null, new IllegalStateException("the condition did not hold"));
+                          null, new IllegalStateException("a conditional write was not applied"));
                     }
                     places.release();
                   });

@@ -19,11 +19,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-/// A way to the cluster for a store whose statements are wanted, not their effects: what it writes
-/// of pins is kept, and answered as if it had been done. What it needs to run at all, as its lease,
-/// is done.
+/// Records a store's pin writes instead of executing them, and reports them as successful.
+/// Statements that the store needs in order to run, such as its lease, are executed.
 ///
-/// So somebody else can send exactly the statements that the store would have sent.
+/// The bare driver can then send exactly the statements that the store would have sent.
 final class Recorder implements Cql {
 
   private static final Set<String> OF_PINS =

@@ -26,9 +26,9 @@ import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 
-/// Pins as services have them: a name of its own each, two entries of metadata, two of a thousand
-/// peers. One in ten is asked for under an operation's id, one in ten ends by itself; one in fifty
-/// is deleted, and of one in fifty the peers have yet to begin.
+/// Generates realistic pins, each with a unique name, two metadata entries and two of 1,000 peers.
+/// One in ten has an operation id, one in ten expires, one in fifty is deleted, and one in fifty is
+/// still queued.
 final class SamplePins {
 
   static final int OWNERS = 64;

@@ -6,7 +6,7 @@ import dev.pinfold.base.SipHash;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 
-/// The key by which a keyspace finds the slot of a CID.
+/// Reads the hash key that a keyspace uses to map CIDs to slots.
 record SlotKey(long k0, long k1) {
 
   private static final int SLOT_BITS = 24;

@@ -21,9 +21,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// What tables hold, and what that takes on the disk of the only node.
+/// Measures the row counts and disk usage of the tables on a single node.
 ///
-/// @param ratios of compression, by table, when they were compacted last
+/// @param ratios each table's compression ratio at its last compaction
 record TableSizes(RingNode node, CqlSession session, Map<String, Double> ratios) {
 
   private static final Duration LONGEST = Duration.ofMinutes(2);

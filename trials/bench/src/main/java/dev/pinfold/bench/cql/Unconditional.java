@@ -12,9 +12,9 @@ import com.datastax.oss.driver.api.core.cql.Statement;
 import dev.pinfold.cql.session.Cql;
 import java.util.List;
 
-/// Makes of statements that decide such as write the same rows whatever there is.
+/// Converts conditional statements into plain writes of the same rows.
 ///
-/// @param cql prepares them
+/// @param cql prepares the converted statements
 record Unconditional(Cql cql) {
 
   private static final List<String> CONDITIONS =

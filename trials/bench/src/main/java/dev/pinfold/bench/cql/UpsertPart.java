@@ -19,9 +19,9 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/// New pins in batches: by the store; by the driver with the statements that the store would send
-/// for such pins; and with these without their conditions. And an import, against what no way of
-/// importing can do without.
+/// Measures batched creation of pins through the store, through the bare driver with the same
+/// statements, and through the driver without their conditions. Also compares an import with the
+/// minimum writes that any import needs.
 final class UpsertPart {
 
   private static final double TO_RAW = 0.7;
@@ -169,7 +169,7 @@ final class UpsertPart {
         Part.UPSERT, "store / driver, without conditions", next, store / plain, "times", null, "");
     report.figure(
         Part.UPSERT,
-        "store as in an import / store",
+        "import / ordinary upsert",
         next,
         medians.get(3) / store,
         "times",
@@ -178,7 +178,7 @@ final class UpsertPart {
     String alone = "no lists, queues, counts or feed";
     report.figure(
         Part.UPSERT,
-        "driver, rows of the pin alone / store",
+        "driver, pin rows only / store",
         next,
         medians.get(4) / store,
         "times",
@@ -206,7 +206,7 @@ final class UpsertPart {
     }
     double pins = batches * BATCH;
     StringBuilder text = new StringBuilder();
-    text.append(String.format(Locale.ROOT, "%.2f statements a pin:", all / pins));
+    text.append(String.format(Locale.ROOT, "%.2f statements per pin:", all / pins));
     byTable.forEach(
         (table, count) -> text.append(String.format(Locale.ROOT, " %s %.2f", table, count / pins)));
     return text.toString();

@@ -9,8 +9,8 @@ import dev.pinfold.pins.service.PinService.Imported;
 import java.util.ArrayList;
 import java.util.List;
 
-/// New pins, as an owner makes them: the same number is the same pin. With a name, two entries of
-/// metadata and two of three peers.
+/// Generates pin requests deterministically from a number. Each has a name, two metadata entries
+/// and two of three peers.
 final class Wants {
 
   private static final PinLines PINS = new PinLines(false);

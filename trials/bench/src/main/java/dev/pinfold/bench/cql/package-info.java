@@ -1,7 +1,7 @@
-/// The store on CQL against what the driver can do by itself with the same rows, on a ring of real
-/// Cassandra nodes that the benchmark starts.
+/// Benchmarks that compare the CQL store with the bare driver on the same rows. They start a ring
+/// of real Cassandra nodes.
 ///
-/// A part makes the keyspaces that it needs and reports figures, each against its goal.
+/// Each part creates the keyspaces that it needs and reports its results against their goals.
 @NullMarked
 package dev.pinfold.bench.cql;
 

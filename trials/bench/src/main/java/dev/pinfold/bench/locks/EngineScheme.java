@@ -11,9 +11,9 @@ import dev.pinfold.documents.query.Query;
 import dev.pinfold.documents.value.Path;
 import java.util.concurrent.atomic.LongAdder;
 
-/// Pinfold's engine with its locks on paths, or with locks on whole documents, or with the document
-/// locked only to see whether its version is still the one that the work began with. The engine,
-/// its storage and its commits are the same in all three.
+/// Runs Pinfold's engine with path locks, with document locks, or optimistically, where the
+/// document is locked only to validate its version and write. All three share the same storage and
+/// commit code.
 final class EngineScheme implements Scheme {
 
   /// What is locked.

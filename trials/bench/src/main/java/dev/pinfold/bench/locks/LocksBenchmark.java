@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/// Path locks against document locks, optimistic retry and PostgreSQL; [Plan#USAGE] says how to run
-/// it. Each part writes its plots when it is through.
+/// Compares path locks with document locks, optimistic retry and PostgreSQL. Each part writes its
+/// plots when it finishes. See [Plan#USAGE] for usage.
 public final class LocksBenchmark {
 
   private final Plan plan;
@@ -46,8 +46,8 @@ public final class LocksBenchmark {
 
   private void run(Part part) throws Exception {
     switch (part) {
-      case WORK -> writers(part, 2, "2 ms of work under locks, each writer its own field");
-      case WRITERS -> writers(part, 0, "No work under locks, each writer its own field");
+      case WORK -> writers(part, 2, "2 ms of work under locks, one field per writer");
+      case WRITERS -> writers(part, 0, "No work under locks, one field per writer");
       case SIZE -> size();
       case OVERLAP -> overlap();
       case RANGES -> ranges();
@@ -65,7 +65,7 @@ public final class LocksBenchmark {
     Series(Part part, String title, String across) {
       this.part = part;
       boolean joined = part != Part.LOSSES && part != Part.DURABILITY;
-      this.rates = new Plot(title, across, "transactions a second", joined);
+      this.rates = new Plot(title, across, "transactions per second", joined);
       this.latencies = new Plot(title, across, "latency, 99th percentile, ms", joined);
     }
 
@@ -140,7 +140,7 @@ public final class LocksBenchmark {
         new Series(
             Part.OVERLAP,
             "16 writers, 2 ms of work, one document, durable",
-            "choice of one of 64 fields (the number is the exponent of Zipf's law)");
+            "choice of one of 64 fields (Zipf exponent)");
     double[] skews =
         plan.quick() ? new double[] {Work.OWN, 1} : new double[] {Work.OWN, 0, 0.5, 1, 1.5, 3};
     for (double skew : skews) {
@@ -159,7 +159,7 @@ public final class LocksBenchmark {
         new Series(
             Part.RANGES,
             "16 clients, 64 documents, uniform fields, 2 ms of work in a write, durable",
-            "searches in a hundred transactions");
+            "searches, % of transactions");
     for (int share : plan.quick() ? new int[] {0, 10} : new int[] {0, 1, 5, 20, 50}) {
       Work work = Work.DEFAULT.withDocuments(64).withSkew(0).withSearches(share);
       series.at("" + share, share + " % searches", work.clients(), trial.run(work), null);
@@ -184,7 +184,7 @@ public final class LocksBenchmark {
   private void losses() throws Exception {
     Work alone = Work.DEFAULT.withWorkMillis(0).withClients(1).withDurability(Durability.BUFFERED);
     Series series =
-        new Series(Part.LOSSES, "Where locks on paths do not pay", "clients: transactions");
+        new Series(Part.LOSSES, "Where path locks do not help", "clients: transactions");
     series.at("1: a field", "one writer, a field", 1, trial.run(alone), null);
     series.at(
         "1: all fields",

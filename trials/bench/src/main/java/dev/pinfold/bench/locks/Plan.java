@@ -9,19 +9,19 @@ import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Set;
 
-/// What to run.
+/// The command-line options of the lock benchmark.
 ///
-/// @param plots where plots are written
+/// @param plots the output directory for plots
 record Plan(Set<Part> parts, Path plots, boolean quick, boolean json) {
 
   static final String USAGE =
       """
       Usage: ./dev bench-locks [OPTIONS] [PART...]
 
-      Parts: work writers size overlap ranges durability losses; all of them without any.
-        --quick        short rounds: to see that it works
-        --plots DIR    where the plots go (docs/locking/plots of the sources)
-        --json         figures as lines of JSON on standard output, all else on standard error\
+      Parts: work writers size overlap ranges durability losses (default: all).
+        --quick        a smoke test with short rounds
+        --plots DIR    output directory for plots (default: docs/locking/plots)
+        --json         print results as JSON lines on stdout, and everything else on stderr\
       """;
 
   /// What can be measured.
@@ -57,7 +57,7 @@ record Plan(Set<Part> parts, Path plots, boolean quick, boolean json) {
         case "--json" -> json = true;
         case "--plots" -> {
           if (words.isEmpty()) {
-            throw new IllegalArgumentException("--plots lacks its directory");
+            throw new IllegalArgumentException("--plots requires a directory");
           }
           plots = Path.of(words.remove());
         }
@@ -73,6 +73,6 @@ record Plan(Set<Part> parts, Path plots, boolean quick, boolean json) {
         return part;
       }
     }
-    throw new IllegalArgumentException("there is no part or option " + word);
+    throw new IllegalArgumentException("unknown part or option: " + word);
   }
 }

@@ -9,8 +9,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// A plot over a few values of one thing, as SVG: the values stand at equal distances, the other
-/// axis is logarithmic.
+/// An SVG plot with evenly spaced categories on the x axis and a logarithmic y axis.
 final class Plot {
 
   private static final int WIDTH = 760;

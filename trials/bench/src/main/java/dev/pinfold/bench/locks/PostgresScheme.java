@@ -14,11 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 
-/// PostgreSQL with a JSONB document a row: one connection and prepared statements for each client.
-/// It is durable as the workload says (`synchronous_commit`).
+/// The PostgreSQL baseline, with one JSONB document per row. Each client has its own connection and
+/// prepared statements. The workload's durability sets `synchronous_commit`.
 ///
-/// Rows are locked by their writers. Where there are searches all transactions are SERIALIZABLE,
-/// for otherwise a search would be one of a snapshot; who is refused for it tries again.
+/// Writers take row locks. In workloads with searches, all transactions are SERIALIZABLE, because a
+/// search would otherwise only read a snapshot. Serialization failures are retried.
 final class PostgresScheme implements Scheme {
 
   private static final String NOT_SERIALIZABLE = "40001";

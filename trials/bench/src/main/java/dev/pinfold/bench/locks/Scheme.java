@@ -3,11 +3,11 @@ package dev.pinfold.bench.locks;
 import java.io.IOException;
 import java.sql.SQLException;
 
-/// A way to keep transactions apart. The documents of a workload are there already. Used by many
-/// threads, each as a client of its own.
+/// A concurrency control scheme, preloaded with a workload's documents. Thread-safe; each thread
+/// acts as one client.
 interface Scheme extends AutoCloseable {
 
-  /// What it is called in figures and plots.
+  /// Returns the name shown in results and plots.
   String name();
 
   /// Changes one field, working for some time while nobody else may change it.

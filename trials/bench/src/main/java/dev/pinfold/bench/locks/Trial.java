@@ -13,7 +13,7 @@ import java.util.concurrent.CyclicBarrier;
 import org.HdrHistogram.ConcurrentHistogram;
 import org.HdrHistogram.Histogram;
 
-/// The same work under all schemes, in turn.
+/// Runs one workload under all schemes, alternating between them.
 final class Trial {
 
   /// What came of one scheme.

@@ -4,14 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pinfold.documents.transaction.Durability;
 
-/// What clients do all the time.
+/// A workload that clients run continuously.
 ///
-/// @param clients how many there are
-/// @param documents how many documents there are
-/// @param valueBytes of a field
-/// @param skew how the fields are chosen: [#OWN], or the exponent of Zipf's law; 0 is uniform
-/// @param searches of a hundred transactions
-/// @param workMillis of work under locks in each write
+/// @param clients the number of clients
+/// @param documents the number of documents
+/// @param valueBytes the size of a field's value
+/// @param skew how fields are chosen: [#OWN], or a Zipf exponent, where 0 is uniform
+/// @param searches the percentage of transactions that are searches
+/// @param workMillis how long each write pauses while it holds its locks
 record Work(
     int clients,
     int documents,

@@ -3,7 +3,7 @@ package dev.pinfold.bench.locks;
 import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
-/// Chooses one of several by Zipf's law: the k-th as often as k to the power of minus the exponent.
+/// Samples a Zipf distribution: rank k has a probability proportional to k^-exponent.
 final class Zipf {
 
   private final double[] upTo;

@@ -1,5 +1,5 @@
-/// What locks on parts of documents buy, and what they cost: the same transactions under path
-/// locks, document locks, optimistic retry, and in PostgreSQL, in one run, with plots.
+/// Measures the benefits and costs of path locks. It runs the same transactions with path locks,
+/// document locks, optimistic retry and PostgreSQL, and plots the results.
 @NullMarked
 package dev.pinfold.bench.locks;
 

@@ -11,11 +11,10 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// A server with a backup in a local directory: what the archive gets, against Litestream's way and
-/// against copies of all files, and how long the way back takes, against a plain copy.
+/// Measures backups to a local directory. It compares the archive traffic with Litestream's scheme
+/// and with full copies, and the restore time with a plain file copy.
 ///
-/// A day of changes is one new pin for each hundred, one by one, and as many that peers report as
-/// pinned.
+/// One day of changes is 1% new pins, created one at a time, and as many reported as pinned.
 record BackupPart(Plan plan, PinSets sets, Report report) {
 
   private static final double RESTORE_SECONDS = 60;
@@ -37,7 +36,7 @@ record BackupPart(Plan plan, PinSets sets, Report report) {
       double seconds = restore(archive, pins);
       double plain = copy(data.resolve("pins"));
       figure(
-          "restore, against a synced copy of the files",
+          "restore / synced copy of the files",
           pins,
           seconds / plain,
           "times",
@@ -47,14 +46,14 @@ record BackupPart(Plan plan, PinSets sets, Report report) {
         Scrape scrape = await(server, now -> now.value(BASE) >= begun);
         double sent = journal + scrape.value(BYTES);
         figure(
-            "bytes a day, against a daily copy of all files",
+            "bytes per day / daily copy of all files",
             pins,
             sent / PinSets.bytes(data),
             "times",
             Report.print(journal / 1e6)
                 + " MB of journal, "
                 + Report.print(scrape.value(BYTES) / 1e6)
-                + " of the next base");
+                + " for the next base backup");
       }
       PinSets.delete(data);
       PinSets.delete(archive);
@@ -80,22 +79,22 @@ record BackupPart(Plan plan, PinSets sets, Report report) {
       if (now.value("pinfold_backup_alert{alert=\"base\"}")
               + now.value("pinfold_backup_alert{alert=\"archiving\"}")
           > 0) {
-        throw new IllegalStateException("the backup fails; the log of the server says why");
+        throw new IllegalStateException("the backup failed; see the server's log");
       }
       Thread.sleep(100);
     }
   }
 
-  /// Makes the first base, and a day of changes behind it.
+  /// Creates the first base backup, followed by one day of changes.
   ///
-  /// @return the bytes that the archive got for those
+  /// @return the bytes archived for those changes
   private double day(Path data, Path archive, int pins) throws IOException, InterruptedException {
     try (ServerProcess server = start(data, archive, "1d");
         PretendPeers _ = PretendPeers.start(server)) {
       long begun = System.nanoTime();
       Scrape based = await(server, now -> now.value(BASE) > 0);
       figure(
-          "first base",
+          "first base backup",
           pins,
           (System.nanoTime() - begun) / 1e9,
           "s",

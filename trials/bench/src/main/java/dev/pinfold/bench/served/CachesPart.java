@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// Reads of hot pins on Cassandra by a server with Redis, against one without.
+/// Compares reads of hot pins on Cassandra with and without the caches.
 record CachesPart(Plan plan, PinSets sets, Report report) {
   private static final int PINS = 300;
 
@@ -51,7 +51,7 @@ record CachesPart(Plan plan, PinSets sets, Report report) {
     each(one, "POST", "/pins/");
     List<Double> rates = InTurn.medians(5, List.<InTurn.Way>of(() -> rate(plain), () -> rate(two)));
     figure(
-        "reads a second, both levels / none",
+        "reads/s, both levels / none",
         rates.getLast() / rates.getFirst(),
         Report.print(rates.getFirst()) + "/s without");
     InTurn.Way ofRedis =
@@ -69,10 +69,10 @@ record CachesPart(Plan plan, PinSets sets, Report report) {
                 ofRedis,
                 () -> each(two, "GET", "/allocations/")));
     figure(
-        "time of a read, store / Redis",
+        "read latency, store / Redis",
         micros.get(0) / micros.get(1),
         Report.print(micros.get(0)) + " us from the store");
-    figure("time of a read, store / process", micros.get(0) / micros.get(2), "");
+    figure("read latency, store / in-process cache", micros.get(0) / micros.get(2), "");
   }
 
   private double rate(ServerProcess server) throws IOException, InterruptedException {

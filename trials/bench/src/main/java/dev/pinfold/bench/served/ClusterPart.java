@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// Single pins through three members against one server and against three members of etcd, and
-/// reads from a follower against the leader. All run on this machine, in turn, without TLS.
+/// Compares a three-member cluster with a standalone server and with etcd for single pins, and
+/// follower reads with leader reads. All servers run on this machine, without TLS.
 record ClusterPart(Plan plan, PinSets sets, Report report) {
 
   private static final int CLIENTS = 64;
@@ -83,7 +83,7 @@ record ClusterPart(Plan plan, PinSets sets, Report report) {
         rates.get(1),
         rates.get(3),
         Goal.atLeast(2));
-    ratio("pins at all members / etcd likewise", rates.get(2), rates.get(4), null);
+    ratio("pins at all members / etcd at all members", rates.get(2), rates.get(4), null);
   }
 
   private void reads(ServerProcess leader, ServerProcess follower) throws Exception {
@@ -135,6 +135,6 @@ record ClusterPart(Plan plan, PinSets sets, Report report) {
         own / other,
         "times",
         goal,
-        Report.print(own) + " and " + Report.print(other) + " a second");
+        Report.print(own) + " and " + Report.print(other) + " per second");
   }
 }

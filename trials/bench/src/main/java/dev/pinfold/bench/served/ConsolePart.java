@@ -10,8 +10,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/// Pages of the console in Chromium, with nothing in its cache: from the address until every part
-/// has its answer and is painted. The limit is a page of the same server without scripts.
+/// Measures console pages in Chromium with an empty cache, from navigation until the whole page is
+/// loaded and painted. The baseline is a page without scripts from the same server.
 record ConsolePart(Plan plan, PinSets sets, Report report) {
 
   private static final JsonMapper JSON = new JsonMapper();
@@ -117,7 +117,7 @@ record ConsolePart(Plan plan, PinSets sets, Report report) {
           ratio);
       report.figure(
           Plan.Part.CONSOLE,
-          page + " with all that it loads",
+          page + " download size",
           pins,
           load.bytes() / 1e3,
           "kB",

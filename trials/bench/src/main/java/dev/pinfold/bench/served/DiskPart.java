@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Bytes on disk for a pin, with its request, its placements and all indexes.
+/// Measures the disk usage per pin, including its request, placements and indexes.
 final class DiskPart {
 
   private static final double BYTES = 400;
@@ -40,7 +40,7 @@ final class DiskPart {
     double all = pins + PinSets.WARM_UP;
     report.figure(
         Part.DISK,
-        "a pin " + words + ", as it is",
+        "a pin " + words + ", uncompacted",
         pins,
         PinSets.bytes(set.resolve("pins")) / all,
         "bytes",
@@ -61,7 +61,7 @@ final class DiskPart {
       for (String table : List.of("documents", "indexes", "changes")) {
         report.figure(
             Part.DISK,
-            "  of that " + table,
+            "  table " + table,
             pins,
             database.figure(table, "bytes_on_disk") / all,
             "bytes",

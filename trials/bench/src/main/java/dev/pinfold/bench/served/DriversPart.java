@@ -28,14 +28,15 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 import org.bson.Document;
 
-/// The server of documents against mongo-java-server, which keeps nothing, PostgreSQL and MongoDB,
-/// each by its official driver. All but the first sync each write before they answer.
+/// Compares the MongoDB-compatible server with mongo-java-server, PostgreSQL and MongoDB, each
+/// through its official driver. mongo-java-server persists nothing; the others sync each write
+/// before they respond.
 record DriversPart(Plan plan, PinSets sets, Report report) {
   private static final int CLIENTS = 64;
   private static final int DOCUMENTS = 10_000;
   private static final List<String> PEERS = List.of("mongo-java-server", "MongoDB", "PostgreSQL");
   private static final List<String> WORKS =
-      List.of("finds by id", "inserts", "changes of one document");
+      List.of("finds by id", "inserts", "updates of one document");
 
   /// One request of a client.
   private interface Step {

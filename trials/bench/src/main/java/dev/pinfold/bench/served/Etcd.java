@@ -20,7 +20,7 @@ import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 
-/// Three members of etcd on this machine, as they come, and clients of its own protocol.
+/// A local three-member etcd cluster with default settings, and gRPC clients for it.
 final class Etcd implements AutoCloseable {
 
   private static final MethodDescriptor<byte[], byte[]> PUT =
@@ -105,7 +105,7 @@ final class Etcd implements AutoCloseable {
         return i;
       }
     }
-    throw new IOException("no member of etcd leads");
+    throw new IOException("etcd has no leader");
   }
 
   private void put(ManagedChannel channel, CallOptions options, int valueBytes) throws IOException {

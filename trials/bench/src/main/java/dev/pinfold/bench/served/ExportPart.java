@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.atomic.LongAdder;
 
-/// The whole pinset as a stream.
+/// Measures streaming exports of the whole pin set.
 final class ExportPart {
 
   private static final double RATE = 400_000;
@@ -61,7 +61,7 @@ final class ExportPart {
             }
           });
       double rate = pins.sum() / ((System.nanoTime() - start) / 1e9);
-      report.figure(Part.EXPORT, "the limit: a scan alone", pins.sum(), rate, "/s", null, "");
+      report.figure(Part.EXPORT, "upper bound: scan only", pins.sum(), rate, "/s", null, "");
     }
   }
 
@@ -100,7 +100,7 @@ final class ExportPart {
         Goal.atMost(GROWTH_MEBIBYTES),
         String.format(
             Locale.ROOT,
-            "before %.0f, at most with garbage %.0f MiB",
+            "before %.0f, peak including garbage %.0f MiB",
             HeapWatch.mebibytes(before),
             HeapWatch.mebibytes(peak)));
   }
@@ -121,7 +121,7 @@ final class ExportPart {
                 lines[0] += found;
               });
       if (status != 200) {
-        throw new IllegalStateException(path + " was answered " + status);
+        throw new IllegalStateException(path + " returned status " + status);
       }
     }
     return lines[0];

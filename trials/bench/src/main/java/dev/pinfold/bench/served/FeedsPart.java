@@ -6,15 +6,15 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.regex.Pattern;
 
-/// What a feed costs writers who leave no processor idle: one server, whose feed is paused and runs
-/// in turn.
+/// Measures the cost of a feed to writers that saturate the CPU, by alternately pausing and
+/// resuming the feed on one server.
 record FeedsPart(Plan plan, PinSets sets, Report report) {
   private static final int CLIENTS = 64;
   private static final int ROUNDS = 7;
 
   void run() throws Exception {
     measure(
-        "a sink that is away",
+        "an unavailable sink",
         "f",
         "--set=feeds.f.to=opensearch",
         "--set=feeds.f.url=http://127.0.0.1:" + ServerProcess.freePorts(1)[0]);
@@ -41,7 +41,7 @@ record FeedsPart(Plan plan, PinSets sets, Report report) {
       Arrays.sort(ratios);
       report.figure(
           Plan.Part.FEEDS,
-          "most pins a second with " + words,
+          "maximum pins/s with " + words,
           server.scrape().pins(),
           ratios[ROUNDS / 2],
           "times",

@@ -3,7 +3,7 @@ package dev.pinfold.bench.served;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Looks at a server's heap twice a second.
+/// Samples a server's heap usage twice per second.
 final class HeapWatch implements AutoCloseable {
 
   private static final long EVERY_MILLIS = 500;

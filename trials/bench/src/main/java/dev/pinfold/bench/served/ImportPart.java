@@ -17,7 +17,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 
-/// An import or a load of lines of a cluster's export, and the same pins into PostgreSQL.
+/// Measures an import or load of an IPFS Cluster export, and the same pins in PostgreSQL.
 final class ImportPart {
 
   private static final double TIMES_POSTGRES = 4;
@@ -76,14 +76,14 @@ final class ImportPart {
     report.begin();
     report.figure(
         part,
-        "lines of a cluster's export",
+        "IPFS Cluster export lines",
         pins,
         importing.rate(),
         "/s",
         null,
         String.format(
             Locale.ROOT,
-            "the last tenth %,.0f; server %.0f us of CPU a pin%s",
+            "the last tenth %,.0f; server %.0f us of CPU per pin%s",
             importing.lastRate(),
             importing.processorMicros(),
             importing.doubts().stream().map(doubt -> "; " + doubt).collect(Collectors.joining())));
@@ -99,14 +99,14 @@ final class ImportPart {
     double rate = pins / ((System.nanoTime() - start) / 1e9);
     report.figure(
         part,
-        "lines of a cluster's export",
+        "IPFS Cluster export lines",
         pins,
         rate,
         "/s",
         null,
-        "from the start of the process to its end");
+        "whole process run time");
     report.figure(
-        part, "disk for a pin", pins, (double) PinSets.bytes(data) / pins, "bytes", null, "");
+        part, "disk per pin", pins, (double) PinSets.bytes(data) / pins, "bytes", null, "");
     PinSets.delete(data);
     return rate;
   }

@@ -13,8 +13,8 @@ import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/// `POST /v1/import` of generated lines; the rate is what the progress in the answer says, and
-/// that counts what is durable.
+/// Sends generated lines to `POST /v1/import`. The rate comes from the progress reports in the
+/// response, which count durable pins.
 final class Importing {
 
   private static final JsonMapper JSON = new JsonMapper();
@@ -59,7 +59,7 @@ final class Importing {
       importing.doubts = conditions.doubts();
       if (status != 200 || !importing.done || importing.imported() != count) {
         throw new IllegalStateException(
-            "the import was answered " + status + " after " + importing.imported() + " pins");
+            "the import returned status " + status + " after " + importing.imported() + " pins");
       }
     }
     return importing;
@@ -98,7 +98,7 @@ final class Importing {
 
   private void told(JsonNode progress) {
     if (progress.has("refused") && progress.get("refused").isObject()) {
-      throw new IllegalStateException("a line was refused: " + progress);
+      throw new IllegalStateException("a line was rejected: " + progress);
     }
     long imported = progress.path("imported").asLong();
     samples.add(new Sample(System.nanoTime(), imported));
@@ -110,12 +110,12 @@ final class Importing {
     return samples.getLast().imported();
   }
 
-  /// Pins a second, of all.
+  /// Returns the overall rate in pins per second.
   double rate() {
     return rate(samples.getFirst());
   }
 
-  /// Pins a second, of the last tenth.
+  /// Returns the rate for the last tenth of the pins.
   double lastRate() {
     Sample from = samples.getFirst();
     for (Sample sample : samples) {

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.LongFunction;
 
-/// The kinds of filtered lists, each with other values at each request.
+/// The kinds of list query. Each request uses different filter values.
 ///
-/// @param query what filters, by a number that is anywhere in the set
+/// @param query builds the filter from the number of any pin in the data set
 record ListKinds(String words, LongFunction<String> query) {
 
   private static final String EVERY = "status=queued,pinning,pinned,failed";
@@ -25,17 +25,17 @@ record ListKinds(String words, LongFunction<String> query) {
   static List<ListKinds> all() {
     return List.of(
         new ListKinds("all", _ -> EVERY),
-        new ListKinds("status, of nearly all", _ -> "status=pinned"),
-        new ListKinds("status, of a hundred", _ -> "status=queued"),
-        new ListKinds("status, of none", _ -> "status=failed"),
+        new ListKinds("status, matching nearly all", _ -> "status=pinned"),
+        new ListKinds("status, matching a hundred", _ -> "status=queued"),
+        new ListKinds("status, matching none", _ -> "status=failed"),
         any("name", n -> "name=" + encoded(PinLines.name(n))),
-        any("name, without case", n -> "match=iexact&name=" + encoded(PinLines.name(n))),
-        any("prefix, of one in 10,000", n -> "match=prefix&name=dataset-" + n % 10_000 + "%2F"),
-        any("prefix, of one", n -> "match=prefix&name=" + encoded(PinLines.name(n))),
-        any("part, of all", _ -> "match=partial&name=part-"),
-        any("part, of one", n -> "match=partial&name=" + encoded("/part-" + n + ".c")),
-        any("part, of none", n -> "match=ipartial&name=nowhere-" + n),
-        any("metadata, of one in 100", n -> meta("{\"network\":\"" + PinLines.network(n) + "\"}")),
+        any("name, case-insensitive", n -> "match=iexact&name=" + encoded(PinLines.name(n))),
+        any("prefix, matching one in 10,000", n -> "match=prefix&name=dataset-" + n % 10_000 + "%2F"),
+        any("prefix, matching one", n -> "match=prefix&name=" + encoded(PinLines.name(n))),
+        any("partial name, matching all", _ -> "match=partial&name=part-"),
+        any("partial name, matching one", n -> "match=partial&name=" + encoded("/part-" + n + ".c")),
+        any("partial name, matching none", n -> "match=ipartial&name=nowhere-" + n),
+        any("metadata, matching one in 100", n -> meta("{\"network\":\"" + PinLines.network(n) + "\"}")),
         any(
             "metadata, two keys",
             n ->

@@ -9,7 +9,7 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/// First pages of filtered lists, and the memory that the server has meanwhile.
+/// Measures the first pages of filtered lists, and the server's memory use during the queries.
 final class ListsPart {
 
   private static final double MILLIS = 10;
@@ -92,7 +92,7 @@ final class ListsPart {
     if (before != null) {
       report.figure(
           Part.LISTS,
-          work + ", p99 / that of the small set",
+          work + ", p99 / p99 of the small set",
           pins,
           millis / before,
           "times",
@@ -105,7 +105,7 @@ final class ListsPart {
       throws IOException, InterruptedException {
     report.figure(
         Part.MEMORY,
-        "most heap in use during lists",
+        "peak heap during lists",
         pins,
         HeapWatch.mebibytes(heap.peakBytes()),
         "MiB",
@@ -121,19 +121,19 @@ final class ListsPart {
         "");
     report.figure(
         Part.MEMORY,
-        "most memory of the process",
+        "peak process memory",
         pins,
         HeapWatch.mebibytes(server.memoryBytes("VmHWM")),
         "MiB",
         null,
-        "with the pages of mapped files, which the system may take back");
+        "including mapped files, which the kernel can reclaim");
     report.figure(
         Part.MEMORY,
-        "own memory of the process",
+        "process memory without mapped files",
         pins,
         HeapWatch.mebibytes(server.memoryBytes("RssAnon")),
         "MiB",
         Goal.atMost(PROCESS_MEBIBYTES),
-        "with the caches of the storage");
+        "including storage caches");
   }
 }

@@ -10,11 +10,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongFunction;
 import org.HdrHistogram.Histogram;
 
-/// Requests that are due at fixed times, whatever became of those before: a latency counts from
-/// the time at which its request was due. A request that is due is sent by the first connection
-/// that is free.
+/// An open-loop load generator. Requests are scheduled at fixed times and sent on the first free
+/// connection. Latency counts from the scheduled time, which avoids coordinated omission.
 ///
-/// @param perSecond how many are due; 0 for as many as the connections can do one after another
+/// @param perSecond the request rate; 0 to send back to back on every connection
 record OpenLoop(int port, int connections, double perSecond, Duration time) {
 
   private static final long NANOS_MAX = 300_000_000_000L;

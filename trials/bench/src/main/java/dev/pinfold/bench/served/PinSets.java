@@ -11,7 +11,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/// Directories with pins, each made once: what is there is used by all parts, and by later runs.
+/// Creates data directories with pins on demand, and reuses them across parts and runs.
 final class PinSets {
 
   /// Whose the pins are: the cluster API's owner.
@@ -46,11 +46,11 @@ final class PinSets {
     Files.createFile(set.resolve(mark));
   }
 
-  /// Imports a set anew.
+  /// Imports a data set from scratch.
   Importing make(int pins, boolean plain) throws IOException, InterruptedException {
     Path set = path(pins, plain);
     delete(set);
-    report.note(String.format("making a set of %,d pins", pins));
+    report.note(String.format("creating a data set of %,d pins", pins));
     try (ServerProcess server = ServerProcess.start(plan, set)) {
       // Before there are pins: nothing is swept on their account.
       try (PretendPeers _ = PretendPeers.start(server)) {
@@ -86,7 +86,7 @@ final class PinSets {
     }
     Path set = imported(pins, plain);
     if (!has(set, "settled")) {
-      report.note("telling the server that its peers hold them");
+      report.note("reporting the pins as pinned");
       try (ServerProcess server = ServerProcess.start(plan, set);
           PretendPeers _ = PretendPeers.start(server)) {
         Settling.run(server, pins, report);

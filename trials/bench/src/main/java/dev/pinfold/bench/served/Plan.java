@@ -16,18 +16,18 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What to run.
+/// The command-line options of the server benchmarks.
 ///
-/// @param parts in the order in which they run
-/// @param sizes of the sets of pins, ascending
-/// @param peerPins how many pins PostgreSQL imports at most; 0 for no comparison
-/// @param directory where the sets of pins are kept
-/// @param keep whether the directory stays
-/// @param loaded whether settled sets, and those of the part `load`, are made by `pinfold load
-///     --pinned`
-/// @param plain whether the pins of the parts `import` and `load` lack names and metadata
-/// @param jvm more options of the server's virtual machine
-/// @param jfr where recordings of the servers go; null for none
+/// @param parts the parts, in execution order
+/// @param sizes the data set sizes, ascending
+/// @param peerPins the maximum number of pins that PostgreSQL imports; 0 to skip the comparison
+/// @param directory where the data sets are stored
+/// @param keep whether to keep the directory afterwards
+/// @param loaded whether settled data sets, and those of the part `load`, are built with `pinfold
+///     load --pinned`
+/// @param plain whether the parts `import` and `load` omit names and metadata
+/// @param jvm additional JVM options for the server
+/// @param jfr the directory for Flight Recorder recordings, or null
 record Plan(
     Set<Part> parts,
     List<Integer> sizes,
@@ -49,20 +49,20 @@ record Plan(
 
       Parts: import load post post-loaded waking lists export start disk memory backup cluster (needs etcd)
       shards console (needs chromedriver) search feeds sinks caches drivers pinning (the last four need micromamba);
-      all of them without any.
-        --pins N       pins in the large set (10,000,000; with --quick 50,000)
-        --small N      pins in the small set that it is compared with (100,000; 10,000)
-        --data DIR     keep the sets of pins here, and use those that are there
-        --loaded       make settled sets by "pinfold load --pinned": far sooner, and compacted;
-                       the part load has that option, too
-        --plain        the parts import and load take pins without names and metadata
-        --peer-pins N  pins that PostgreSQL imports at most (1,000,000; 20,000); 0: no PostgreSQL
-        --rate N       the rate of POST at which latencies are measured (half of the highest)
-        --quick        small and short: to see that it works
-        --json         figures as lines of JSON on standard output, all else on standard error
-        --jvm OPTION   another option of the server's virtual machine, such as --jvm -XX:+UseSerialGC
+      The default is all parts.
+        --pins N       pins in the large data set (10,000,000; with --quick 50,000)
+        --small N      pins in the small data set (100,000; with --quick 10,000)
+        --data DIR     keep the data sets in DIR, and reuse existing ones
+        --loaded       build settled data sets with "pinfold load --pinned", which is much faster and
+                       leaves them compacted; also applies to the part load
+        --plain        omit names and metadata in the parts import and load
+        --peer-pins N  maximum pins for PostgreSQL (1,000,000; with --quick 20,000); 0 skips PostgreSQL
+        --rate N       POST rate for the latency measurement (default: half the maximum)
+        --quick        a short smoke test with small data sets
+        --json         print results as JSON lines on stdout, and everything else on stderr
+        --jvm OPTION   an additional JVM option for the server, such as --jvm -XX:+UseSerialGC
         --jfr DIR      record each server with Java Flight Recorder
-        --jar FILE     the server: app/cli/target/pinfold.jar of this checkout, or of another\
+        --jar FILE     the server jar (default: app/cli/target/pinfold.jar in this checkout)\
       """;
 
   /// What can be measured.
@@ -150,12 +150,12 @@ record Plan(
         return part;
       }
     }
-    throw new IllegalArgumentException("there is no part or option " + word);
+    throw new IllegalArgumentException("unknown part or option: " + word);
   }
 
   private static String value(Deque<String> words) {
     if (words.isEmpty()) {
-      throw new IllegalArgumentException("the last option lacks its value");
+      throw new IllegalArgumentException("the last option requires a value");
     }
     return words.remove();
   }

@@ -18,8 +18,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import org.HdrHistogram.Histogram;
 
-/// Single pins by 64 connections, each durable before its answer: in the first minute of a server,
-/// then against PostgreSQL with as many connections, then the latencies at half that rate.
+/// Measures durable single-pin requests on 64 connections: during the server's first minute, then
+/// against PostgreSQL with as many connections, and finally the latency at half the maximum rate.
 final class PostPart {
 
   private static final int CLIENTS = 64;
@@ -77,7 +77,7 @@ final class PostPart {
 
     /// The processor time of a pin since this was last asked.
     String cost() {
-      String cost = processorNanos / answers / 1_000 + " us of CPU a pin";
+      String cost = processorNanos / answers / 1_000 + " us of CPU per pin";
       processorNanos = 0;
       answers = 0;
       return cost;
@@ -154,7 +154,7 @@ final class PostPart {
             note);
       }
     }
-    report.figure(part, "the limit: GET /health/live", pins, rates.get(own.size()), "/s", null, "");
+    report.figure(part, "baseline: GET /health/live", pins, rates.get(own.size()), "/s", null, "");
     return rates;
   }
 
@@ -191,10 +191,10 @@ final class PostPart {
     OpenLoop empty = new OpenLoop(server.adminPort(), CLIENTS, perSecond, plan.phase());
     report.begin();
     double answer = empty.run(_ -> NOTHING).millis(99);
-    report.figure(part, "the limit: GET /health/live, p99", 0, answer, "ms", null, "");
+    report.figure(part, "baseline: GET /health/live, p99", 0, answer, "ms", null, "");
     Histogram synced = SyncedLog.latencies(data.resolve("synced"), perSecond, plan.phase());
     double sync = synced.getValueAtPercentile(99) / 1e6;
-    report.figure(part, "the limit: a synced file, p99", 0, sync, "ms", null, "");
+    report.figure(part, "baseline: append and fsync, p99", 0, sync, "ms", null, "");
   }
 
   /// The rate of PostgreSQL in one round, from the moment when all clients are connected.

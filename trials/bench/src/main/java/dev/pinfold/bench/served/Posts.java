@@ -4,7 +4,7 @@ import dev.pinfold.bench.PinLines;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 
-/// Requests that pin something new, in the words of two APIs.
+/// Builds requests that create new pins, for two APIs.
 enum Posts {
   CLUSTER("POST /pins/{cid}, cluster API") {
     @Override

@@ -4,7 +4,7 @@ import dev.pinfold.bench.PinLines;
 import java.io.IOException;
 import java.util.List;
 
-/// Live peers, by default those of [PinLines]: they tell of themselves and do nothing.
+/// Simulated peers that only send heartbeats. By default, they are the peers of [PinLines].
 final class PretendPeers implements AutoCloseable {
 
   private static final long EVERY_MILLIS = 5_000;

@@ -13,9 +13,9 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.Locale;
 
-/// One connection of HTTP/1.1 that costs little: what is measured is the server.
+/// A minimal HTTP/1.1 connection, which keeps the client's overhead out of the measurements.
 ///
-/// Used by one thread, except that another may write a body while this one reads the answer.
+/// Not thread-safe, except that one thread may write a body while another reads the response.
 final class RawHttp implements AutoCloseable {
 
   private static final int BUFFER_BYTES = 64 << 10;
@@ -30,10 +30,10 @@ final class RawHttp implements AutoCloseable {
   /// A whole answer.
   record Answer(int status, String body) {
 
-    /// @throws IllegalStateException if it tells of a failure
+    /// @throws IllegalStateException if the status is an error
     String orThrow() {
       if (status >= 300) {
-        throw new IllegalStateException("the server answers " + status + ": " + body);
+        throw new IllegalStateException("the server returned " + status + ": " + body);
       }
       return body;
     }

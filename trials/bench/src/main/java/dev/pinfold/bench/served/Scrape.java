@@ -1,6 +1,6 @@
 package dev.pinfold.bench.served;
 
-/// What `GET /metrics` said.
+/// A response of `GET /metrics`.
 record Scrape(String text) {
 
   /// The value of a figure.
@@ -13,7 +13,7 @@ record Scrape(String text) {
         return Double.parseDouble(line.substring(name.length() + 1).split(" ", 2)[0]);
       }
     }
-    throw new IllegalStateException("the server has no figure " + name);
+    throw new IllegalStateException("the server has no metric " + name);
   }
 
   long pins() {

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.LongFunction;
 
-/// The lists that the search index answers, against the store without it, and what it takes.
+/// Measures list queries with and without the search index, and the index's build time and size.
 record SearchPart(Plan plan, PinSets sets, Report report) {
   static final String INDEXED = "--set=search.index=always";
   private static final double MILLIS = 20;
@@ -32,7 +32,7 @@ record SearchPart(Plan plan, PinSets sets, Report report) {
       if (isNew) {
         report.figure(
             Plan.Part.SEARCH,
-            "making the index",
+            "building the index",
             pins,
             pins * 1e9 / (System.nanoTime() - start),
             "/s",
@@ -42,7 +42,7 @@ record SearchPart(Plan plan, PinSets sets, Report report) {
       String token = server.token(PinSets.OWNER);
       LongFunction<byte[]> words =
           new ListKinds("", n -> "q=DATASET+" + n + ".c").requests("/v1/search?", "", pins);
-      // All kinds in turn, so that none has its code compiled anew while it is measured.
+      // Warms up all kinds together, so that none is recompiled while it is measured.
       for (int round = 0; round < 4; round++) {
         warm(server.adminPort(), words);
         for (ListKinds kind : kinds) {
@@ -57,7 +57,7 @@ record SearchPart(Plan plan, PinSets sets, Report report) {
     }
     report.figure(
         Plan.Part.SEARCH,
-        "disk for a pin",
+        "disk per pin",
         pins,
         (double) PinSets.bytes(data.resolve("search-index")) / pins,
         "bytes",

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 
-/// The served system against its goals; [Plan#USAGE] says how to run it.
+/// Runs the server benchmarks. See [Plan#USAGE] for usage.
 public final class ServedBenchmark {
 
   private ServedBenchmark() {}
@@ -27,7 +27,7 @@ public final class ServedBenchmark {
       return;
     }
     if (!Files.isRegularFile(plan.jar())) {
-      System.err.println("there is no server at " + plan.jar() + ": build it, or name it by --jar");
+      System.err.println("server jar not found: " + plan.jar() + "; build it or pass --jar");
       System.exit(2);
     }
     // Also when it is interrupted: the sets take gigabytes.
@@ -41,7 +41,7 @@ public final class ServedBenchmark {
       try {
         PinSets.delete(plan.directory());
       } catch (IOException e) {
-        System.err.println(plan.directory() + " is left behind: " + e.getMessage());
+        System.err.println(plan.directory() + " could not be deleted: " + e.getMessage());
       }
     }
   }
@@ -50,7 +50,7 @@ public final class ServedBenchmark {
   private static boolean run(Plan plan) {
     Report report = new Report(plan.json());
     PinSets sets = new PinSets(plan, report);
-    report.note("sets of pins are in " + plan.directory());
+    report.note("data sets are in " + plan.directory());
     List<Part> parts = Arrays.stream(Part.values()).filter(plan.parts()::contains).toList();
     return report.run(parts, part -> run(part, plan, sets, report));
   }

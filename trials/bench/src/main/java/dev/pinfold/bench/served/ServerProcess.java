@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/// `pinfold serve` in a process of its own.
+/// Runs `pinfold serve` as a separate process.
 final class ServerProcess implements AutoCloseable {
 
   private static final long START_NANOS_MAX = 120_000_000_000L;
@@ -145,7 +145,7 @@ final class ServerProcess implements AutoCloseable {
     return run(plan, Stream.empty(), words);
   }
 
-  /// Likewise, with lines on its standard input.
+  /// Runs a command with the given lines on its standard input.
   static String run(Plan plan, Stream<byte[]> lines, String... words)
       throws IOException, InterruptedException {
     Process process = pinfold(plan, plan.jvm(), List.of(words)).start();
@@ -162,7 +162,7 @@ final class ServerProcess implements AutoCloseable {
     RUNNING.remove(process);
     if (code != 0) {
       throw new IllegalStateException(
-          String.join(" ", words) + " ended with " + code + ": " + said);
+          String.join(" ", words) + " exited with " + code + ": " + said);
     }
     return said;
   }

@@ -8,10 +8,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Says of what was imported that its peers hold it, as agents do when they first compare: each
-/// goes through its placements, a page at a time.
+/// Reports imported pins as pinned, as agents do in their first verification, by paging through
+/// each peer's placements.
 ///
-/// About a hundred of all pins are left queued, however many there are: a status that is rare.
+/// About a hundred pins stay queued, regardless of the total, to provide a rare status.
 final class Settling {
 
   private static final JsonMapper JSON = new JsonMapper();
@@ -51,7 +51,7 @@ final class Settling {
         }
         // A pin has two peers.
         report.progress(
-            "told to be pinned", Math.min(pins, told.addAndGet(lines.size() - 1) / 2), pins);
+            "reported as pinned", Math.min(pins, told.addAndGet(lines.size() - 1) / 2), pins);
         String next = JSON.readTree(lines.getLast()).path("next").textValue();
         after = next == null ? null : "&after=" + next;
       }

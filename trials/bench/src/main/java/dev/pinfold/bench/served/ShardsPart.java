@@ -21,9 +21,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Documents on shards, through the library: what a copy costs, transactions of one shard and of
-/// two against a put, and writers while a fourth node takes its share. All run on this machine,
-/// without TLS.
+/// Measures sharded documents through the library: the overhead of a replica, single-shard and
+/// cross-shard transactions relative to a put, and writes during rebalancing onto a fourth node.
+/// All nodes run on this machine, without TLS.
 record ShardsPart(Plan plan, PinSets sets, Report report) {
   private static final int WRITERS = 64;
   private static final int ROUNDS = 3;
@@ -51,8 +51,8 @@ record ShardsPart(Plan plan, PinSets sets, Report report) {
               () -> rate(() -> pair(database, id(), id())));
       InTurn.warmUp(plan.quick() ? 1 : 3, ways);
       List<Double> rates = InTurn.medians(ROUNDS, ways);
-      ratio("two documents of one placement key / a put", rates.get(1), rates.get(0), null);
-      ratio("two documents of any shards / a put", rates.get(2), rates.get(0), null);
+      ratio("two documents with one hash tag / a put", rates.get(1), rates.get(0), null);
+      ratio("two documents on any shards / a put", rates.get(2), rates.get(0), null);
       grow(cluster, nodes, put);
     } finally {
       nodes.forEach(ServerProcess::close);
@@ -104,17 +104,17 @@ record ShardsPart(Plan plan, PinSets sets, Report report) {
   private void cost() throws Exception {
     long[] few = idle(2);
     long[] many = idle(14);
-    List<String> names = List.of("memory", "live heap", "threads", "open files", "processor");
-    List<String> units = List.of("KiB", "KiB", "threads", "files", "µs a second");
+    List<String> names = List.of("memory", "live heap", "threads", "open files", "CPU time");
+    List<String> units = List.of("KiB", "KiB", "threads", "files", "µs/s");
     for (int i = 0; i < few.length; i++) {
       report.figure(
           Plan.Part.SHARDS,
-          names.get(i) + " of an idle copy",
+          names.get(i) + " of an idle replica",
           0,
           (many[i] - few[i]) / 36.0,
           units.get(i),
           null,
-          "42 copies against 6");
+          "42 replicas compared with 6");
     }
   }
 
@@ -165,13 +165,13 @@ record ShardsPart(Plan plan, PinSets sets, Report report) {
     report.note(
         "the fourth node has "
             + cluster.overview(0, 0).nodes().getLast().copies()
-            + " copies after "
+            + " replicas after "
             + (System.nanoTime() - start) / 1_000_000_000
             + " s");
     double after = (rate(put) + rate(put)) / 2;
     // The mean, as nodes that still get warmer would flatter it against the rate before.
     ratio(
-        WRITERS + " writers while a node takes its share / before and after",
+        WRITERS + " writers during rebalancing / before and after",
         during,
         (before + after) / 2,
         Goal.atLeast(0.7));
@@ -187,7 +187,7 @@ record ShardsPart(Plan plan, PinSets sets, Report report) {
         });
   }
 
-  /// Writes a second, until something is done. A write that fails ends the benchmark.
+  /// Returns the writes per second until `meanwhile` finishes. A failed write aborts the benchmark.
   private static double rate(Runnable write, Callable<Boolean> meanwhile)
       throws IOException, InterruptedException {
     LongAdder done = new LongAdder();
@@ -215,6 +215,6 @@ record ShardsPart(Plan plan, PinSets sets, Report report) {
         own / other,
         "times",
         goal,
-        Report.print(own) + " and " + Report.print(other) + " a second");
+        Report.print(own) + " and " + Report.print(other) + " per second");
   }
 }

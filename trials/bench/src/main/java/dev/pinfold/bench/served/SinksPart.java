@@ -42,8 +42,8 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.neo4j.driver.GraphDatabase;
 
-/// A first copy to each system, against one client that sends rows from memory in the largest
-/// batches by the same bulk call, and keeps no position.
+/// Measures the initial sync to each sink. The baseline is one client that sends rows from memory
+/// through the same bulk API, in maximal batches and without checkpoints.
 record SinksPart(Plan plan, PinSets sets, Report report) {
   private static final double GOAL = 0.7;
 
@@ -85,7 +85,7 @@ record SinksPart(Plan plan, PinSets sets, Report report) {
             Systems::openSearch,
             (system, name) -> new OpenSearchSink(Remote.open(system.url("http", "")), name, pins)),
         new Kind(
-            "Algolia's stand-in",
+            "Algolia emulator",
             20_000,
             Systems::algolia,
             (system, name) ->
@@ -175,7 +175,7 @@ record SinksPart(Plan plan, PinSets sets, Report report) {
         Copy copy = sink.open()) {
       for (List<Row> rows : batches) {
         if (!copy.write(new Batch(rows, Map.of(), 1)).isEmpty()) {
-          throw new IOException("rows were refused");
+          throw new IOException("rows were rejected");
         }
       }
       copy.save("", 2);

@@ -11,8 +11,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 
-/// From the start of the process to the first answer: after an end in order, and after a kill just
-/// behind many writes.
+/// Measures the time from process start to the first response, after a clean shutdown and after a
+/// kill that follows many writes.
 final class StartPart {
 
   private static final double SECONDS = 3;
@@ -55,7 +55,7 @@ final class StartPart {
       }
     }
     String how = kill ? "after a kill" : "after a stop";
-    figure("first answer of GET /pins/{cid}, " + how, pins, answers);
+    figure("first response to GET /pins/{cid}, " + how, pins, answers);
     figure("first 200 of /health/ready, " + how, pins, ready);
   }
 

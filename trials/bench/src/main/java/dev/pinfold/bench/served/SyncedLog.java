@@ -12,8 +12,8 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 
-/// The limit of the latency of durable writes: a file to which all records that are due are
-/// appended with one sync.
+/// A lower bound for the latency of durable writes: appends all pending records to a file with one
+/// fsync.
 final class SyncedLog {
   /// About what a pin takes in the log.
   private static final int RECORD_BYTES = 1_500;

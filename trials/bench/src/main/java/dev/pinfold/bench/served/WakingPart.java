@@ -15,8 +15,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 
-/// Look-ups of work for peers that wait, without new pins and with them. A pin goes to two peers,
-/// which report it as pinned at once.
+/// Counts the work lookups of waiting peers, with and without new pins. Each pin is allocated to
+/// two peers, which report it as pinned immediately.
 final class WakingPart {
 
   private static final JsonMapper JSON = new JsonMapper();
@@ -59,29 +59,29 @@ final class WakingPart {
     double idle = lookUps(server) - before;
     report.figure(
         Part.WAKING,
-        peers + " peers, no pins: look-ups of a peer",
+        peers + " peers, no pins: lookups per peer",
         0,
         idle / peers / time.toSeconds(),
         "/s",
         null,
-        Report.print(share) + " % of a processor");
+        Report.print(share) + " % of a core");
     long done = assignments.sum();
     post(server);
     done = assignments.sum() - done;
     report.figure(
         Part.WAKING,
-        peers + " peers: look-ups for an assignment",
+        peers + " peers: lookups per assignment",
         done,
         (lookUps(server) - before - idle) / done,
         "",
         null,
-        "those of idle peers included");
+        "including idle peers");
   }
 
   private void post(ServerProcess server) throws IOException, InterruptedException {
     OpenLoop loop = new OpenLoop(server.clusterPort(), 8, PINS_A_SECOND, plan.phase());
     if (loop.run(Posts.fresh(Posts.CLUSTER, "")).failed() > 0) {
-      throw new IllegalStateException("pins were refused");
+      throw new IllegalStateException("pins were rejected");
     }
   }
 

@@ -1,6 +1,6 @@
-/// The served system under load: `pinfold serve` as a process of its own, measured from outside.
+/// Load benchmarks that run `pinfold serve` as a separate process and measure it from outside.
 ///
-/// A part starts the servers that it needs and reports figures, each against its goal.
+/// Each part starts the servers that it needs and reports its results against their goals.
 @NullMarked
 package dev.pinfold.bench.served;
 

@@ -36,20 +36,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
-/// A database on datasets of ZFS; `--help` says how to run it.
+/// Measures throughput, snapshots and incremental sends on ZFS datasets. See `--help` for usage.
 public final class VolumesBenchmark {
 
   private static final String USAGE =
       """
       Usage: ./dev bench-zfs [--here] [--root DATASET --plain DIRECTORY] [--pins N] [--json] [PART...]
 
-        throughput   durable and plain writes, and reads that miss memory: the tier "hot", what ZFS
-                     does by itself, and a plain directory
-        snapshots    writes with a snapshot every second, and without
-        send         an incremental send of what 1 % of changes made, and a copy of all files
+        throughput   durable and buffered writes, and reads that miss the cache, on the "hot" tier,
+                     the ZFS defaults and a plain directory
+        snapshots    writes with and without a snapshot every second
+        send         an incremental send after 1% of the pins change, and a copy of all files
 
-      Without --here it makes a pool in memory in a guest, where ZFS caches 64 MiB. With it, DATASET must be there, and
-      DIRECTORY should be on a like device; both are left as they were.
+        By default, it creates an in-memory pool in a guest VM with 64 MiB of ZFS cache. With --here, DATASET must exist
+        and DIRECTORY should be on a similar device. Both are restored to their previous state.
       """;
 
   private static final int WRITERS = 4;
@@ -114,7 +114,7 @@ public final class VolumesBenchmark {
   }
 
   private void run(Part part) throws Exception {
-    // The tier as the planner makes it, and a dataset as ZFS makes it by itself.
+    // Creates the planner's tier, and a dataset with the ZFS defaults.
     LayoutPlanner planner =
         new LayoutPlanner(
             zfs, SpecFile.parse("{root: " + root + ", shards: {bench-hot: {tier: hot}}}", plain));
@@ -143,7 +143,7 @@ public final class VolumesBenchmark {
     DatasetName name = root.child(dataset);
     Dataset found = zfs.dataset(name, List.of(property));
     if (found == null) {
-      throw new IllegalStateException(name + " is not there");
+      throw new IllegalStateException(name + " does not exist");
     }
     return found.property(property).value();
   }
@@ -176,7 +176,7 @@ public final class VolumesBenchmark {
     zfs.tool().run(ZfsCommand.zpool(root.pool(), "sync", root.pool()));
     for (String dataset : List.of("bench-hot", "bench-defaults")) {
       long used = Long.parseLong(property(dataset, "used"));
-      report.figure(Part.THROUGHPUT, "disk of " + dataset, pins, used / 1e6, "MB", null, "");
+      report.figure(Part.THROUGHPUT, "disk usage of " + dataset, pins, used / 1e6, "MB", null, "");
     }
   }
 
@@ -207,7 +207,7 @@ public final class VolumesBenchmark {
   }
 
   private void compare(String work, List<Double> medians) {
-    String[] names = {"tier hot", "ZFS by itself", "plain directory"};
+    String[] names = {"hot tier", "ZFS defaults", "plain directory"};
     double peer = medians.getLast();
     for (int i = 0; i < names.length; i++) {
       report.figure(
@@ -241,12 +241,12 @@ public final class VolumesBenchmark {
       report.figure(Part.SNAPSHOTS, "durable writes", pins, medians.getFirst(), "/s", null, "");
       report.figure(
           Part.SNAPSHOTS,
-          "durable writes, a snapshot a second",
+          "durable writes, one snapshot per second",
           pins,
           medians.getLast(),
           "/s",
           null,
-          String.format(Locale.ROOT, "%.2f of without", medians.getLast() / medians.getFirst()));
+          String.format(Locale.ROOT, "%.2f of the rate without snapshots", medians.getLast() / medians.getFirst()));
       took.sort(null);
       report.figure(
           Part.SNAPSHOTS,
@@ -382,7 +382,7 @@ public final class VolumesBenchmark {
       for (long i = 1; System.nanoTime() < end; i++) {
         // Far from one to the next.
         if (collection.get(PinLines.cid(i * 7_919 % pins)) == null) {
-          throw new IllegalStateException("a pin is not there");
+          throw new IllegalStateException("a pin is missing");
         }
         done++;
       }

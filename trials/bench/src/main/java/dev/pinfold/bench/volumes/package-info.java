@@ -1,4 +1,4 @@
-/// What ZFS costs a database, and what it gives: against a plain directory, in the same run.
+/// Benchmarks of a database on ZFS, compared with a plain directory in the same run.
 @NullMarked
 package dev.pinfold.bench.volumes;
 
