@@ -62,7 +62,8 @@ public final class Conditions {
     }
     double all = (double) nanos * Runtime.getRuntime().availableProcessors();
     List<String> doubts = new ArrayList<>();
-    doubt(doubts, "BUSY: other processes", (growth(others, now.others) + now.stolen - stolen) / all);
+    doubt(
+        doubts, "BUSY: other processes", (growth(others, now.others) + now.stolen - stolen) / all);
     doubt(doubts, COLD, growth(compilers, now.compilers) / all);
     return doubts;
   }

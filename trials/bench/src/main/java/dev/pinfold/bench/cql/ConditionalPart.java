@@ -255,10 +255,7 @@ final class ConditionalPart {
     double store = medians.getFirst();
     ratio("store / driver, UPDATE ... IF version", store / medians.get(2), Goal.atLeast(TO_RAW));
     ratio("store / driver, same statements", store / medians.get(1), null);
-    ratio(
-        "driver: update only / all statements",
-        medians.get(2) / medians.get(1),
-        null);
+    ratio("driver: update only / all statements", medians.get(2) / medians.get(1), null);
   }
 
   private void ratio(String work, double ratio, @Nullable Goal goal) {

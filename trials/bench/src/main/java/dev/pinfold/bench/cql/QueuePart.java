@@ -158,7 +158,8 @@ final class QueuePart {
         int found = question.ask(store, sizes.get(size));
         long took = System.nanoTime() - start;
         if (found != (question == Question.WORK ? POLL : PAGE)) {
-          throw new IllegalStateException(question.words + ": unexpected number of results: " + found);
+          throw new IllegalStateException(
+              question.words + ": unexpected number of results: " + found);
         }
         if (i >= 0) {
           nanos.get(size).recordValue(took);

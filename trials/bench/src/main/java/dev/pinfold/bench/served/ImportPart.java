@@ -98,13 +98,7 @@ final class ImportPart {
     sets.load(data, new PinLines(plan.plain()), pins, options);
     double rate = pins / ((System.nanoTime() - start) / 1e9);
     report.figure(
-        part,
-        "IPFS Cluster export lines",
-        pins,
-        rate,
-        "/s",
-        null,
-        "whole process run time");
+        part, "IPFS Cluster export lines", pins, rate, "/s", null, "whole process run time");
     report.figure(
         part, "disk per pin", pins, (double) PinSets.bytes(data) / pins, "bytes", null, "");
     PinSets.delete(data);

@@ -30,12 +30,18 @@ record ListKinds(String words, LongFunction<String> query) {
         new ListKinds("status, matching none", _ -> "status=failed"),
         any("name", n -> "name=" + encoded(PinLines.name(n))),
         any("name, case-insensitive", n -> "match=iexact&name=" + encoded(PinLines.name(n))),
-        any("prefix, matching one in 10,000", n -> "match=prefix&name=dataset-" + n % 10_000 + "%2F"),
+        any(
+            "prefix, matching one in 10,000",
+            n -> "match=prefix&name=dataset-" + n % 10_000 + "%2F"),
         any("prefix, matching one", n -> "match=prefix&name=" + encoded(PinLines.name(n))),
         any("partial name, matching all", _ -> "match=partial&name=part-"),
-        any("partial name, matching one", n -> "match=partial&name=" + encoded("/part-" + n + ".c")),
+        any(
+            "partial name, matching one",
+            n -> "match=partial&name=" + encoded("/part-" + n + ".c")),
         any("partial name, matching none", n -> "match=ipartial&name=nowhere-" + n),
-        any("metadata, matching one in 100", n -> meta("{\"network\":\"" + PinLines.network(n) + "\"}")),
+        any(
+            "metadata, matching one in 100",
+            n -> meta("{\"network\":\"" + PinLines.network(n) + "\"}")),
         any(
             "metadata, two keys",
             n ->

@@ -246,7 +246,10 @@ public final class VolumesBenchmark {
           medians.getLast(),
           "/s",
           null,
-          String.format(Locale.ROOT, "%.2f of the rate without snapshots", medians.getLast() / medians.getFirst()));
+          String.format(
+              Locale.ROOT,
+              "%.2f of the rate without snapshots",
+              medians.getLast() / medians.getFirst()));
       took.sort(null);
       report.figure(
           Part.SNAPSHOTS,
