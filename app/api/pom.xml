@@ -35,6 +35,11 @@
       <groupId>dev.pinfold</groupId>
       <artifactId>pinfold-http-kernel</artifactId>
     </dependency>
+    <!-- For its Kubo client. -->
+    <dependency>
+      <groupId>dev.pinfold</groupId>
+      <artifactId>pinfold-agent</artifactId>
+    </dependency>
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-core</artifactId>
@@ -48,6 +53,11 @@
     <dependency>
       <groupId>dev.pinfold</groupId>
       <artifactId>pinfold-pins</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.pinfold</groupId>
+      <artifactId>pinfold-systems</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -159,7 +159,12 @@ final class DaemonHttp implements AutoCloseable {
       BooleanSupplier wanted)
       throws IOException {
     Request request = request(method, target);
-    request.headers(headers -> fields.forEach(field -> headers.add(field.name(), field.value())));
+    request.headers(
+        headers -> {
+          // Replace the default User-Agent: Kubo reads only the first one, to recognize browsers.
+          fields.forEach(field -> headers.remove(field.name()));
+          fields.forEach(field -> headers.add(field.name(), field.value()));
+        });
     if (body != null) {
       request.body(new Content(null, body.content(), body.length()));
     }

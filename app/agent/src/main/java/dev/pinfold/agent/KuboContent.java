@@ -119,7 +119,9 @@ public final class KuboContent {
   /// Returns whether an error message of Kubo describes a fault of the daemon or its host, as
   /// opposed to bad input.
   public static boolean isDaemonFault(String message) {
-    return DAEMON_FAULT.matcher(KuboRpc.withoutQuotations(message)).find();
+    // Kubo echoes an unknown chunker without quoting it.
+    return !message.startsWith("unrecognized ")
+        && DAEMON_FAULT.matcher(KuboRpc.withoutQuotations(message)).find();
   }
 
   /// Pins a DAG recursively from local blocks. Fails at once if a block is missing.

@@ -8,13 +8,14 @@ import dev.pinfold.http.RequestObserver;
 import dev.pinfold.http.admin.AdminApi;
 import dev.pinfold.http.admin.Membership;
 import dev.pinfold.http.admin.Metrics;
-import dev.pinfold.http.cluster.Adding;
 import dev.pinfold.http.cluster.ClusterApi;
 import dev.pinfold.http.cluster.Collecting;
 import dev.pinfold.http.cluster.ServerIdentity;
+import dev.pinfold.http.cluster.UploadHandler;
 import dev.pinfold.http.cluster.Uploads;
 import dev.pinfold.http.pinning.PinningApi;
 import dev.pinfold.http.proxy.IpfsProxy;
+import dev.pinfold.http.proxy.ProxiedDaemon;
 import dev.pinfold.node.config.Endpoint;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.log.LineFile;
@@ -163,7 +164,9 @@ final class ApiListeners implements Listeners {
     }
     Uploads uploads = parts.uploads();
     if (config.ipfsProxy().enabled() && uploads != null) {
-      ProxiedDaemon daemon = ProxiedDaemon.of(config);
+      ProxiedDaemon daemon = new ProxiedDaemon(Objects.requireNonNull(config.ipfs().addApi()));
+      // A daemon that needs no credentials must not see those of the cluster API.
+      boolean authorizes = config.cluster().isOpen() || config.ipfs().addAuthorization() != null;
       closing.add("IPFS daemon of the proxy", daemon::close);
       Api api =
           apis.proxy(
@@ -171,12 +174,12 @@ final class ApiListeners implements Listeners {
                       services.pins(),
                       services.owners(),
                       services.peers(),
-                      new Adding(services.pins(), uploads, services.clock()),
+                      new UploadHandler(uploads, services.clock()),
                       new Collecting(
                           services.peers(), services.collections(), identity, uploads.daemon()),
                       daemon,
                       uploads.daemon()::resolve,
-                      daemon.authorizes())
+                      authorizes)
                   .router());
       made.put(api.name(), api);
     }

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pinfold.backup.Archive;
 import dev.pinfold.base.Problem;
 import dev.pinfold.documents.Database;
+import dev.pinfold.http.cluster.IpfsDaemon;
 import dev.pinfold.http.cluster.Uploads;
 import dev.pinfold.node.backup.Archives;
 import dev.pinfold.node.backup.BackupWork;
@@ -26,6 +27,7 @@ import dev.pinfold.pins.state.StateImport;
 import dev.pinfold.replication.Readership;
 import dev.pinfold.replication.Tenure;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.LinkedHashMap;
@@ -214,10 +216,11 @@ public final class Node implements AutoCloseable {
     housekeeping.start();
     closing.add("jobs", jobs::close);
     jobs.start();
-    KuboDaemon daemon = KuboDaemon.of(config.ipfs());
-    if (daemon == null) {
+    URI api = config.ipfs().addApi();
+    if (api == null) {
       return null;
     }
+    IpfsDaemon daemon = new IpfsDaemon(api, config.ipfs().authorizationHeader());
     closing.add("IPFS daemon", daemon::close);
     Uploads uploads =
         new Uploads(

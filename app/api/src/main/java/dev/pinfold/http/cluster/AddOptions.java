@@ -7,27 +7,35 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 
-/// How `POST /add` is to add: IPFS Cluster's parameters with its defaults, so that a file has the
-/// same CID as there, whatever the daemon's own defaults are.
+/// The options of `POST /add`. They have IPFS Cluster's names and defaults, so a file gets the same
+/// CID as there, regardless of the daemon's own defaults.
 ///
-/// @param car whether the body holds CAR files
-/// @param wrapped whether all is put into one directory
-/// @param pinned whether roots are pinned
-/// @param local whether the peer beside the daemon comes first for the pins
-/// @param streamed whether each answer is sent when it is there
-/// @param daemon the query of the request to the daemon, without `pin`
+/// @param car whether the body contains CAR files
+/// @param wrapped whether the files are wrapped in a directory
+/// @param pinned whether the roots are pinned
+/// @param local whether allocation prefers the peer whose daemon receives the upload
+/// @param streamed whether each item of the response is sent as soon as it is known
+/// @param reencoded whether the daemon may print a version 0 CID as version 1
+/// @param daemon the encoded options for the daemon, without `pin` and `pin-name`
 record AddOptions(
-    boolean car, boolean wrapped, boolean pinned, boolean local, boolean streamed, String daemon) {
+    boolean car,
+    boolean wrapped,
+    boolean pinned,
+    boolean local,
+    boolean streamed,
+    boolean reencoded,
+    String daemon) {
 
   private static final String SHA2_256 = "sha2-256";
-  private static final List<String> AS_GIVEN = List.of("progress", "nocopy", "hidden", "recursive");
+  private static final List<String> FORWARDED_FLAGS =
+      List.of("progress", "nocopy", "hidden", "recursive", "inline");
 
-  /// As Go reads them.
+  /// The spellings that Go's `strconv.ParseBool` accepts.
   private static final Set<String> TRUE = Set.of("1", "t", "T", "true", "TRUE", "True");
 
   private static final Set<String> FALSE = Set.of("0", "f", "F", "false", "FALSE", "False");
 
-  /// @throws dev.pinfold.http.FailureException 400 that names the parameter
+  /// @throws dev.pinfold.http.FailureException 400 if a parameter is invalid
   static AddOptions read(Query query) {
     oneOf("layout", query, Set.of("", "balanced", "trickle"));
     oneOf("format", query, Set.of("", "unixfs", "car"));
@@ -38,33 +46,37 @@ record AddOptions(
         !flag("no-pin", query, false),
         flag("local", query, false),
         flag("stream-channels", query, true),
+        false,
         daemon(query, wrapped));
   }
 
   private static String daemon(Query query, boolean wrapped) {
     String hash = given("hash", query, SHA2_256);
-    // Version 0 has no other hash; the cluster refuses it.
-    String version = given("cid-version", query, hash.equals(SHA2_256) ? "0" : "1");
+    // CID version 0 supports SHA-256 only.
+    String version = given("cid-version", query, hash.equalsIgnoreCase(SHA2_256) ? "0" : "1");
     if (!version.equals("0") && !version.equals("1")) {
       throw invalid("cid-version");
     }
-    StringBuilder daemon = new StringBuilder("cid-base=base32");
+    StringBuilder daemon = new StringBuilder();
     append("chunker", given("chunker", query, "size-262144"), daemon);
     append("cid-version", version, daemon);
     append("hash", hash, daemon);
     append("raw-leaves", String.valueOf(flag("raw-leaves", query, version.equals("1"))), daemon);
     append("trickle", String.valueOf(query.first("layout", "").equals("trickle")), daemon);
     append("wrap-with-directory", String.valueOf(wrapped), daemon);
-    for (String name : AS_GIVEN) {
+    for (String name : FORWARDED_FLAGS) {
       if (!query.first(name, "").isEmpty()) {
         append(name, String.valueOf(flag(name, query, false)), daemon);
       }
+    }
+    if (!query.first("inline-limit", "").isEmpty()) {
+      append("inline-limit", query.first("inline-limit", ""), daemon);
     }
     return daemon.toString();
   }
 
   private static void append(String name, String value, StringBuilder query) {
-    query.append('&').append(name).append('=');
+    query.append(query.isEmpty() ? "" : "&").append(name).append('=');
     query.append(URLEncoder.encode(value, StandardCharsets.UTF_8));
   }
 

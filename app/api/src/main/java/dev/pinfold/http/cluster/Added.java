@@ -1,7 +1,5 @@
 package dev.pinfold.http.cluster;
 
-import dev.pinfold.base.Problem;
-import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.http.json.JsonWriter;
@@ -10,16 +8,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// An answer of the IPFS daemon to an upload.
+/// One item in the daemon's response to an upload.
 ///
-/// @param name path of the file or directory; empty for a directory around everything
-/// @param cid null while the file is on its way
-/// @param bytes how many of it have arrived
-/// @param line the answer itself
+/// @param name the path of the file or directory; empty for the wrapping directory
+/// @param cid null in a progress report
+/// @param bytes the number of bytes received so far
+/// @param line the daemon's original response line
 record Added(
     String name, @Nullable Cid cid, @Nullable Long bytes, @Nullable Long size, String line) {
 
-  /// An answer to `add`.
+  /// Parses a response line of `add`.
   static Added read(byte[] line) {
     JsonValue.JsonObject answer = Json.parse(line).asObject();
     JsonValue name = answer.optional("Name");
@@ -32,27 +30,7 @@ record Added(
         new String(line, StandardCharsets.UTF_8));
   }
 
-  /// An answer to `dag/import`; null if it names no root.
-  ///
-  /// @throws ProblemException `daemon_failed` if the root could not be pinned
-  static @Nullable Added readImported(byte[] line) {
-    JsonValue root = Json.parse(line).asObject().optional("Root");
-    if (root == null) {
-      return null;
-    }
-    JsonValue error = root.asObject().optional("PinErrorMsg");
-    if (error != null && !error.asText().isEmpty()) {
-      throw new ProblemException(
-          Problem.of(
-              Problem.Kind.UNAVAILABLE,
-              "daemon_failed",
-              "the IPFS daemon did not pin a root of the CAR file: " + error.asText()));
-    }
-    String cid = root.asObject().required("Cid").asObject().required("/").asText();
-    return new Added("", Cid.parse(cid), null, null, new String(line, StandardCharsets.UTF_8));
-  }
-
-  /// Either a number or a text.
+  /// Kubo prints some numbers as strings.
   private static @Nullable Long number(@Nullable JsonValue value) {
     if (value == null) {
       return null;
@@ -62,9 +40,9 @@ record Added(
         : Long.valueOf(value.asLong());
   }
 
-  /// Prints it as IPFS Cluster does.
+  /// Writes the item in IPFS Cluster's format.
   ///
-  /// @param allocations peers that are to hold it; empty if it is not pinned by itself
+  /// @param allocations the allocated peers; empty unless the item is a pinned root
   void write(List<String> allocations, JsonWriter json) {
     json.beginObject().text("name", name).text("cid", cid == null ? null : cid.toString());
     if (bytes != null) {

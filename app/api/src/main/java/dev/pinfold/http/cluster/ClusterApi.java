@@ -73,7 +73,7 @@ public final class ClusterApi {
   private final Clock clock;
   private final @Nullable IpfsDaemon daemon;
   private final ClusterPeers clusterPeers;
-  private final Adding adding;
+  private final UploadHandler uploadHandler;
   private final PinRecovery recovery;
 
   /// Creates the API.
@@ -96,7 +96,7 @@ public final class ClusterApi {
     this.daemon = uploads == null ? null : uploads.daemon();
     Collecting collecting = new Collecting(peers, collections, identity, daemon);
     this.clusterPeers = new ClusterPeers(peers, sweeps, identity, collecting, clock);
-    this.adding = new Adding(service, uploads, clock);
+    this.uploadHandler = new UploadHandler(uploads, clock);
   }
 
   /// Returns the routes, except `POST /token`, which the caller adds.
@@ -119,7 +119,7 @@ public final class ClusterApi {
         .get("/monitor/metrics", clusterPeers::metricNames)
         .get("/monitor/metrics/{name}", clusterPeers::metrics)
         .post("/ipfs/gc", changing(clusterPeers::collectGarbage))
-        .post("/add", changing(exchange -> adding.add(exchange, () -> owner(exchange))))
+        .post("/add", changing(exchange -> uploadHandler.add(exchange, () -> owner(exchange))))
         .get("/allocations", translatingErrors(this::allocations))
         .get("/allocations/{cid}", translatingErrors(this::allocation))
         .get("/pins", translatingErrors(this::statuses))

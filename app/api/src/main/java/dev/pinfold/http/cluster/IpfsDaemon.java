@@ -1,43 +1,62 @@
 package dev.pinfold.http.cluster;
 
+import dev.pinfold.agent.KuboClient;
+import dev.pinfold.agent.KuboContent;
+import dev.pinfold.agent.KuboTimeouts;
 import dev.pinfold.model.Cid;
-import java.io.InputStream;
+import java.net.URI;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/// The IPFS daemon that the server may ask for content.
-public interface IpfsDaemon {
+/// The server's own IPFS daemon (`ipfs.add-api`), which receives uploads and resolves paths.
+///
+/// Thread-safe. Methods throw a `ProblemException` if the daemon fails or is unreachable.
+public final class IpfsDaemon implements AutoCloseable {
 
-  /// The CID that a path such as `/ipns/example.org/a` resolves to.
-  ///
-  /// @throws dev.pinfold.base.ProblemException if it does not resolve, or the daemon does not
-  ///     answer
-  Cid resolve(String path);
+  private final KuboClient kubo;
 
-  /// Adds the contents of a multipart body.
-  ///
-  /// @param query of the request to the daemon, encoded
-  /// @param contentType of the body, with its boundary
-  /// @param added receives each answer of the daemon, a JSON object
-  /// @throws dev.pinfold.base.ProblemException if the daemon did not take all of it
-  void add(String query, String contentType, InputStream body, Consumer<byte[]> added);
+  /// @param api an HTTP URL, or `/unix/` followed by the path of a socket
+  /// @param authorization the value of the `Authorization` header; null if none is needed
+  public IpfsDaemon(URI api, @Nullable String authorization) {
+    this.kubo = new KuboClient(api, authorization, KuboTimeouts.DEFAULT);
+  }
 
-  /// Imports the CAR files of a multipart body. Otherwise like [#add].
-  ///
-  /// @throws dev.pinfold.base.ProblemException `daemon_lacks_command` if the daemon takes none
-  void importCar(String query, String contentType, InputStream body, Consumer<byte[]> imported);
+  /// Resolves a path such as `/ipns/example.org/a` to a CID.
+  public Cid resolve(String path) {
+    return Cid.parse(kubo.content().resolve(path));
+  }
 
-  /// Pins a CID with all that it links to, unless it is pinned like that.
-  void pin(Cid cid);
+  KuboContent content() {
+    return kubo.content();
+  }
 
-  /// Removes the pin of a CID, if there is one.
-  void unpin(Cid cid);
+  /// Pins local content recursively, unless it is already pinned.
+  void pin(Cid cid) {
+    if (!kubo.holds(cid.toString(), true)) {
+      kubo.content().pinLocal(cid.toString());
+    }
+  }
 
-  /// Collects garbage.
-  ///
-  /// @return the CIDs that were freed
-  List<String> collectGarbage();
+  /// Removes the pin on a CID, if there is one.
+  void unpin(Cid cid) {
+    kubo.pinRm(cid.toString());
+  }
 
-  /// The daemon's peer id.
-  String id();
+  /// Collects garbage and returns the CIDs of the removed blocks.
+  List<String> collectGarbage() {
+    List<String> freed = new ArrayList<>();
+    kubo.repoGc(freed::add);
+    return freed;
+  }
+
+  /// Returns the daemon's peer ID.
+  String id() {
+    return kubo.id().peerId();
+  }
+
+  @Override
+  public void close() {
+    kubo.close();
+  }
 }

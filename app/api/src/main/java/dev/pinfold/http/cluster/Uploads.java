@@ -1,50 +1,68 @@
 package dev.pinfold.http.cluster;
 
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.PinService;
+import dev.pinfold.pins.service.Wish;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Content that the IPFS daemon took for `POST /add`: it stays pinned there until a peer that is to
-/// hold it has it, so that no garbage collection takes the only copy.
+/// Manages the temporary pins that protect uploaded content on the server's own daemon.
 ///
-/// Each root has a record from before its pin is made until the daemon needs its own pin no more. A
-/// thread works the records off; after a restart it goes on with them.
+/// The daemon pins each root as it receives it. That pin stays until the allocated peers hold the
+/// content, or until no pin request exists for it. A background thread then removes it, unless the
+/// daemon is itself an allocated peer. Two kinds of records let this continue after a restart:
 ///
-/// Safe for use by many threads.
+/// - A *root record* is written before the root's pin request, and deleted with the temporary pin.
+/// - A *name record* exists while the daemon runs an `add`. The daemon gives its pins that name, so
+///   they can be found even if its response is lost.
+///
+/// Thread-safe.
 public final class Uploads implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(Uploads.class);
 
-  /// Records of the server itself, which come along when pins move to another store.
+  /// Registry records of this kind are copied when the pins move to another store.
   private static final String KIND = "server";
 
-  private static final String UPLOAD = "upload ";
-  private static final int PAGE = 500;
-  private static final Duration ROUND = Duration.ofSeconds(2);
+  // Keys continue with the daemon's ID, because servers that share a store have separate daemons.
+  private static final String ROOT_KEY = "upload ";
+  private static final String NAME_KEY = "uploading ";
 
-  /// How long content may be without a pin: what is pinned next, or never was, as its upload
-  /// failed.
-  static final Duration UNPINNED_MAX = Duration.ofMinutes(10);
+  private static final String PIN_NAME = "pinfold-upload-";
+  private static final int PAGE = 500;
+  private static final Duration INTERVAL = Duration.ofSeconds(2);
+
+  /// How long to wait for a pin request that may still be committed, for example after a restart or
+  /// a store timeout.
+  static final Duration GRACE_PERIOD = Duration.ofMinutes(10);
 
   private final PinService service;
   private final Peers peers;
@@ -52,7 +70,19 @@ public final class Uploads implements AutoCloseable {
   private final IpfsDaemon daemon;
   private final Clock clock;
 
-  /// Uploads share it; what unpins at the daemon has it alone.
+  /// The number of running uploads that contain each root.
+  private final Map<Cid, Integer> inFlight = new ConcurrentHashMap<>();
+
+  /// Recorded roots that need no grace period, because no pin request can still be on its way.
+  private final Set<Cid> decided = ConcurrentHashMap.newKeySet();
+
+  /// The pin names of running uploads.
+  private final Set<String> activeNames = ConcurrentHashMap.newKeySet();
+
+  /// Names that were already inactive in the previous round. Used by the background thread only.
+  private Set<String> inactiveNames = Set.of();
+
+  /// Uploads take the read lock to pin. Removing a temporary pin takes the write lock.
   private final ReadWriteLock pinning = new ReentrantReadWriteLock();
 
   private final CountDownLatch closing = new CountDownLatch(1);
@@ -67,57 +97,148 @@ public final class Uploads implements AutoCloseable {
     this.clock = clock;
   }
 
-  /// The daemon that takes them.
+  /// Returns the daemon that receives uploads.
   public IpfsDaemon daemon() {
     return daemon;
   }
 
-  /// The peer whose daemon it is, or null.
-  @Nullable Peer beside() {
-    String id = daemon.id();
-    return peers.all().stream().filter(peer -> peer.ipfsId().equals(id)).findFirst().orElse(null);
+  // ---- running uploads
+
+  /// Begins an upload. The caller must close it, whatever its outcome.
+  Upload begin() {
+    return new Upload(daemon.id());
   }
 
-  // ---- records
+  /// The temporary pins of one request. Not thread-safe.
+  final class Upload implements AutoCloseable {
 
-  /// Makes sure that the daemon has content pinned, for as long as it must.
-  void hold(Collection<Cid> roots) {
-    String prefix = prefix();
-    pinning.readLock().lock();
-    try {
-      for (Cid root : roots) {
-        record(prefix, root);
-        daemon.pin(root);
+    private final String daemonId;
+    private final Set<Cid> roots = new HashSet<>();
+    private final Set<Cid> recorded = new HashSet<>();
+    private @Nullable String pinName;
+    private boolean allRootsKnown;
+    private boolean outcomeKnown = true;
+
+    private Upload(String daemonId) {
+      this.daemonId = daemonId;
+    }
+
+    /// Records a new name that the daemon must give to the pins of this upload.
+    String newPinName() {
+      String name = PIN_NAME + UUID.randomUUID();
+      pinName = name;
+      activeNames.add(name);
+      record(key(NAME_KEY, daemonId, name));
+      return name;
+    }
+
+    /// Notes a root that the daemon has pinned or is about to pin.
+    void received(Cid root) {
+      if (roots.add(root)) {
+        inFlight.merge(root, 1, Integer::sum);
       }
-    } finally {
-      pinning.readLock().unlock();
+    }
+
+    /// Notes that the daemon has pinned nothing but the received roots, so its pins need no scan.
+    void allRootsKnown() {
+      allRootsKnown = true;
+    }
+
+    /// Returns the peers whose daemon receives this upload.
+    List<String> localPeers() {
+      return Uploads.this.localPeers(daemonId);
+    }
+
+    /// Makes sure that the roots are pinned on the daemon, then requests their pins.
+    List<Outcome> want(Owner owner, List<Wish> wishes) {
+      pinning.readLock().lock();
+      try {
+        for (Wish wish : wishes) {
+          received(wish.cid());
+          recordRoot(wish.cid());
+          daemon.pin(wish.cid());
+        }
+      } finally {
+        pinning.readLock().unlock();
+      }
+      outcomeKnown = false;
+      try {
+        List<Outcome> outcomes = service.want(owner, wishes);
+        outcomeKnown = outcomes.stream().allMatch(Upload::isDefinite);
+        return outcomes;
+      } catch (ProblemException e) {
+        outcomeKnown = isRejection(e.problem());
+        throw e;
+      }
+    }
+
+    private static boolean isDefinite(Outcome outcome) {
+      return !(outcome instanceof Outcome.Refused(Problem problem)) || isRejection(problem);
+    }
+
+    private static boolean isRejection(Problem problem) {
+      return switch (problem.kind()) {
+        case INVALID, NOT_FOUND, CONFLICT, LIMIT -> true;
+        case UNAVAILABLE -> problem.code().equals("not_enough_peers");
+        case BUSY, CORRUPT, CANCELLED, INTERNAL -> false;
+      };
+    }
+
+    private void recordRoot(Cid root) {
+      if (!recorded.contains(root)) {
+        record(key(ROOT_KEY, daemonId, root));
+        recorded.add(root);
+      }
+    }
+
+    /// Hands the temporary pins over to the background thread.
+    @Override
+    public void close() {
+      String name = pinName;
+      try {
+        roots.forEach(this::recordRoot);
+        if (name != null && allRootsKnown) {
+          registry.remove(KIND, key(NAME_KEY, daemonId, name));
+        }
+      } finally {
+        if (outcomeKnown) {
+          decided.addAll(recorded);
+        } else {
+          decided.removeAll(roots);
+        }
+        roots.forEach(root -> inFlight.computeIfPresent(root, (_, n) -> n == 1 ? null : n - 1));
+        if (name != null) {
+          activeNames.remove(name);
+        }
+      }
     }
   }
 
-  /// Records what the daemon may have pinned of an upload that failed.
-  void abandon(Collection<Cid> roots) {
-    String prefix = prefix();
-    roots.forEach(root -> record(prefix, root));
+  private static String key(String kind, String daemonId, Object subject) {
+    return kind + daemonId + " " + subject;
   }
 
-  /// Servers that share a store have daemons of their own.
-  private String prefix() {
-    return UPLOAD + daemon.id() + " ";
-  }
-
-  private void record(String prefix, Cid root) {
+  private void record(String key) {
     registry.put(
         KIND,
-        prefix + root,
+        key,
         Json.document(
             json -> json.beginObject().number("at", clock.instant().toEpochMilli()).endObject()));
   }
 
-  private static Instant at(byte[] record) {
-    return Instant.ofEpochMilli(Json.parse(record).asObject().required("at").asLong());
+  private boolean isRecent(byte[] record) {
+    Instant at = Instant.ofEpochMilli(Json.parse(record).asObject().required("at").asLong());
+    return !at.plus(GRACE_PERIOD).isBefore(clock.instant());
   }
 
-  // ---- working them off
+  private List<String> localPeers(String daemonId) {
+    return peers.all().stream()
+        .filter(peer -> peer.ipfsId().equals(daemonId))
+        .map(Peer::id)
+        .toList();
+  }
+
+  // ---- the background thread
 
   public void start() {
     thread.start();
@@ -130,83 +251,202 @@ public final class Uploads implements AutoCloseable {
         round();
         failed = false;
       } catch (RuntimeException e) {
-        if (!failed) {
-          LOG.warn("uploads stay pinned at the IPFS daemon for now; it is tried again", e);
+        if (!failed && closing.getCount() > 0) {
+          LOG.warn("cannot update the temporary pins of uploads on the IPFS daemon; retrying", e);
         }
         failed = true;
       }
       try {
-        closing.await(ROUND.toMillis(), TimeUnit.MILLISECONDS);
+        closing.await(INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
       } catch (InterruptedException _) {
         closing.countDown();
       }
     }
   }
 
-  /// Looks at each record once.
+  /// Processes each record once. A record that fails does not hold up the others.
   void round() {
-    SortedMap<String, byte[]> records = registry.list(KIND, UPLOAD, PAGE);
-    if (records.isEmpty()) {
+    SortedMap<String, byte[]> page = registry.list(KIND, ROOT_KEY, PAGE);
+    if (page.isEmpty()) {
       return;
     }
-    String prefix = prefix();
-    while (!records.isEmpty() && closing.getCount() > 0) {
-      List<String> own = records.keySet().stream().filter(id -> id.startsWith(prefix)).toList();
-      List<Cid> roots = own.stream().map(id -> Cid.parse(id.substring(prefix.length()))).toList();
+    Round round = new Round(daemon.id());
+    while (!page.isEmpty() && closing.getCount() > 0) {
+      round.process(page);
+      page = registry.list(KIND, page.lastKey(), PAGE);
+    }
+    round.finish();
+  }
+
+  /// One pass over the records.
+  private final class Round {
+
+    private final String daemonId;
+    private final List<String> local;
+    private final Map<String, Peer> alive;
+    private final Set<String> names = new HashSet<>();
+    private final Set<Peer> fetching = new HashSet<>();
+    private @Nullable ProblemException failure;
+
+    Round(String daemonId) {
+      this.daemonId = daemonId;
+      this.local = localPeers(daemonId);
+      this.alive =
+          peers.all().stream()
+              .filter(peers::isAlive)
+              .collect(Collectors.toMap(Peer::id, peer -> peer));
+    }
+
+    void process(SortedMap<String, byte[]> page) {
+      names.addAll(subjects(page, NAME_KEY));
+      List<Cid> roots = subjects(page, ROOT_KEY).stream().map(Cid::parse).toList();
       List<@Nullable Pin> pins = service.store().pins(roots);
       for (int i = 0; i < roots.size(); i++) {
-        if (isDone(pins.get(i), records.get(own.get(i)))) {
-          end(own.get(i), roots.get(i));
+        Cid root = roots.get(i);
+        Pin pin = pins.get(i);
+        byte[] record = page.get(key(ROOT_KEY, daemonId, root));
+        attempt(
+            () -> {
+              if (mayRelease(root, pin, record)) {
+                release(root);
+              } else if (pin != null && !pin.isReleased() && record != null) {
+                keepAvailable(pin, record);
+              }
+            });
+      }
+    }
+
+    private List<String> subjects(SortedMap<String, byte[]> page, String kind) {
+      String prefix = key(kind, daemonId, "");
+      return page.keySet().stream()
+          .filter(key -> key.startsWith(prefix))
+          .map(key -> key.substring(prefix.length()))
+          .toList();
+    }
+
+    private boolean mayRelease(Cid root, @Nullable Pin pin, byte @Nullable [] record) {
+      if (record == null || inFlight.containsKey(root)) {
+        return false;
+      }
+      if (pin == null || pin.isReleased()) {
+        return decided.contains(root) || !isRecent(record);
+      }
+      // Peers that are down or have failed can fetch the content from the others later.
+      return !livePeers(pin, PlacementStatus.PINNED).isEmpty()
+          && livePeers(pin, PlacementStatus.QUEUED, PlacementStatus.PINNING).isEmpty();
+    }
+
+    private List<Peer> livePeers(Pin pin, PlacementStatus... statuses) {
+      return alive.values().stream()
+          .filter(
+              peer -> {
+                Placement placement = pin.placements().get(peer.id());
+                return placement != null && List.of(statuses).contains(placement.status());
+              })
+          .toList();
+    }
+
+    private void keepAvailable(Pin pin, byte[] record) {
+      if (local.isEmpty()) {
+        // Agents connect the peers' daemons to each other, but they do not know this one.
+        fetching.addAll(
+            livePeers(
+                pin, PlacementStatus.QUEUED, PlacementStatus.PINNING, PlacementStatus.FAILED));
+      } else if (isRecent(record) && !isAllocatedHere(pin)) {
+        // The local agent may have finished an earlier unpin of this CID after the upload.
+        daemon.pin(pin.cid());
+      }
+    }
+
+    /// Removes the temporary pin. On an allocated peer the pin stays, and the agent manages it.
+    private void release(Cid root) {
+      String key = key(ROOT_KEY, daemonId, root);
+      pinning.writeLock().lock();
+      try {
+        Pin pin = service.store().pin(root);
+        // The content may have been uploaded again in the meantime.
+        if (!mayRelease(root, pin, registry.get(KIND, key))) {
+          return;
+        }
+        if (!isAllocatedHere(pin)) {
+          daemon.unpin(root);
+          // The agent may have been assigned the CID just now, and found it already pinned.
+          if (isAllocatedHere(service.store().pin(root))) {
+            daemon.pin(root);
+          }
+        }
+        registry.remove(KIND, key);
+        decided.remove(root);
+      } finally {
+        pinning.writeLock().unlock();
+      }
+    }
+
+    private boolean isAllocatedHere(@Nullable Pin pin) {
+      return pin != null
+          && local.stream()
+              .map(pin.placements()::get)
+              .anyMatch(place -> place != null && place.status().intent() == PinIntent.HELD);
+    }
+
+    void finish() {
+      attempt(this::adoptNamedPins);
+      for (Peer peer : fetching) {
+        if (!peer.ipfsAddresses().isEmpty()) {
+          attempt(() -> daemon.content().connect(peer.ipfsAddresses()));
         }
       }
-      records = registry.list(KIND, records.lastKey(), PAGE);
+      if (failure != null) {
+        throw failure;
+      }
     }
-  }
 
-  /// Whether a peer has the content, or nobody wants it.
-  private boolean isDone(@Nullable Pin pin, byte @Nullable [] record) {
-    if (record == null) {
-      return false;
-    }
-    if (pin == null || pin.isReleased()) {
-      return at(record).plus(UNPINNED_MAX).isBefore(clock.instant());
-    }
-    return pin.placements().values().stream()
-        .anyMatch(placement -> placement.status() == PlacementStatus.PINNED);
-  }
-
-  /// Leaves the content to the peers. If the daemon is one of them, its agent sees to its pin.
-  private void end(String id, Cid root) {
-    Peer beside = beside();
-    pinning.writeLock().lock();
-    try {
-      Pin pin = service.store().pin(root);
-      // It may have been uploaded again meanwhile.
-      if (!isDone(pin, registry.get(KIND, id))) {
+    /// Writes root records for the pins of interrupted uploads. It waits one round, so that the
+    /// daemon has noticed the interruption and stopped pinning.
+    private void adoptNamedPins() {
+      names.removeAll(activeNames);
+      Set<String> due = names.stream().filter(inactiveNames::contains).collect(Collectors.toSet());
+      inactiveNames = names;
+      if (due.isEmpty()) {
         return;
       }
-      if (!isPlace(beside, pin)) {
-        daemon.unpin(root);
-        // The agent may have been given it meanwhile, and have found it pinned.
-        if (isPlace(beside, service.store().pin(root))) {
-          daemon.pin(root);
-        }
-      }
-      registry.remove(KIND, id);
-    } finally {
-      pinning.writeLock().unlock();
+      daemon
+          .content()
+          .listNamedPins(
+              PIN_NAME,
+              (name, cid) -> {
+                if (due.contains(name)) {
+                  adopt(Cid.parse(cid));
+                }
+              });
+      due.forEach(name -> registry.remove(KIND, key(NAME_KEY, daemonId, name)));
     }
-  }
 
-  private static boolean isPlace(@Nullable Peer peer, @Nullable Pin pin) {
-    Placement placement = peer == null || pin == null ? null : pin.placements().get(peer.id());
-    return placement != null && placement.status().intent() == PinIntent.HELD;
+    private void adopt(Cid root) {
+      String key = key(ROOT_KEY, daemonId, root);
+      if (registry.get(KIND, key) == null) {
+        record(key);
+        // Without a root record, the upload never requested a pin.
+        decided.add(root);
+      }
+    }
+
+    private void attempt(Runnable step) {
+      try {
+        step.run();
+      } catch (ProblemException e) {
+        if (closing.getCount() == 0) {
+          throw e;
+        }
+        failure = e;
+      }
+    }
   }
 
   @Override
   public void close() {
     closing.countDown();
-    // The daemon may not answer for a long time.
+    // The thread may be waiting for an unresponsive daemon.
     thread.interrupt();
     try {
       thread.join();

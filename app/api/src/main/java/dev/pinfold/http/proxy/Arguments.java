@@ -11,23 +11,23 @@ import java.util.List;
 import java.util.Set;
 import java.util.StringJoiner;
 
-/// The arguments and options of a command, as IPFS daemons read them.
+/// Parses a command's arguments and options the way Kubo does.
 final class Arguments {
 
-  /// As Go reads them.
+  /// The spellings that Go's `strconv.ParseBool` accepts.
   private static final Set<String> TRUE = Set.of("1", "t", "T", "true", "TRUE", "True");
 
   private static final Set<String> FALSE = Set.of("0", "f", "F", "false", "FALSE", "False");
 
-  /// What a path begins with, behind its slash.
+  /// The possible first segments of a content path.
   private static final Set<String> NAMESPACES = Set.of("ipfs", "ipns", "ipld");
 
   private Arguments() {}
 
-  /// Paths and CIDs: each `arg` of the query, the rest of the path, and the lines of a file, which
-  /// is how `ipfs pin add` passes on what it reads from its standard input.
+  /// Returns the paths and CIDs from the URL path, the `arg` parameters and a multipart body.
+  /// `ipfs pin add` sends its standard input as such a body.
   ///
-  /// @param rest whether the path ends in an argument
+  /// @param rest whether the URL path ends with an argument
   static List<String> paths(Exchange exchange, boolean rest) {
     List<String> paths = new ArrayList<>();
     if (rest) {
@@ -60,7 +60,7 @@ final class Arguments {
     }
   }
 
-  /// The first of several names that an option has, or `otherwise`.
+  /// Returns the value of an option under the first of its names that is present, or the default.
   static String text(Query query, String otherwise, String... names) {
     for (String name : names) {
       String value = query.first(name);
@@ -71,7 +71,7 @@ final class Arguments {
     return otherwise;
   }
 
-  /// @throws dev.pinfold.http.FailureException 400 that names the option
+  /// @throws dev.pinfold.http.FailureException 400 if the value is not a boolean
   static boolean flag(Query query, boolean otherwise, String... names) {
     String value = text(query, String.valueOf(otherwise), names);
     if (!TRUE.contains(value) && !FALSE.contains(value)) {
@@ -80,7 +80,7 @@ final class Arguments {
     return TRUE.contains(value);
   }
 
-  /// The query without some of its options, encoded.
+  /// Returns the encoded query without the given options.
   static String without(Query query, String... names) {
     StringJoiner rest = new StringJoiner("&");
     for (String name : query.names()) {

@@ -7,123 +7,161 @@ import dev.pinfold.http.ItemSink;
 import dev.pinfold.http.PassedAnswer;
 import dev.pinfold.http.Query;
 import dev.pinfold.http.WhenEmpty;
-import dev.pinfold.http.cluster.Adding;
+import dev.pinfold.http.cluster.ImportedRoot;
+import dev.pinfold.http.cluster.UploadHandler;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonValue;
-import dev.pinfold.http.json.JsonValue.JsonObject;
-import dev.pinfold.http.proxy.DaemonApi.Answer;
+import dev.pinfold.http.proxy.ProxiedDaemon.Answer;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.pins.service.Owner;
 import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// `ipfs add`, `block put`, `dag put` and `dag import`: the daemon takes the content, and the
-/// cluster pins it if the client wants it pinned.
+/// Handles `ipfs add`, `block put`, `dag put` and `dag import`. The daemon stores the content. If
+/// the
+/// client asks for a pin, it becomes a pin of the cluster.
 final class ContentCommands {
 
   private static final String JSON = "application/json";
 
-  /// More than any answer of these commands.
+  /// Larger than any response line of these commands.
   private static final int LINE_BYTES_MAX = 64 << 10;
 
-  private final Passage passage;
-  private final Adding adding;
+  /// The largest block that Bitswap transfers.
+  private static final int BLOCK_BYTES_MAX = 2 << 20;
+
+  private final Forwarder forwarder;
+  private final UploadHandler uploads;
   private final Function<Exchange, Owner> owners;
 
-  ContentCommands(Passage passage, Adding adding, Function<Exchange, Owner> owners) {
-    this.passage = passage;
-    this.adding = adding;
+  ContentCommands(Forwarder forwarder, UploadHandler uploads, Function<Exchange, Owner> owners) {
+    this.forwarder = forwarder;
+    this.uploads = uploads;
     this.owners = owners;
   }
 
-  /// Uploads go through the code of the cluster API, and all that the client says of them but
-  /// whether to pin goes to the daemon: a file has the CID that it would have there.
+  /// Forwards all options except those for pinning, so the CID is the one that the daemon would
+  /// return to the client directly.
   void add(Exchange exchange) {
     Query query = exchange.query();
     boolean pinned =
         Arguments.flag(query, true, "pin") && !Arguments.flag(query, false, "only-hash", "n");
-    Handler handler = pinned ? passage.guarded(this::addPinned) : passage::pass;
+    Handler handler = pinned ? forwarder.guarded(this::addPinned) : forwarder::pass;
     handler.handle(exchange);
   }
 
   private void addPinned(Exchange exchange) {
     Query query = exchange.query();
-    adding.addAsDaemon(
+    checkEncoding(query);
+    uploads.addProxied(
         exchange,
         () -> owners.apply(exchange),
-        new Adding.AsDaemon(
+        new UploadHandler.ProxiedAdd(
             Arguments.without(query, "pin", "pin-name", "silent"),
             Arguments.flag(query, false, "wrap-with-directory", "w"),
-            Arguments.flag(query, false, "silent")),
+            Arguments.flag(query, false, "silent"),
+            query.first("cid-base") != null || query.first("upgrade-cidv0-in-output") != null),
         new PinSpec.Builder().name(query.first("pin-name", "")).build());
   }
 
-  /// Finds what the daemon has pinned in a line of its answer.
-  @FunctionalInterface
-  private interface Pinned {
-    @Nullable String in(JsonObject line);
+  /// The server must be able to read the response to learn what the daemon has pinned.
+  private static void checkEncoding(Query query) {
+    if (!Arguments.text(query, "json", "encoding", "enc").equals("json")) {
+      throw Arguments.invalid("commands that pin support only the encoding \"json\"");
+    }
   }
 
+  /// Reports the CID that a response line shows as pinned, if there is one.
+  @FunctionalInterface
+  private interface RootReader {
+    void read(byte[] line, Consumer<Cid> roots);
+  }
+
+  /// Kubo pins an oversized block before it rejects it, and then never reports its CID. So the
+  /// proxy
+  /// turns that check off and applies it itself.
   void putBlock(Exchange exchange) {
-    put(exchange, Arguments.flag(exchange.query(), false, "pin"), line -> text(line, "Key"));
+    Query query = exchange.query();
+    boolean anySize = Arguments.flag(query, false, "allow-big-block");
+    put(
+        exchange,
+        Arguments.flag(query, false, "pin"),
+        Arguments.without(query, "allow-big-block") + "&allow-big-block=true",
+        (line, roots) -> {
+          JsonValue.JsonObject block = Json.parse(line).asObject();
+          roots.accept(Cid.parse(block.required("Key").asText()));
+          if (!anySize && block.required("Size").asLong() > BLOCK_BYTES_MAX) {
+            throw failed(
+                "produced block is over 2MiB: other peers cannot fetch it; pass --allow-big-block"
+                    + " to store it anyway");
+          }
+        });
   }
 
   void putNode(Exchange exchange) {
-    put(exchange, Arguments.flag(exchange.query(), false, "pin"), line -> link(line, "Cid"));
+    put(
+        exchange,
+        Arguments.flag(exchange.query(), false, "pin"),
+        exchange.rawQuery(),
+        (line, roots) -> {
+          JsonValue link = Json.parse(line).asObject().required("Cid");
+          roots.accept(Cid.parse(link.asObject().required("/").asText()));
+        });
   }
 
   void importCar(Exchange exchange) {
     put(
         exchange,
         Arguments.flag(exchange.query(), true, "pin-roots"),
-        line -> {
-          JsonValue root = line.optional("Root");
-          boolean failed = root != null && text(root.asObject(), "PinErrorMsg") != null;
-          return root == null || failed ? null : link(root.asObject(), "Cid");
+        exchange.rawQuery(),
+        (line, roots) -> {
+          ImportedRoot root = ImportedRoot.read(line);
+          if (root != null && root.error().isEmpty()) {
+            roots.accept(root.cid());
+          }
         });
   }
 
-  private static @Nullable String text(JsonObject object, String name) {
-    JsonValue value = object.optional(name);
-    return value == null || value.asText().isEmpty() ? null : value.asText();
-  }
-
-  private static @Nullable String link(JsonObject object, String name) {
-    JsonValue value = object.optional(name);
-    return value == null ? null : text(value.asObject(), "/");
-  }
-
-  /// Passes the request on as it is, and pins in the cluster what the daemon tells that it pinned.
-  private void put(Exchange exchange, boolean pinning, Pinned pinned) {
+  /// Forwards the request, and requests a pin for each root that the daemon has pinned.
+  private void put(Exchange exchange, boolean pinning, @Nullable String query, RootReader reader) {
     if (!pinning) {
-      passage.pass(exchange);
+      forwarder.pass(exchange);
       return;
     }
-    try (Answer answer = passage.call(exchange)) {
+    checkEncoding(exchange.query());
+    try (Answer answer = forwarder.call(exchange, query)) {
       if (answer.status() != 200) {
         exchange.pass(answer);
         return;
       }
       answer.headers().stream()
-          .filter(Passage::isOfMessage)
+          .filter(Forwarder::isEndToEnd)
           .forEach(header -> exchange.addHeader(header.name(), header.value()));
-      exchange.stream(
-          JSON,
-          WhenEmpty.EMPTY_BODY,
-          sink ->
-              forEachLine(
-                  answer,
-                  line -> {
-                    String cid = pinned.in(Json.parse(line).asObject());
-                    if (cid != null) {
-                      adding.pin(owners.apply(exchange), PinSpec.DEFAULT, List.of(Cid.parse(cid)));
-                    }
-                    sink.item(line);
-                  }));
+      exchange.stream(JSON, WhenEmpty.EMPTY_BODY, sink -> relay(exchange, answer, reader, sink));
     }
+  }
+
+  /// Holds back the last line until the pins are requested, so that a client that reads a single
+  /// line still sees a rejection.
+  private void relay(Exchange exchange, Answer answer, RootReader reader, ItemSink sink) {
+    List<byte[]> heldBack = new ArrayList<>(1);
+    uploads.pinStored(
+        () -> owners.apply(exchange),
+        roots ->
+            forEachLine(
+                answer,
+                line -> {
+                  reader.read(line, roots);
+                  heldBack.forEach(sink::item);
+                  heldBack.clear();
+                  heldBack.add(line);
+                }));
+    heldBack.forEach(sink::item);
   }
 
   private static void forEachLine(PassedAnswer answer, ItemSink lines) {
@@ -141,7 +179,7 @@ final class ContentCommands {
       }
       line.write(part, start, length - start);
       if (line.size() > LINE_BYTES_MAX) {
-        throw failed("it answered with a line that is too long");
+        throw failed("a line in the IPFS daemon's response is too long");
       }
     }
     if (line.size() > 0) {

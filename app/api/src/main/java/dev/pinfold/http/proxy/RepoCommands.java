@@ -13,7 +13,7 @@ import dev.pinfold.http.json.JsonValue.JsonNumber;
 import dev.pinfold.http.json.JsonValue.JsonObject;
 import dev.pinfold.http.json.JsonValue.JsonText;
 import dev.pinfold.http.json.JsonWriter;
-import dev.pinfold.http.proxy.DaemonApi.Answer;
+import dev.pinfold.http.proxy.ProxiedDaemon.Answer;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Peers;
 import java.io.ByteArrayOutputStream;
@@ -22,34 +22,34 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/// `ipfs repo stat` and `gc`, of all peers together.
+/// Handles `ipfs repo stat` and `ipfs repo gc` across all peers.
 final class RepoCommands {
 
   private static final String JSON = "application/json";
   private static final int ANSWER_BYTES_MAX = 64 << 10;
 
-  private final Passage passage;
+  private final Forwarder forwarder;
   private final Peers peers;
   private final Collecting collecting;
 
-  RepoCommands(Passage passage, Peers peers, Collecting collecting) {
-    this.passage = passage;
+  RepoCommands(Forwarder forwarder, Peers peers, Collecting collecting) {
+    this.forwarder = forwarder;
     this.peers = peers;
     this.collecting = collecting;
   }
 
   // ---- stat
 
-  /// The daemon's own answer with the sizes of all peers. Clients want the other members, too.
+  /// Returns the daemon's response with its sizes replaced by the totals of all peers.
   void stat(Exchange exchange) {
-    try (Answer answer = passage.call(exchange)) {
+    try (Answer answer = forwarder.call(exchange)) {
       if (answer.status() != 200) {
         exchange.pass(answer);
         return;
       }
       JsonObject own = Json.parse(body(answer)).asObject();
       answer.headers().stream()
-          .filter(Passage::isOfMessage)
+          .filter(Forwarder::isEndToEnd)
           .forEach(header -> exchange.addHeader(header.name(), header.value()));
       exchange.json(Json.document(json -> print(own, json)));
     }
@@ -61,7 +61,7 @@ final class RepoCommands {
     for (int length = answer.read(part); length >= 0; length = answer.read(part)) {
       body.write(part, 0, length);
       if (body.size() > ANSWER_BYTES_MAX) {
-        throw Failure.of(500, "daemon_failed", "the daemon's answer is too long").raise();
+        throw Failure.of(500, "daemon_failed", "the IPFS daemon's response is too long").raise();
       }
     }
     return body.toByteArray();
@@ -96,7 +96,7 @@ final class RepoCommands {
     return peers.stream().mapToLong(bytes).reduce(0, RepoCommands::add);
   }
 
-  /// The greatest number where there is none: a daemon without a bound has as much room.
+  /// Saturates on overflow, because a daemon without a limit reports the largest value.
   private static long add(long one, long other) {
     long sum = one + other;
     return sum < 0 ? Long.MAX_VALUE : sum;
@@ -104,8 +104,8 @@ final class RepoCommands {
 
   // ---- gc
 
-  /// A line for each block that is gone. Errors come as lines, too, if the client wants them so,
-  /// and at the end in any case.
+  /// Streams a line for each removed block. Errors are reported at the end, and also as lines with
+  /// `stream-errors`.
   void collect(Exchange exchange) {
     boolean quiet = Arguments.flag(exchange.query(), false, "silent");
     boolean errors = Arguments.flag(exchange.query(), false, "stream-errors");
@@ -119,7 +119,7 @@ final class RepoCommands {
         });
   }
 
-  /// The answer of `repo gc`.
+  /// Writes the response of `repo gc`.
   private static final class Lines implements Collecting.Listener {
 
     private final ItemSink sink;
@@ -159,7 +159,7 @@ final class RepoCommands {
       }
     }
 
-    /// An empty line, which clients pass over.
+    /// Sends an empty line as a keep-alive. Clients skip it.
     @Override
     public void waiting() {
       sink.item("\n".getBytes(UTF_8));

@@ -1,5 +1,5 @@
-/// The IPFS proxy of IPFS Cluster: the RPC API of an IPFS daemon whose pins are those of the
-/// cluster. What is not about pins goes to a daemon as it is.
+/// IPFS Cluster's IPFS proxy: Kubo's RPC API, with the cluster's pins in place of the daemon's.
+/// Commands that do not concern pins are forwarded to a daemon unchanged.
 @NullMarked
 package dev.pinfold.http.proxy;
 

@@ -1,6 +1,7 @@
 package dev.pinfold.http.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,6 +12,7 @@ import dev.pinfold.http.json.JsonValue.JsonObject;
 import dev.pinfold.pins.service.GarbageCollections;
 import dev.pinfold.pins.service.GarbageCollections.Outcome;
 import dev.pinfold.pins.service.GarbageCollections.Told;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Who collects garbage when a client asks for it, and what the client is told.
-class CollectingTest {
+class CollectingTest extends KuboFixture {
 
   private static final Outcome FREED = new Outcome(3, List.of("Qm1", "Qm2"), "");
 
@@ -34,7 +36,7 @@ class CollectingTest {
 
   @BeforeEach
   void open() {
-    cluster = new TestCluster(directory);
+    cluster = new TestCluster(directory, kubo.api());
   }
 
   @AfterEach
@@ -77,13 +79,17 @@ class CollectingTest {
         .asObject();
   }
 
+  private static String garbage() throws IOException {
+    return kubo.add("garbage".getBytes(StandardCharsets.UTF_8));
+  }
+
   private static String error(JsonObject peers, String peer) {
     return peers.required(peer).asObject().required("error").asText();
   }
 
   @Test
-  void everyPeerCollects() {
-    cluster.daemon.answers("Qm9");
+  void everyPeerCollects() throws IOException {
+    String garbage = garbage();
     agent("p1", FREED);
     agent("p2", new Outcome(0, List.of(), "no space"));
     JsonObject peers = collect("");
@@ -100,37 +106,39 @@ class CollectingTest {
     // No more members than IPFS Cluster has, where they say it all.
     assertEquals(
         Set.of("peer", "peername", "keys"), peers.required("id").asObject().members().keySet());
-    // Each time anew.
+    assertFalse(kubo.hasBlock(garbage));
+    // A second request collects again.
+    garbage();
     assertEquals(3, collect("").members().size());
-    assertEquals(List.of("repo/gc", "repo/gc"), cluster.daemon.asked);
+    assertFalse(kubo.hasBlock(garbage));
   }
 
   @Test
-  void whoCannotIsNotWaitedFor() {
+  void whoCannotIsNotWaitedFor() throws IOException {
     cluster.live("silent", "ipfs-1");
     cluster.pass(Duration.ofHours(1));
     agent("old", null);
-    cluster.daemon.answers().thenFails("daemon_failed");
+    breakRepository();
     JsonObject peers = collect("");
     assertTrue(error(peers, "silent").contains("has not been heard of"));
     assertTrue(error(peers, "old").contains("does not support garbage collection"));
-    assertTrue(error(peers, "id").contains("no space left"));
+    assertTrue(error(peers, "id").contains("could not"), () -> error(peers, "id"));
   }
 
   @Test
-  void theDaemonBesideAnAgentIsLeftToIt() {
+  void theDaemonBesideAnAgentIsLeftToIt() throws IOException {
+    String garbage = garbage();
     agent("p1", FREED);
-    cluster.live("p1", ScriptedDaemon.ID);
+    cluster.live("p1", kubo.id());
     assertEquals(Set.of("p1"), collect("").members().keySet());
-    assertEquals(List.of(), cluster.daemon.asked);
+    assertTrue(kubo.hasBlock(garbage));
   }
 
   @Test
-  void locallyTheServersOwnDaemonCollectsAlone() {
+  void locallyTheServersOwnDaemonCollectsAlone() throws IOException {
     agent("p1", FREED);
-    cluster.daemon.answers("Qm9");
     assertEquals(Set.of("id"), collect("?local=true").members().keySet());
-    cluster.daemon.answers().thenFails("daemon_failed");
+    breakRepository();
     assertEquals(503, cluster.ask("POST", "/ipfs/gc?local=true").status());
   }
 

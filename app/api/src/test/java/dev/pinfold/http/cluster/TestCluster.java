@@ -29,6 +29,7 @@ import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.ServiceSettings;
 import dev.pinfold.pins.service.Sweeps;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -43,15 +44,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
-/// The cluster API over a store, with a clock that stands and an IPFS daemon that says what it is
-/// told to. Nothing runs in the background.
+/// The cluster API over a real store, with a manual clock. Nothing runs in the background.
 public final class TestCluster implements AutoCloseable {
 
   private final AtomicReference<Instant> now =
       new AtomicReference<>(Instant.parse("2026-01-01T00:00:00Z"));
   public final Clock clock = ((InstantSource) now::get).withZone(ZoneOffset.UTC);
-  public final ScriptedDaemon daemon = new ScriptedDaemon();
+  public final @Nullable IpfsDaemon daemon;
+  public final Owners owners;
+  private final @Nullable Uploads uploads;
   public final DocumentPinStore store;
   public final Peers peers;
   public final PinService service;
@@ -60,7 +63,13 @@ public final class TestCluster implements AutoCloseable {
   private final Database database;
   private final Api api;
 
+  /// Creates a cluster without an IPFS daemon.
   public TestCluster(Path directory) {
+    this(directory, null);
+  }
+
+  /// @param ipfs the RPC API of the daemon that receives uploads
+  public TestCluster(Path directory, @Nullable URI ipfs) {
     database = Database.open(directory, DatabaseOptions.DEFAULT.with(Durability.BUFFERED));
     SecureRandom random = new SecureRandom();
     registry = new DocumentRegistry(database);
@@ -68,14 +77,17 @@ public final class TestCluster implements AutoCloseable {
     peers = new Peers(registry, ServiceSettings.DEFAULT, clock);
     service = new PinService(store, peers, ServiceSettings.DEFAULT, clock, random);
     collections = new GarbageCollections(registry, clock);
+    owners = new Owners(registry, clock, random);
+    daemon = ipfs == null ? null : new IpfsDaemon(ipfs, null);
+    uploads = ipfs == null ? null : restartedUploads();
     ClusterApi cluster =
         new ClusterApi(
             service,
-            new Owners(registry, clock, random),
+            owners,
             peers,
             new Sweeps(service, peers, registry),
             new ServerIdentity("id", "name", List.of()),
-            uploads(),
+            uploads,
             collections,
             clock);
     api =
@@ -86,24 +98,48 @@ public final class TestCluster implements AutoCloseable {
             .build();
   }
 
-  /// Uploads as a server has them after its start.
   public Uploads uploads() {
-    return new Uploads(service, peers, registry, daemon, clock);
+    return Objects.requireNonNull(uploads);
+  }
+
+  /// Returns an upload tracker that knows only the stored records, as after a restart.
+  Uploads restartedUploads() {
+    return new Uploads(service, peers, registry, Objects.requireNonNull(daemon), clock);
+  }
+
+  /// Runs enough rounds of the upload tracker to remove every pin that is no longer needed.
+  public void cleanUpUploads() {
+    for (int i = 0; i < 3; i++) {
+      uploads().round();
+    }
+  }
+
+  /// Returns the CIDs that have a pin request, sorted.
+  public List<String> pinned() {
+    return store.page(null, 1_000).stream()
+        .filter(pin -> !pin.isReleased())
+        .map(pin -> pin.cid().toString())
+        .sorted()
+        .toList();
   }
 
   public void pass(Duration time) {
     now.updateAndGet(before -> before.plus(time));
   }
 
-  /// A peer tells that it lives.
+  /// Sends a heartbeat for a peer.
   public void live(String id, String ipfsId) {
+    live(id, ipfsId, List.of());
+  }
+
+  void live(String id, String ipfsId, List<String> addresses) {
     peers.heartbeat(
         new Peer(
-            id, id, ipfsId, List.of(), "", 1, 0, Map.of(), "", clock.instant(), clock.instant()),
+            id, id, ipfsId, addresses, "", 1, 0, Map.of(), "", clock.instant(), clock.instant()),
         "session");
   }
 
-  /// A peer tells what became of a pin.
+  /// Acknowledges a pin for a peer.
   public void observe(String peer, Cid cid, Command.Observation observation) {
     Pin pin = Objects.requireNonNull(store.pin(cid));
     long epoch = Objects.requireNonNull(pin.placements().get(peer)).epoch();
@@ -112,21 +148,17 @@ public final class TestCluster implements AutoCloseable {
         store.apply(new Command.Acknowledge(cid, peer, epoch, observation, "", 0)));
   }
 
-  MemoryTransport ask(String method, String target) {
-    MemoryTransport transport = new MemoryTransport(method, target).finish();
-    api.handle(transport);
-    return transport;
+  MemoryTransport send(MemoryTransport request) {
+    api.handle(request);
+    return request;
   }
 
-  /// Uploads something; the daemon says what.
-  MemoryTransport add(String query) {
-    MemoryTransport transport =
-        new MemoryTransport(
-                "POST", "/add?" + query, "Content-Type", "multipart/form-data; boundary=b")
-            .send("--b--\r\n")
-            .finish();
-    api.handle(transport);
-    return transport;
+  MemoryTransport ask(String method, String target) {
+    return send(new MemoryTransport(method, target).finish());
+  }
+
+  MemoryTransport add(String query, Multipart body) {
+    return send(body.post("/add?" + query));
   }
 
   public static List<JsonObject> lines(MemoryTransport answer) {
@@ -149,6 +181,9 @@ public final class TestCluster implements AutoCloseable {
 
   @Override
   public void close() {
+    if (daemon != null) {
+      daemon.close();
+    }
     database.close();
   }
 }

@@ -1,32 +1,39 @@
 package dev.pinfold.http.cluster;
 
-import static dev.pinfold.http.cluster.ScriptedDaemon.file;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.http.MemoryTransport;
 import dev.pinfold.model.Cid;
 import dev.pinfold.pins.Command.Observation;
+import dev.pinfold.pins.service.Quota;
+import dev.pinfold.systems.Kubo;
+import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// How long the daemon that took an upload has it pinned.
-class UploadsTest {
+/// The lifetime of the temporary pins on the daemon that receives uploads.
+@Timeout(300)
+class UploadsTest extends KuboFixture {
 
-  private static final Cid CID = TestCluster.cid("uploaded");
+  private static final String CONTENT = "uploaded";
 
   @TempDir Path directory;
   private TestCluster cluster;
+  private Cid cid;
 
   @BeforeEach
-  void open() {
-    cluster = new TestCluster(directory);
+  void open() throws IOException {
+    cluster = new TestCluster(directory, kubo.api());
     cluster.live("peer-1", "ipfs-1");
-    cluster.daemon.answers(file("f", CID));
+    cid = Cid.parse(kubo.add(CONTENT.getBytes(UTF_8), "--only-hash"));
   }
 
   @AfterEach
@@ -34,71 +41,167 @@ class UploadsTest {
     cluster.close();
   }
 
-  private void assertHeld(boolean held) {
-    assertEquals(held ? Set.of(CID) : Set.of(), cluster.daemon.pins);
+  private void upload(String query) {
+    MemoryTransport response = cluster.add(query, Multipart.of(CONTENT));
+    assertEquals(200, response.status(), response::body);
+  }
+
+  private void assertHeldAfterRound(Uploads uploads) throws IOException {
+    uploads.round();
+    assertEquals(List.of(cid.toString()), kubo.pins());
+  }
+
+  /// Three rounds: one notices an interrupted upload, one finds its pins, and one removes them.
+  private void assertNothingLeft(Uploads uploads) throws IOException {
+    for (int i = 0; i < 3; i++) {
+      uploads.round();
+    }
+    assertEquals(List.of(), kubo.pins());
+    assertEquals(Map.of(), records());
   }
 
   private Map<String, byte[]> records() {
-    return cluster.registry.list("server", "", 10);
+    return cluster.registry.list("server", "upload", 10);
   }
 
   @Test
-  void itIsPinnedThereUntilAPeerHasIt() {
-    cluster.add("");
-    cluster.uploads().round();
-    cluster.observe("peer-1", CID, Observation.PINNING);
-    cluster.pass(Duration.ofDays(30));
-    cluster.uploads().round();
-    assertHeld(true);
-    cluster.observe("peer-1", CID, Observation.PINNED);
-    cluster.uploads().round();
-    assertHeld(false);
+  void pinStaysUntilAllLivePeersHoldTheContent() throws IOException {
+    cluster.live("peer-2", "ipfs-2");
+    upload("");
+    cluster.observe("peer-1", cid, Observation.PINNING);
+    assertHeldAfterRound(cluster.uploads());
+    cluster.observe("peer-1", cid, Observation.PINNED);
+    assertHeldAfterRound(cluster.uploads());
+    cluster.observe("peer-2", cid, Observation.PINNED);
+    assertNothingLeft(cluster.uploads());
+  }
+
+  @Test
+  void deadPeerIsNeitherWaitedForNorTrusted() throws IOException {
+    cluster.live("peer-2", "ipfs-2");
+    upload("");
+    cluster.observe("peer-1", cid, Observation.PINNED);
+    cluster.pass(Uploads.GRACE_PERIOD.multipliedBy(100));
+    assertHeldAfterRound(cluster.restartedUploads());
+    cluster.live("peer-1", "ipfs-1");
+    assertNothingLeft(cluster.restartedUploads());
+  }
+
+  @Test
+  void pinIsLeftToTheAgentOfAnAllocatedDaemon() throws IOException {
+    cluster.live("peer-2", kubo.id());
+    upload("");
+    cluster.observe("peer-1", cid, Observation.PINNED);
+    cluster.observe("peer-2", cid, Observation.PINNED);
+    assertHeldAfterRound(cluster.uploads());
     assertEquals(Map.of(), records());
   }
 
   @Test
-  void itStaysPinnedThereIfThatIsOneOfItsPlaces() {
-    cluster.live("peer-2", ScriptedDaemon.ID);
-    cluster.add("");
-    cluster.observe("peer-1", CID, Observation.PINNED);
-    cluster.uploads().round();
-    assertHeld(true);
+  void peerThatIsNotAllocatedKeepsThePinOnlyUntilAnotherHasIt() throws IOException {
+    cluster.live("peer-2", kubo.id());
+    upload("replication=1&user-allocations=peer-1");
+    // Its agent finishes an earlier unpin of the same CID.
+    kubo.run("pin", "rm", cid.toString());
+    assertHeldAfterRound(cluster.uploads());
+    cluster.observe("peer-1", cid, Observation.PINNED);
+    assertNothingLeft(cluster.uploads());
+  }
+
+  @Test
+  void daemonWithoutAnAgentDialsThePeers() throws IOException {
+    try (Kubo peer = Kubo.start()) {
+      cluster.live("peer-1", peer.id(), List.of(peer.swarmAddress()));
+      upload("");
+      cluster.uploads().round();
+      assertEquals(CONTENT, peer.run("cat", cid.toString()));
+    }
+  }
+
+  @Test
+  void unpinRemovesTheTemporaryPin() throws IOException {
+    upload("");
+    assertEquals(200, cluster.ask("DELETE", "/pins/" + cid).status());
+    assertNothingLeft(cluster.uploads());
+  }
+
+  @Test
+  void afterARestartAMissingRequestGetsAGracePeriod() throws IOException {
+    upload("");
+    assertEquals(200, cluster.ask("DELETE", "/pins/" + cid).status());
+    Uploads restarted = cluster.restartedUploads();
+    assertHeldAfterRound(restarted);
+    cluster.pass(Uploads.GRACE_PERIOD.plusSeconds(1));
+    assertNothingLeft(restarted);
+  }
+
+  @Test
+  void rootOverTheQuotaIsUnpinned() throws IOException {
+    cluster.owners.create("cluster", new Quota(1, 0));
+    upload("");
+    assertEquals(403, cluster.add("", Multipart.of("one too many")).status());
+    assertHeldAfterRound(cluster.uploads());
+  }
+
+  @Test
+  void rejectedReplicationFactorLeavesNoPin() throws IOException {
+    assertTrue(cluster.add("replication=5", Multipart.of(CONTENT)).status() >= 400);
+    assertNothingLeft(cluster.uploads());
+  }
+
+  @Test
+  void truncatedUploadLeavesNoPin() throws IOException {
+    MemoryTransport request = Multipart.of(CONTENT, "truncated").unfinished("/add").finish();
+    assertEquals(400, cluster.send(request).status());
+    assertTrue(kubo.isPinned(cid.toString()));
+    assertNothingLeft(cluster.uploads());
+  }
+
+  /// Begins an upload, and returns when the daemon has pinned its first file.
+  private Thread begin(MemoryTransport request) throws Exception {
+    Thread upload = Thread.ofPlatform().start(() -> cluster.send(request));
+    while (!kubo.run("pin", "ls", "--names", "--type=recursive").contains("pinfold-upload-")) {
+      Thread.sleep(20);
+    }
+    return upload;
+  }
+
+  @Test
+  void clientThatDisconnectsLeavesNoPin() throws Exception {
+    MemoryTransport request = Multipart.of(CONTENT, "x".repeat(100_000)).unfinished("/add");
+    Thread upload = begin(request);
+    for (int i = 0; i < 3; i++) {
+      assertHeldAfterRound(cluster.uploads());
+    }
+    request.breakOff();
+    upload.join();
+    assertNothingLeft(cluster.uploads());
+  }
+
+  @Test
+  void pinsOfACrashedServerAreFoundByName() throws IOException {
+    // The upload is never closed, and the server never sees the daemon's response.
+    String name = cluster.uploads().begin().newPinName();
+    kubo.pipe(CONTENT.getBytes(UTF_8), "add", "--pin-name=" + name);
+    String byHand = kubo.add("pinned by hand".getBytes(UTF_8));
+    kubo.run("pin", "add", "--name=mine", byHand);
+
+    Uploads restarted = cluster.restartedUploads();
+    for (int i = 0; i < 3; i++) {
+      restarted.round();
+    }
+    assertEquals(List.of(byHand), kubo.pins());
     assertEquals(Map.of(), records());
   }
 
   @Test
-  void whatNobodyWantsAnyMoreIsUnpinnedAfterAWhile() {
-    cluster.add("");
-    assertEquals(200, cluster.ask("DELETE", "/pins/" + CID).status());
-    cluster.uploads().round();
-    assertHeld(true);
-    cluster.pass(Uploads.UNPINNED_MAX.plusSeconds(1));
-    cluster.uploads().round();
-    assertHeld(false);
-    assertEquals(Map.of(), records());
-  }
-
-  /// The daemon has pinned the first files when it fails at a later one.
-  @Test
-  void whatAFailedUploadLeftPinnedIsUnpinned() {
-    cluster.daemon.answers(file("f", CID)).thenFails("daemon_failed");
-    assertEquals(503, cluster.add("").status());
-    cluster.daemon.pin(CID);
-    cluster.uploads().round();
-    assertHeld(true);
-    cluster.pass(Uploads.UNPINNED_MAX.plusSeconds(1));
-    cluster.uploads().round();
-    assertHeld(false);
-  }
-
-  @Test
-  void anotherUploadOfTheSameBeginsAnew() {
-    cluster.daemon.answers(file("f", CID)).thenFails("daemon_failed");
-    cluster.add("");
-    cluster.pass(Uploads.UNPINNED_MAX.plusSeconds(1));
-    cluster.daemon.answers(file("f", CID));
-    cluster.add("");
-    cluster.uploads().round();
-    assertHeld(true);
+  void cleanupOfAnEarlierUploadSparesARunningOne() throws IOException {
+    upload("");
+    cluster.ask("DELETE", "/pins/" + cid);
+    try (Uploads.Upload running = cluster.uploads().begin()) {
+      running.received(cid);
+      assertHeldAfterRound(cluster.uploads());
+    }
+    assertNothingLeft(cluster.uploads());
   }
 }

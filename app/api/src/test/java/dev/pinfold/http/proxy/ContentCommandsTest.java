@@ -1,17 +1,22 @@
 package dev.pinfold.http.proxy;
 
-import static dev.pinfold.http.cluster.ScriptedDaemon.file;
-import static dev.pinfold.http.cluster.TestCluster.cid;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.http.MemoryTransport;
+import dev.pinfold.http.cluster.KuboFixture;
+import dev.pinfold.http.cluster.Multipart;
+import dev.pinfold.http.cluster.TestCluster;
 import dev.pinfold.model.Cid;
 import dev.pinfold.pins.service.Owner;
+import dev.pinfold.pins.service.Quota;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -19,18 +24,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What is given to the daemon through the proxy, and what is pinned of it.
-class ContentCommandsTest {
-
-  private static final Cid ONE = cid("one");
-  private static final Cid FOLDER = cid("folder");
+/// Content that is sent to Kubo through the proxy, and the pins that result.
+class ContentCommandsTest extends KuboFixture {
 
   @TempDir Path directory;
   private TestProxy proxy;
 
   @BeforeEach
   void open() {
-    proxy = new TestProxy(directory, true);
+    proxy = new TestProxy(directory, kubo.api(), true);
     proxy.cluster.live("peer-1", "ipfs-1");
   }
 
@@ -39,105 +41,136 @@ class ContentCommandsTest {
     proxy.close();
   }
 
+  private void assertPinned(String... cids) throws IOException {
+    proxy.cluster.cleanUpUploads();
+    List<String> expected = Arrays.stream(cids).sorted().toList();
+    assertEquals(expected, proxy.cluster.pinned());
+    assertEquals(expected, kubo.pins());
+  }
+
   // ---- add
 
-  @Test
-  void whatIsAddedIsPinnedAndAnsweredAsTheDaemonDoes() {
-    String progress = "{\"Name\":\"a/1\",\"Bytes\":3}";
-    String first = file("a/1", ONE).replace("}", ",\"Mode\":\"0644\"}");
-    proxy.cluster.daemon.answers(progress, first, file("a", FOLDER));
-    MemoryTransport answer = proxy.upload("add?trickle=true&pin=true&pin-name=photos&hash=b", "3");
-    assertEquals(200, answer.status(), answer::body);
-    assertEquals(progress + "\n" + first + "\n" + file("a", FOLDER) + "\n", answer.body());
-    assertEquals(Set.of(FOLDER), proxy.pinned());
-    assertEquals("photos", Objects.requireNonNull(proxy.cluster.store.pin(FOLDER)).spec().name());
-    // No collection takes it before a peer has it.
-    assertEquals(Set.of(FOLDER), proxy.cluster.daemon.pins);
-    assertEquals(List.of("add?trickle=true&hash=b&pin=true"), proxy.cluster.daemon.asked);
-    assertEquals(List.of(), proxy.daemon.asked);
+  @ParameterizedTest
+  @ValueSource(strings = {"progress=true&trickle=true", "cid-version=1&w=true", "mode=420"})
+  void addRespondsLikeTheDaemonAndPinsTheRoot(String options) throws IOException {
+    Multipart body = new Multipart().file("a/1", "one".getBytes(UTF_8));
+    MemoryTransport unpinned = proxy.upload("add?pin=false&" + options, body);
+    assertPinned();
+
+    MemoryTransport response = proxy.upload("add?pin-name=photos&" + options, body);
+    assertEquals(unpinned.body(), response.body());
+    String root = TestCluster.lines(response).getLast().required("Hash").asText();
+    assertPinned(root);
+    assertEquals(
+        "photos", Objects.requireNonNull(proxy.cluster.store.pin(Cid.parse(root))).spec().name());
   }
 
   @Test
-  void aSilentClientIsToldNothingAndItsFileIsPinned() {
-    proxy.cluster.daemon.answers(file("1", ONE), file("", FOLDER));
-    MemoryTransport answer = proxy.upload("add?silent=true&w=true", "");
-    assertEquals("", answer.body());
-    assertEquals(Set.of(FOLDER), proxy.pinned());
-    assertEquals(List.of("add?w=true&pin=true"), proxy.cluster.daemon.asked);
-  }
-
-  @Test
-  void anUploadThatBreaksOffSaysSoInTheTrailer() {
-    proxy.cluster.daemon.answers(file("a/1", ONE)).thenFails("daemon_failed");
-    MemoryTransport answer = proxy.upload("add", "");
-    assertTrue(String.valueOf(answer.trailer()).contains("no space left"));
-    assertEquals(Set.of(), proxy.pinned());
+  void silentAddPinsWithoutOutput() throws IOException {
+    assertEquals("", proxy.upload("add?silent=true", Multipart.of("silent")).body());
+    assertPinned(kubo.add("silent".getBytes(UTF_8)));
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"add?pin=false", "add?only-hash=true&pin=true", "block/put", "dag/put?a"})
-  void whatIsNotToBePinnedIsTheDaemonsAffair(String command) {
-    proxy.daemon.answers(200, file("1", ONE));
-    MemoryTransport answer = proxy.upload(command, "content");
-    assertEquals(file("1", ONE), answer.body());
-    assertEquals("yes", answer.headers().get("X-Daemon"));
-    String asked = proxy.daemon.asked.getFirst();
-    assertTrue(asked.startsWith("POST /api/v0/" + command + " Content-Type=multipart/"), asked);
-    assertTrue(asked.contains("content\r\n--b--"), asked);
-    assertEquals(Set.of(), proxy.pinned());
+  @ValueSource(strings = {"cid-base=base32", "upgrade-cidv0-in-output=true"})
+  void onlyThePrintedCidVersionStaysPinned(String option) throws IOException {
+    MemoryTransport response = proxy.upload("add?" + option, Multipart.of("upgraded"));
+    Cid printed = Cid.parse(TestProxy.json(response).required("Hash").asText());
+    assertEquals(1, printed.version());
+    assertPinned(printed.toString());
+  }
+
+  @Test
+  void failedAddReportsTheErrorAndLeavesNoPin() throws IOException {
+    MemoryTransport response = proxy.upload("add?to-files=/missing/a", Multipart.of("failed"));
+    assertTrue(response.body().contains("does not exist"), response::body);
+    assertPinned();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"add?pin=false", "add?only-hash=true&pin=true", "block/put", "dag/put"})
+  void commandsThatDoNotPinAreForwarded(String command) throws IOException {
+    MemoryTransport response = proxy.upload(command, Multipart.of("{}"));
+    assertEquals(200, response.status(), response::body);
+    assertTrue(String.valueOf(response.headers().get("Server")).startsWith("kubo/"));
+    assertPinned();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"add?enc=xml", "block/put?pin=true&encoding=text"})
+  void responseThatTheServerCannotReadIsRejectedUpFront(String command) throws IOException {
+    assertEquals(400, proxy.upload(command, Multipart.of("content")).status());
+    assertPinned();
   }
 
   // ---- put and import
 
-  private void assertPinned(String command, String answered) {
-    proxy.daemon.answers(200, answered);
-    MemoryTransport answer = proxy.upload(command, "");
-    assertEquals(answered, answer.body());
-    assertEquals("", answer.trailer());
-    assertEquals("yes", answer.headers().get("X-Daemon"));
-    assertEquals(Set.of(ONE), proxy.pinned());
-    assertEquals(Set.of(ONE), proxy.cluster.daemon.pins);
-    assertTrue(proxy.daemon.asked.getFirst().contains("/" + command + " "));
+  @Test
+  void blocksArePinned() throws IOException {
+    MemoryTransport response = proxy.upload("block/put?pin=true", Multipart.of("one", "two"));
+    Cid one = TestCluster.cid("one");
+    Cid two = TestCluster.cid("two");
+    assertEquals(
+        "{\"Key\":\"%s\",\"Size\":3}\n{\"Key\":\"%s\",\"Size\":3}\n".formatted(one, two),
+        response.body());
+    assertEquals("", response.trailer());
+    assertPinned(one.toString(), two.toString());
   }
 
   @Test
-  void aBlockIsPinned() {
-    assertPinned("block/put?pin=true", "{\"Key\":\"" + ONE + "\",\"Size\":3}\n");
+  void nodeIsPinned() throws IOException {
+    MemoryTransport response = proxy.upload("dag/put?pin=true", Multipart.of("{\"a\":1}"));
+    assertPinned(TestProxy.json(response).required("Cid").asObject().required("/").asText());
   }
 
   @Test
-  void aNodeIsPinned() {
-    assertPinned("dag/put?pin=true", "{\"Cid\":{\"/\":\"" + ONE + "\"}}\n");
+  void completeRootsOfCarFilesArePinned() throws IOException {
+    String complete = kubo.add("complete".getBytes(UTF_8));
+    byte[] car = kubo.pipe(new byte[0], "dag", "export", kubo.add("partial".getBytes(UTF_8)));
+    Multipart body =
+        new Multipart()
+            .file("1", kubo.pipe(new byte[0], "dag", "export", complete))
+            .file("2", Arrays.copyOf(car, car[0] + 1));
+    kubo.run("repo", "gc");
+    assertEquals(3, TestCluster.lines(proxy.upload("dag/import?stats=true", body)).size());
+    assertPinned(complete);
   }
 
   @Test
-  void theRootsOfACarFileArePinned() {
-    assertPinned(
-        "dag/import?stats=true",
-        "{\"Root\":{\"Cid\":{\"/\":\""
-            + ONE
-            + "\"},\"PinErrorMsg\":\"\"}}\n{\"Root\":{\"Cid\":{\"/\":\""
-            + FOLDER
-            + "\"},\"PinErrorMsg\":\"a block is missing\"}}\n{\"Stats\":{\"BlockCount\":1}}\n");
+  void failedPutLeavesNoPin() throws IOException {
+    assertEquals(500, proxy.upload("dag/put?pin=true", Multipart.of("not JSON")).status());
+    MemoryTransport response =
+        proxy.upload("block/put?pin=true", Multipart.of("small", "x".repeat(3 << 20)));
+    assertTrue(response.body().contains("allow-big-block"), response::body);
+    assertPinned();
   }
 
   @Test
-  void whatTheDaemonRefusesIsNotPinned() {
-    proxy.daemon.answers(500, "{\"Message\":\"no\",\"Code\":0,\"Type\":\"error\"}");
-    assertEquals("no", proxy.failure(500, "dag/put?pin=true"));
-    proxy.daemon.answers(200, "{\"Key\":\"" + ONE + "\"}\n", "no space left");
-    assertEquals("no space left", proxy.upload("block/put?pin=true", "").trailer());
+  void blocksOverTheQuotaAreUnpinned() throws IOException {
+    proxy.owners.create("cluster", new Quota(1, 0));
+    proxy.upload("block/put?pin=true", Multipart.of("one"));
+    MemoryTransport response = proxy.upload("block/put?pin=true", Multipart.of("two", "three"));
+    assertFalse(String.valueOf(response.trailer()).isEmpty());
+    assertPinned(TestCluster.cid("one").toString());
   }
 
   @Test
-  void aSuspendedOwnerGivesTheDaemonNothing() {
+  void suspendedOwnerCannotWriteToTheDaemon() throws IOException {
     Owner owner = proxy.owners.ensure("cluster");
     proxy.owners.change(owner.name(), owner.quota(), true);
+    Cid cid = TestCluster.cid("suspended");
     for (String command :
-        List.of("add", "add?pin=false", "block/put", "files/rm", "repo/gc", "pin/rm/" + ONE)) {
-      assertTrue(proxy.upload(command, "").body().contains("read-only access"), command);
+        List.of(
+            "add?cid-version=1",
+            "add?cid-version=1&pin=false",
+            "block/put",
+            "files/rm",
+            "repo/gc",
+            "pin/rm/" + cid)) {
+      assertTrue(
+          proxy.upload(command, Multipart.of(cid.toString())).body().contains("read-only access"),
+          command);
     }
-    assertEquals(List.of(), proxy.daemon.asked);
-    assertEquals(List.of(), proxy.cluster.daemon.asked);
+    assertFalse(kubo.hasBlock(TestCluster.cid(cid.toString()).toString()));
   }
 }

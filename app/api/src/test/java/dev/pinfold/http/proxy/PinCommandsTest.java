@@ -4,6 +4,7 @@ import static dev.pinfold.http.cluster.TestCluster.cid;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.http.cluster.Multipart;
 import dev.pinfold.http.cluster.TestCluster;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonValue.JsonObject;
@@ -14,6 +15,7 @@ import dev.pinfold.pins.Command.Observation;
 import dev.pinfold.pins.service.Housekeeping;
 import dev.pinfold.pins.service.ServiceSettings;
 import dev.pinfold.pins.service.Sweeps;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,8 +38,8 @@ class PinCommandsTest {
   private TestProxy proxy;
 
   @BeforeEach
-  void open() {
-    proxy = new TestProxy(directory, true);
+  void open() throws IOException {
+    proxy = new TestProxy(directory);
     proxy.cluster.live("peer-1", "ipfs-1");
   }
 
@@ -79,13 +81,15 @@ class PinCommandsTest {
     assertEquals("photos", pin(ONE).spec().name());
     assertEquals(PinMode.RECURSIVE, pin(ONE).mode());
     assertEquals(Set.of("peer-1"), pin(ONE).placements().keySet());
-    assertEquals(List.of(), proxy.daemon.asked);
   }
 
   @Test
   void argumentsMayStandInThePathAndInTheBody() {
     assertEquals(pins(ONE), proxy.told("pin/add/" + ONE));
-    String listed = proxy.upload("pin/add?recursive=true", ONE + "\n/ipfs/" + TWO + "/\n\n").body();
+    String listed =
+        proxy
+            .upload("pin/add?recursive=true", Multipart.of(ONE + "\n/ipfs/" + TWO + "/\n\n"))
+            .body();
     assertEquals(pins(ONE, TWO), listed);
     assertEquals(pins(TWO), proxy.told("pin/rm/ipfs/" + TWO));
     assertEquals(Set.of(ONE), proxy.pinned());

@@ -1,10 +1,15 @@
 package dev.pinfold.http.proxy;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.http.MemoryTransport;
+import dev.pinfold.http.cluster.KuboFixture;
+import dev.pinfold.http.json.JsonValue.JsonObject;
 import dev.pinfold.pins.service.Peer;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -14,18 +19,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `ipfs repo` through the proxy.
-class RepoCommandsTest {
-
-  private static final String OWN =
-      "{\"RepoSize\":5,\"StorageMax\":10,\"NumObjects\":3,\"RepoPath\":\"/ipfs\","
-          + "\"Version\":\"fs-repo@16\"}\n";
+class RepoCommandsTest extends KuboFixture {
 
   @TempDir Path directory;
   private TestProxy proxy;
 
   @BeforeEach
   void open() {
-    proxy = new TestProxy(directory, true);
+    proxy = new TestProxy(directory, kubo.api(), true);
   }
 
   @AfterEach
@@ -50,32 +51,38 @@ class RepoCommandsTest {
         "session");
   }
 
-  @Test
-  void sizesAreThoseOfAllPeers() {
-    proxy.daemon.answers(200, OWN);
-    assertEquals(OWN, proxy.told("repo/stat"));
-    peer("p1", 100, 20);
-    peer("p2", 1_000, 300);
-    peer("p3", -1, -1);
-    assertEquals(
-        OWN.replace("\"RepoSize\":5", "\"RepoSize\":320")
-            .replace("\"StorageMax\":10", "\"StorageMax\":1420"),
-        proxy.told("repo/stat"));
-    peer("p4", Long.MAX_VALUE - 1, 1_000);
-    assertTrue(proxy.told("repo/stat").contains("\"StorageMax\":" + Long.MAX_VALUE));
-    proxy.daemon.answers(500, "{\"Message\":\"no\",\"Code\":0,\"Type\":\"error\"}");
-    assertEquals("no", proxy.failure(500, "repo/stat"));
+  private JsonObject stat() {
+    return TestProxy.json(proxy.ask("repo/stat"));
   }
 
   @Test
-  void garbageIsCollectedEverywhere() {
-    proxy.cluster.daemon.answers("Qm1", "Qm2");
-    assertEquals("{\"Key\":{\"/\":\"Qm1\"}}\n{\"Key\":{\"/\":\"Qm2\"}}\n", proxy.told("repo/gc"));
+  void sizesAreTotalsOfAllPeers() {
+    assertEquals(10_000_000_000L, stat().required("StorageMax").asLong());
+    peer("p1", 100, 20);
+    peer("p2", 1_000, 300);
+    peer("p3", -1, -1);
+    JsonObject stat = stat();
+    assertEquals(320, stat.required("RepoSize").asLong());
+    assertEquals(1_420, stat.required("StorageMax").asLong());
+    assertEquals(kubo.repository().toString(), stat.required("RepoPath").asText());
+    peer("p4", Long.MAX_VALUE - 1, 1_000);
+    assertEquals(Long.MAX_VALUE, stat().required("StorageMax").asLong());
+    assertEquals(400, proxy.ask("repo/stat?size-only=maybe").status());
+  }
+
+  @Test
+  void garbageIsCollected() throws IOException {
+    byte[] content = "garbage".getBytes(UTF_8);
+    String garbage = kubo.add(content, "--raw-leaves");
+    assertTrue(proxy.told("repo/gc").contains("{\"Key\":{\"/\":\"" + garbage + "\"}}\n"));
+    kubo.add(content, "--raw-leaves");
     assertEquals("", proxy.told("repo/gc?silent=true"));
-    proxy.cluster.daemon.answers().thenFails("daemon_failed");
-    assertTrue(proxy.failure(500, "repo/gc").contains("name: no space left"));
+    assertFalse(kubo.hasBlock(garbage));
+
+    killDaemon();
+    assertTrue(proxy.failure(500, "repo/gc").startsWith("name: "));
     MemoryTransport told = proxy.ask("repo/gc?stream-errors=true");
-    assertTrue(told.body().startsWith("{\"Error\":\"name: no space left"), told::body);
+    assertTrue(told.body().startsWith("{\"Error\":\"name: "), told::body);
     assertEquals("encountered errors during gc run", told.trailer());
   }
 }

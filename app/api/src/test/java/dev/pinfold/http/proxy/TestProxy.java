@@ -7,40 +7,48 @@ import dev.pinfold.http.ErrorShape;
 import dev.pinfold.http.MemoryTransport;
 import dev.pinfold.http.auth.OpenAccess;
 import dev.pinfold.http.auth.Principal;
-import dev.pinfold.http.cluster.Adding;
 import dev.pinfold.http.cluster.Collecting;
+import dev.pinfold.http.cluster.Multipart;
 import dev.pinfold.http.cluster.ServerIdentity;
 import dev.pinfold.http.cluster.TestCluster;
+import dev.pinfold.http.cluster.UploadHandler;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonValue.JsonObject;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.pins.service.Owners;
+import dev.pinfold.systems.Ports;
+import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// The proxy over a store and a daemon that says what it is told to. Paths lead to the CID of their
-/// own text.
+/// The proxy over a real store. A path resolves to the CID of its own text.
 final class TestProxy implements AutoCloseable {
 
   final TestCluster cluster;
   final Owners owners;
-  final ScriptedApi daemon = new ScriptedApi();
+  private final ProxiedDaemon daemon;
   private final Api api;
 
-  TestProxy(Path directory, boolean authorizing) {
-    cluster = new TestCluster(directory);
-    owners = new Owners(cluster.registry, cluster.clock, new SecureRandom());
+  /// Creates a proxy whose daemon is down, for commands that must not need it.
+  TestProxy(Path directory) throws IOException {
+    this(directory, URI.create("http://127.0.0.1:" + Ports.free()), true);
+  }
+
+  TestProxy(Path directory, URI ipfs, boolean authorizing) {
+    cluster = new TestCluster(directory, ipfs);
+    owners = cluster.owners;
+    daemon = new ProxiedDaemon(ipfs);
     IpfsProxy proxy =
         new IpfsProxy(
             cluster.service,
             owners,
             cluster.peers,
-            new Adding(cluster.service, cluster.uploads(), cluster.clock),
+            new UploadHandler(cluster.uploads(), cluster.clock),
             new Collecting(
                 cluster.peers,
                 cluster.collections,
@@ -67,13 +75,11 @@ final class TestProxy implements AutoCloseable {
     return send(new MemoryTransport("POST", "/api/v0/" + command));
   }
 
-  /// The same with a file.
-  MemoryTransport upload(String command, String content) {
-    return send(
-        new MemoryTransport(
-                "POST", "/api/v0/" + command, "Content-Type", "multipart/form-data; boundary=b")
-            .with("Transfer-Encoding", "chunked")
-            .send("--b\r\nContent-Disposition: file\r\n\r\n" + content + "\r\n--b--\r\n"));
+  /// Sends a command with files.
+  MemoryTransport upload(String command, Multipart body) {
+    MemoryTransport request = body.post("/api/v0/" + command);
+    api.handle(request);
+    return request;
   }
 
   /// What a command that succeeds answers.
@@ -104,6 +110,7 @@ final class TestProxy implements AutoCloseable {
 
   @Override
   public void close() {
+    daemon.close();
     cluster.close();
   }
 }

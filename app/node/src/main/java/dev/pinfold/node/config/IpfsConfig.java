@@ -12,6 +12,11 @@ import org.jspecify.annotations.Nullable;
 /// @param addAuthorization the `Authorization` header for that API; null if it needs no credentials
 public record IpfsConfig(@Nullable URI addApi, @Nullable Secret addAuthorization) {
 
+  /// Returns the value of the `Authorization` header for the daemon, or null if none is needed.
+  public @Nullable String authorizationHeader() {
+    return addAuthorization == null ? null : addAuthorization.text();
+  }
+
   static IpfsConfig read(ConfigReader reader) {
     return new IpfsConfig(
         reader.get(Settings.IPFS_ADD_API),

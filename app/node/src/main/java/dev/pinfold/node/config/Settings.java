@@ -322,10 +322,10 @@ final class Settings {
   static final Setting<@Nullable URI> IPFS_ADD_API =
       define(
           "ipfs.add-api",
-          ValueTypes.optional(ValueTypes.httpUri()),
+          ValueTypes.optional(ValueTypes.httpUriOrSocket()),
           "null",
-          "RPC API of an IPFS daemon, such as http://127.0.0.1:5001. The cluster API uses it"
-              + " to add content, resolve paths and collect garbage. With null, those calls"
+          "RPC API of an IPFS daemon, such as http://127.0.0.1:5001 or /unix/run/ipfs.sock."
+              + " The cluster API uses it to add content, resolve paths and collect garbage. With null, those calls"
               + " are rejected.");
   static final Setting<@Nullable Path> IPFS_ADD_AUTHORIZATION_FILE =
       define(

@@ -215,18 +215,34 @@ final class ValueTypes {
   /// An HTTP or HTTPS URL.
   static ValueType<URI> httpUri() {
     return scalar(
-        "an HTTP URL",
-        "http://HOST:PORT, https://HOST:PORT",
-        (text, _) -> {
-          try {
-            URI uri = new URI(text);
-            boolean http = "http".equals(uri.getScheme()) || "https".equals(uri.getScheme());
-            boolean plain = uri.getQuery() == null && uri.getFragment() == null;
-            return http && plain && uri.getHost() != null && uri.getPort() <= 65_535 ? uri : null;
-          } catch (URISyntaxException _) {
-            return null;
-          }
-        });
+        "an HTTP URL", "http://HOST:PORT, https://HOST:PORT", (text, _) -> parseHttpUri(text));
+  }
+
+  /// The address of an HTTP service, or a Unix socket in Kubo's notation.
+  static ValueType<URI> httpUriOrSocket() {
+    return scalar(
+        "an HTTP URL or a Unix socket",
+        "http://HOST:PORT, https://HOST:PORT, /unix/PATH",
+        (text, _) -> text.matches("/unix/[^/].*") ? parseSocket(text) : parseHttpUri(text));
+  }
+
+  private static @Nullable URI parseSocket(String text) {
+    try {
+      return new URI(null, null, text, null);
+    } catch (URISyntaxException _) {
+      return null;
+    }
+  }
+
+  private static @Nullable URI parseHttpUri(String text) {
+    try {
+      URI uri = new URI(text);
+      boolean http = "http".equals(uri.getScheme()) || "https".equals(uri.getScheme());
+      boolean plain = uri.getQuery() == null && uri.getFragment() == null;
+      return http && plain && uri.getHost() != null && uri.getPort() <= 65_535 ? uri : null;
+    } catch (URISyntaxException _) {
+      return null;
+    }
   }
 
   /// A file system path, which need not exist.

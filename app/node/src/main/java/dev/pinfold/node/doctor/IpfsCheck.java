@@ -1,5 +1,9 @@
 package dev.pinfold.node.doctor;
 
+import dev.pinfold.agent.DaemonProblem;
+import dev.pinfold.agent.KuboClient;
+import dev.pinfold.agent.KuboTimeouts;
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.node.config.IpfsConfig;
 import java.io.IOException;
 import java.net.URI;
@@ -27,6 +31,9 @@ final class IpfsCheck {
       return new Result(
           Finding.ok(SUBJECT, "not configured; content cannot be added through Pinfold"), null);
     }
+    if (!api.isAbsolute()) {
+      return new Result(examineSocket(api, config), null);
+    }
     String base = api.toString();
     URI id =
         URI.create(
@@ -50,6 +57,19 @@ final class IpfsCheck {
               "start the daemon or correct ipfs.add-api; set it to null if you do not add"
                   + " content through Pinfold"),
           null);
+    }
+  }
+
+  private static Finding examineSocket(URI socket, IpfsConfig config) {
+    KuboTimeouts timeouts = KuboTimeouts.DEFAULT;
+    try (KuboClient kubo = new KuboClient(socket, config.authorizationHeader(), timeouts)) {
+      kubo.id();
+      return Finding.ok(SUBJECT, socket + " is reachable");
+    } catch (ProblemException e) {
+      return Finding.warning(
+          SUBJECT,
+          socket + " is not usable: " + DaemonProblem.text(e),
+          "start the daemon, and check that the socket is among its Addresses.API");
     }
   }
 }

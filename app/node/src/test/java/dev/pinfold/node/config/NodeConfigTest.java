@@ -58,6 +58,9 @@ class NodeConfigTest {
     assertEquals(20_000, config.database().engine().changesRetained());
     assertEquals(1L << 30, config.database().engine().store().blockCacheBytes());
     assertEquals(16_000_000, config.database().engine().store().writeBufferBytes());
+    assertEquals(
+        "/unix/run/my%20ipfs.sock",
+        String.valueOf(parse("ipfs.add-api: /unix/run/my ipfs.sock").ipfs().addApi()));
     assertEquals(null, parse("ipfs: {add-api: null}").ipfs().addApi());
   }
 
@@ -112,8 +115,8 @@ class NodeConfigTest {
             + " allowed: 10000 to 1000000000 (pinfold.yaml, line 1)",
         "changes-kept: 9999");
     assertMistake(
-        "ipfs.add-api: \"127.0.0.1:5001\" is not an HTTP URL; allowed: null, or"
-            + " http://HOST:PORT, https://HOST:PORT (pinfold.yaml, line 1)",
+        "ipfs.add-api: \"127.0.0.1:5001\" is not an HTTP URL or a Unix socket; allowed: null, or"
+            + " http://HOST:PORT, https://HOST:PORT, /unix/PATH (pinfold.yaml, line 1)",
         "ipfs: {add-api: 127.0.0.1:5001}");
     assertMistake(
         "log.level: \"loud\" is not one of error, warn, info, debug, trace; allowed: error, warn,"

@@ -3,8 +3,8 @@ package dev.pinfold.http.proxy;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.Handler;
 import dev.pinfold.http.Header;
-import dev.pinfold.http.proxy.DaemonApi.Answer;
-import dev.pinfold.http.proxy.DaemonApi.Call;
+import dev.pinfold.http.proxy.ProxiedDaemon.Answer;
+import dev.pinfold.http.proxy.ProxiedDaemon.Call;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -12,46 +12,50 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Passes requests on to the IPFS daemon, and lets it decide which web pages may use the proxy.
+/// Forwards requests to the IPFS daemon, and lets it decide which web pages may use the proxy.
 ///
-/// The daemon knows the pages that its `API.HTTPHeaders` allow, and refuses what others make a
-/// browser send. Where a command is taken over from it, it is asked whether it would take it.
-final class Passage {
+/// The daemon rejects browser requests from origins that its `API.HTTPHeaders` do not allow. Before
+/// the proxy handles a command itself, it asks the daemon whether it would accept the request.
+final class Forwarder {
 
-  /// The connection to the daemon has its own.
+  /// The connection to the daemon sets these itself.
   private static final Set<String> NOT_PASSED = Set.of("content-length", "expect", "host");
 
-  /// By these the daemon tells pages from programs.
-  private static final Set<String> OF_BROWSERS = Set.of("origin", "referer", "user-agent");
+  /// The daemon recognizes browsers by these headers.
+  private static final Set<String> BROWSER_HEADERS = Set.of("origin", "referer", "user-agent");
 
-  /// Answered by every daemon to whom it lets in.
+  /// A command without side effects that every daemon supports.
   private static final String HARMLESS = "/api/v0/version";
 
   private static final Set<String> LOOPBACK = Set.of("127.0.0.1", "localhost", "[::1]");
 
-  private final DaemonApi daemon;
+  private final ProxiedDaemon daemon;
   private final boolean authorizing;
 
-  /// @param authorizing whether the daemon gets the clients' credentials
-  Passage(DaemonApi daemon, boolean authorizing) {
+  /// @param authorizing whether the clients' credentials are forwarded
+  Forwarder(ProxiedDaemon daemon, boolean authorizing) {
     this.daemon = daemon;
     this.authorizing = authorizing;
   }
 
-  // ---- passing on
+  // ---- forwarding
 
-  /// Passes a request on, and its answer back.
+  /// Forwards a request and its response.
   void pass(Exchange exchange) {
     try (Answer answer = call(exchange)) {
       exchange.pass(answer);
     }
   }
 
-  /// Passes a request on. The answer is the caller's to close.
+  /// Forwards a request. The caller must close the response.
   Answer call(Exchange exchange) {
+    return call(exchange, exchange.rawQuery());
+  }
+
+  /// Forwards a request with another encoded query. The caller must close the response.
+  Answer call(Exchange exchange, @Nullable String query) {
     boolean hasBody = exchange.hasBody();
     String length = exchange.header("Content-Length");
-    String query = exchange.rawQuery();
     return daemon.call(
         new Call(
             exchange.method(),
@@ -62,9 +66,9 @@ final class Passage {
         () -> !exchange.clientGone());
   }
 
-  /// The headers that the daemon gets.
+  /// Returns the headers to forward.
   ///
-  /// @param only their names in lower case; null for all
+  /// @param only the lowercase names to include; null for all
   private List<Header> headers(Exchange exchange, @Nullable Set<String> only) {
     Set<String> named = new HashSet<>();
     for (String names : exchange.headers("Connection")) {
@@ -85,15 +89,15 @@ final class Passage {
       }
       headers.add(
           name.equals("origin") || name.equals("referer")
-              ? new Header(header.name(), asOfDaemon(header.value(), exchange))
+              ? new Header(header.name(), withDaemonOrigin(header.value(), exchange))
               : header);
     }
     return headers;
   }
 
-  /// A page that came through the proxy is the daemon's own. It is one if its address is that of
-  /// the request, and of this machine: a name of somebody else's can lead here, too.
-  private String asOfDaemon(String page, Exchange exchange) {
+  /// Rewrites the address of a page that was served through the proxy to the daemon's origin. The
+  /// host must match the request and be a loopback name, because any DNS name can point here.
+  private String withDaemonOrigin(String page, Exchange exchange) {
     String host = exchange.header("Host");
     int start = page.indexOf("://") + 3;
     if (host == null || start < 3) {
@@ -106,35 +110,35 @@ final class Passage {
     return own ? daemon.origin() + (end < 0 ? "" : page.substring(end)) : page;
   }
 
-  /// Whether a header of an answer is good for another one with the same content.
-  static boolean isOfMessage(Header header) {
+  /// Returns whether a response header can be copied to a response with a rewritten body.
+  static boolean isEndToEnd(Header header) {
     return !header.isOfConnection()
         && !header.name().equalsIgnoreCase("Content-Length")
         && !header.name().equalsIgnoreCase("Date");
   }
 
-  // ---- pages
+  // ---- browsers
 
-  /// A handler for those whom the daemon would let in, with its headers for web pages in the
-  /// answer.
+  /// Runs a handler only for requests that the daemon would accept, and adds its CORS headers.
   Handler guarded(Handler handler) {
     return exchange -> {
-      if (!isOfBrowser(exchange) || letsIn(exchange)) {
+      if (!isFromBrowser(exchange) || daemonAccepts(exchange)) {
         handler.handle(exchange);
       }
     };
   }
 
-  /// A program says nothing of pages, and the daemon lets it in.
-  private static boolean isOfBrowser(Exchange exchange) {
+  /// The daemon applies no origin check to other clients.
+  private static boolean isFromBrowser(Exchange exchange) {
     String agent = exchange.header("User-Agent");
     return exchange.header("Origin") != null
         || exchange.header("Referer") != null
         || (agent != null && agent.startsWith("Mozilla"));
   }
 
-  private boolean letsIn(Exchange exchange) {
-    Call harmless = new Call(exchange.method(), HARMLESS, headers(exchange, OF_BROWSERS), null, -1);
+  private boolean daemonAccepts(Exchange exchange) {
+    Call harmless =
+        new Call(exchange.method(), HARMLESS, headers(exchange, BROWSER_HEADERS), null, -1);
     try (Answer answer = daemon.call(harmless, () -> !exchange.clientGone())) {
       if (answer.status() != 200) {
         exchange.pass(answer);
