@@ -34,6 +34,9 @@ class DaemonOutageTest {
                 "reallocate-after=5s")) {
       Pinset pinset = Pinset.of(server);
       one.join(server);
+      Await.until(
+          "the daemon is reported as up",
+          () -> server.admin().get("/v1/peers/" + one.id()).json().at("/ipfs/up").asBoolean());
       byte[] content = "outlasts an outage".getBytes(UTF_8);
       String cid = one.add(content);
       pinset.pin(cid, "replication", "1");

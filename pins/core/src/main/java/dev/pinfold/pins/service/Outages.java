@@ -54,15 +54,15 @@ public record Outages(Map<String, String> reasons) {
         : PinStatus.QUEUED;
   }
 
-  /// Returns the placement to show for a peer. On an unavailable peer, the error is the reason for
-  /// the outage, and a pinned placement is shown as failed.
+  /// Returns the placement to show for a peer. A pinned placement on an unavailable peer is shown
+  /// as failed, with the reason for the outage. Other placements keep their own status and error.
   public Placement placement(String peer, Placement stored) {
     String reason = reason(peer);
-    if (reason == null) {
+    if (reason == null || stored.status() != PlacementStatus.PINNED) {
       return stored;
     }
     return new Placement(
-        stored.status() == PlacementStatus.PINNED ? PlacementStatus.FAILED : stored.status(),
+        PlacementStatus.FAILED,
         stored.epoch(),
         stored.attempts(),
         reason,

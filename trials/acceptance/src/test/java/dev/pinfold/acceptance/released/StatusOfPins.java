@@ -40,6 +40,14 @@ final class StatusOfPins {
       rest.remove(TOLD);
     }
     for (JsonNode placement : rest.path("placements")) {
+      // No agent runs here, and only a placement that is stored as pinned is shown with this error.
+      if (placement instanceof ObjectNode held
+          && placement
+              .path("error")
+              .asText()
+              .startsWith("the peer's agent has sent no heartbeat")) {
+        held.put("status", "pinned").put("error", "");
+      }
       if (placement instanceof ObjectNode unfinished
           && !placement.path("status").asText().equals("pinned")) {
         unfinished.remove(List.of("assigned", "observed", "due"));
