@@ -14,7 +14,7 @@ check_launcher() (
   trap 'rm -rf "$directory"' EXIT
   cd "$directory"
   any=127.0.0.1:0
-  if ! "$root/pinfold" demo --exit --cluster-listen $any --pinning-listen $any --admin-listen $any </dev/null >output 2>&1; then
+  if ! "$root/pinfold" demo --simulated --exit --cluster-listen $any --pinning-listen $any --admin-listen $any </dev/null >output 2>&1; then
     cat output >&2
     echo './dev: FAILED: ./pinfold did not build or start' >&2
     exit 1
@@ -41,7 +41,7 @@ archive_server() (
   unset "${!PINFOLD_@}"
   cd "$root/app/cli/target"
   any=127.0.0.1:0
-  archive_classes "$JAVA_HOME" "$PWD" "demo --exit --cluster-listen $any --pinning-listen $any --admin-listen $any" || true
+  archive_classes "$JAVA_HOME" "$PWD" "demo --simulated --exit --cluster-listen $any --pinning-listen $any --admin-listen $any" || true
   rm -rf pinfold-demo
 )
 

@@ -65,6 +65,10 @@
           <include>pins.ndjson</include>
         </includes>
       </resource>
+      <resource>
+        <directory>${project.basedir}/../../etc/kubo</directory>
+        <targetPath>demo</targetPath>
+      </resource>
     </resources>
     <plugins>
       <plugin>

@@ -63,7 +63,7 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "Getting started:",
-      "  pinfold demo                  start a server with sample pins",
+      "  pinfold demo                  replicate files on three local IPFS daemons",
       "  pinfold serve                 start a server",
       "  pinfold import state.json     import an IPFS Cluster export",
       "  pinfold pin add CID           pin a CID"

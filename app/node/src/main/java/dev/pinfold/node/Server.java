@@ -8,24 +8,29 @@ import dev.pinfold.node.config.Endpoint;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.PrivateFiles;
 import dev.pinfold.node.config.Secret;
+import dev.pinfold.node.config.TlsConfig;
 import dev.pinfold.node.log.LineFile;
 import dev.pinfold.node.log.Logs;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.PinService;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A running Pinfold server: a node, its APIs and optional simulated peers.
+/// A running Pinfold server: a node, its APIs and optional agents or simulated peers.
 /// Thread-safe.
 public final class Server implements AutoCloseable {
 
@@ -48,12 +53,15 @@ public final class Server implements AutoCloseable {
   private final Deployment node;
   private final LostThreads threads;
   private final Closing closing;
+  private final List<EmbeddedAgent> agents = new CopyOnWriteArrayList<>();
+  private volatile @Nullable Secret adminToken;
 
   private Server(NodeConfig config, Deployment node, LostThreads threads, Closing closing) {
     this.config = config;
     this.node = node;
     this.threads = threads;
     this.closing = closing;
+    this.adminToken = config.admin().token();
   }
 
   /// Starts a server.
@@ -91,10 +99,7 @@ public final class Server implements AutoCloseable {
             });
     Server server = new Server(config, node, threads, closing);
     for (int i = 1; i <= instantPeers; i++) {
-      Secret token = config.admin().token();
-      HttpCoordinator coordinator =
-          new HttpCoordinator(
-              server.adminUri(), token == null ? null : token.text(), COORDINATOR_CALL);
+      HttpCoordinator coordinator = server.coordinator(server.localAdminUri());
       closing.add("peer coordinator", coordinator::close);
       InstantPeer peer =
           InstantPeer.start(
@@ -106,6 +111,51 @@ public final class Server implements AutoCloseable {
       closing.add("peer", peer::close);
     }
     return server;
+  }
+
+  /// Runs an agent for an IPFS daemon in this process, until the server is closed.
+  ///
+  /// @param name the peer's name
+  /// @param authorization the value of the daemon's `Authorization` header; null if none is needed
+  /// @throws ProblemException `admin_api_disabled` if there is no admin API for the agent to use
+  public synchronized void startAgent(String name, URI daemon, @Nullable String authorization) {
+    URI admin = localAdminUri();
+    EmbeddedAgent agent = new EmbeddedAgent(name, daemon, authorization, () -> coordinator(admin));
+    agents.add(agent);
+    closing.add("agent", agent::close);
+    agent.start();
+  }
+
+  private HttpCoordinator coordinator(URI admin) {
+    Secret token = adminToken;
+    TlsConfig tls = config.admin().endpoint().tls();
+    return new HttpCoordinator(
+        admin,
+        token == null ? null : token.text(),
+        COORDINATOR_CALL,
+        tls == null ? null : OwnCertificate.trusting(tls.certificateFile()));
+  }
+
+  /// Returns the address at which this process reaches its own admin API.
+  private URI localAdminUri() {
+    Endpoint endpoint = config.admin().endpoint();
+    InetSocketAddress address = node.addresses().get(endpoint.api());
+    if (address == null) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.INVALID,
+              "admin_api_disabled",
+              "Peers inside the server need the admin API. Set admin.enabled to true."));
+    }
+    InetAddress bound = new InetSocketAddress(address.getHostString(), 0).getAddress();
+    InetAddress host = bound.isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : bound;
+    String literal = host.getHostAddress();
+    return URI.create(
+        "%s://%s:%s"
+            .formatted(
+                endpoint.tls() == null ? "http" : "https",
+                literal.contains(":") ? "[" + literal + "]" : literal,
+                address.getPort()));
   }
 
   /// Reloads the configuration on each `SIGHUP`. An invalid configuration is logged and the
@@ -129,6 +179,10 @@ public final class Server implements AutoCloseable {
   /// changed keys that do need one.
   void take(NodeConfig changed) {
     node.take(changed);
+    if (!Objects.equals(adminToken, changed.admin().token())) {
+      adminToken = changed.admin().token();
+      agents.forEach(EmbeddedAgent::reconnect);
+    }
     Logs.apply(changed.log());
     Logs.driver(changed.cql().driverLog());
     Set<String> waiting = new TreeSet<>(SettingsWatch.differing(config.given(), changed.given()));
@@ -202,7 +256,7 @@ public final class Server implements AutoCloseable {
   }
 
   @Override
-  public void close() {
+  public synchronized void close() {
     closing.run();
   }
 }

@@ -31,7 +31,7 @@ final class IpfsHost implements AutoCloseable {
     return new IpfsHost(name, Kubo.start());
   }
 
-  /// Starts the agent; returns when the server knows its peer.
+  /// Starts the agent; returns when it has reported its daemon to the server.
   IpfsHost join(ServerProcess server, String... options) throws Exception {
     return join(server, daemon.api(), options);
   }
@@ -45,7 +45,10 @@ final class IpfsHost implements AutoCloseable {
         peers ->
             peers.status() == 200
                 && peers.lines().stream()
-                    .anyMatch(peer -> peer.path("peername").asText().equals(name)));
+                    .anyMatch(
+                        peer ->
+                            peer.path("peername").asText().equals(name)
+                                && peer.at("/ipfs/id").asText().equals(id())));
     return this;
   }
 

@@ -156,7 +156,7 @@ final class ServerProcess implements AutoCloseable {
     signal("CONT");
   }
 
-  private void signal(String signal) throws IOException, InterruptedException {
+  void signal(String signal) throws IOException, InterruptedException {
     Process kill = new ProcessBuilder("kill", "-" + signal, "" + process.pid()).inheritIO().start();
     if (kill.waitFor() != 0) {
       fail("kill -" + signal + " ended with " + kill.exitValue());

@@ -293,7 +293,7 @@ public final class Uploads implements AutoCloseable {
       this.local = localPeers(daemonId);
       this.alive =
           peers.all().stream()
-              .filter(peers::isAlive)
+              .filter(peer -> peers.isAlive(peer) && peer.error().isEmpty())
               .collect(Collectors.toMap(Peer::id, peer -> peer));
     }
 

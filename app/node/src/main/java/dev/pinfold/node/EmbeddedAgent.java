@@ -1,0 +1,136 @@
+package dev.pinfold.node;
+
+import dev.pinfold.agent.Agent;
+import dev.pinfold.agent.AgentOptions;
+import dev.pinfold.agent.DaemonProblem;
+import dev.pinfold.agent.HttpCoordinator;
+import dev.pinfold.agent.KuboClient;
+import dev.pinfold.agent.KuboTimeouts;
+import dev.pinfold.base.ProblemException;
+import java.net.URI;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs an agent inside the server's process. As with `pinfold agent`, the peer ID is the daemon's
+/// ID, so the agent starts as soon as the daemon responds.
+///
+/// Thread-safe.
+final class EmbeddedAgent implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(EmbeddedAgent.class);
+
+  private static final Duration RETRY = Duration.ofSeconds(2);
+
+  /// How long running pins may delay a shutdown. The server assigns them again later.
+  private static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(2);
+
+  private final String name;
+  private final URI api;
+  private final KuboClient kubo;
+  private final Supplier<HttpCoordinator> coordinators;
+  private final Semaphore stop = new Semaphore(0);
+  private final Thread thread;
+  private volatile boolean closed;
+
+  /// @param coordinators creates a client for the admin API with the current credentials
+  EmbeddedAgent(
+      String name,
+      URI api,
+      @Nullable String authorization,
+      Supplier<HttpCoordinator> coordinators) {
+    this.name = name;
+    this.api = api;
+    this.kubo = new KuboClient(api, authorization, KuboTimeouts.DEFAULT);
+    this.coordinators = coordinators;
+    this.thread = Thread.ofPlatform().name("agent " + name).daemon().unstarted(this::run);
+  }
+
+  void start() {
+    thread.start();
+  }
+
+  /// Restarts the agent with a new client for the admin API.
+  void reconnect() {
+    stop.release();
+  }
+
+  private void run() {
+    try {
+      String peer = awaitDaemon();
+      while (peer != null && !closed) {
+        try (HttpCoordinator coordinator = coordinators.get();
+            Agent agent =
+                new Agent(
+                    options(peer), kubo, coordinator, Clock.systemUTC(), new SecureRandom())) {
+          agent.start();
+          LOG.info("started the agent of peer {} for the IPFS daemon at {}", peer, api);
+          stop.acquire();
+        }
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /// Returns the daemon's ID, or null if this agent is closed first.
+  private @Nullable String awaitDaemon() throws InterruptedException {
+    String logged = "";
+    while (!closed) {
+      try {
+        return kubo.id().peerId();
+      } catch (ProblemException e) {
+        String reason = DaemonProblem.text(e);
+        if (!closed && !reason.equals(logged)) {
+          LOG.warn("waiting for the IPFS daemon at {}: {}", api, reason);
+          logged = reason;
+        }
+      }
+      boolean _ = stop.tryAcquire(RETRY.toMillis(), TimeUnit.MILLISECONDS);
+    }
+    return null;
+  }
+
+  private AgentOptions options(String peer) {
+    AgentOptions.Times times = AgentOptions.Times.DEFAULT;
+    return new AgentOptions(
+        peer,
+        name,
+        "pinfold",
+        Map.of(),
+        AgentOptions.Limits.DEFAULT,
+        new AgentOptions.Times(
+            times.workWait(),
+            times.gather(),
+            times.repeat(),
+            times.probe(),
+            times.verify(),
+            SHUTDOWN_GRACE,
+            times.pauseMin(),
+            times.pauseMax()));
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    stop.release();
+    try {
+      if (!thread.join(SHUTDOWN_GRACE.multipliedBy(2))) {
+        // The thread may be waiting for an unresponsive daemon.
+        thread.interrupt();
+        thread.join();
+      }
+    } catch (InterruptedException _) {
+      Thread.currentThread().interrupt();
+    } finally {
+      kubo.close();
+    }
+  }
+}
