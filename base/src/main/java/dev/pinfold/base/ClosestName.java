@@ -11,13 +11,13 @@ public final class ClosestName {
 
   private ClosestName() {}
 
-  /// The name with the fewest letters to change, insert, leave out or swap, whatever their case;
-  /// null if more than a third would change.
+  /// Returns the name with the smallest edit distance, ignoring case; null if more than a third of
+  /// the letters would change.
   public static @Nullable String of(String given, Iterable<String> names) {
     return of(given, names, Math.max(1, given.length() / 3));
   }
 
-  /// The same; null if more than `editsMax` letters would change.
+  /// Returns the name with the smallest edit distance; null if that exceeds `editsMax`.
   public static @Nullable String of(String given, Iterable<String> names, int editsMax) {
     String best = null;
     int fewest = editsMax + 1;
@@ -31,7 +31,7 @@ public final class ClosestName {
     return best;
   }
 
-  /// The distance of Levenshtein, in which swapped neighbours count once.
+  /// Returns the edit distance, in which a swap of adjacent letters counts as one edit.
   private static int edits(String a, String b) {
     if (a.length() > LENGTH_MAX || b.length() > LENGTH_MAX) {
       return Integer.MAX_VALUE;

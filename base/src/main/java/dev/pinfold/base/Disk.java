@@ -20,14 +20,14 @@ public final class Disk {
 
   private Disk() {}
 
-  /// Syncs a file, or the names in a directory.
+  /// Syncs a file's contents or a directory's entries to disk.
   public static void sync(Path path) throws IOException {
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       channel.force(true);
     }
   }
 
-  /// Gives a file other content, at once and durably.
+  /// Replaces a file's contents atomically and durably.
   public static void replace(Path file, byte[] content) throws IOException {
     Path next = file.resolveSibling("next." + file.getFileName());
     Files.write(next, content);
@@ -36,7 +36,8 @@ public final class Disk {
     sync(file.resolveSibling("."));
   }
 
-  /// Makes a directory durably, for its user alone, unless it is there. Its parent must be.
+  /// Durably creates a directory that only its owner can access, unless it exists. The parent must
+  /// exist.
   public static void makeDirectory(Path directory) throws IOException {
     if (Files.isDirectory(directory)) {
       return;
@@ -57,7 +58,7 @@ public final class Disk {
     sync(directory.resolve(".."));
   }
 
-  /// Deletes a directory with all that is in it, if it is there.
+  /// Deletes a directory recursively, if it exists.
   public static void deleteTree(Path directory) throws IOException {
     if (Files.exists(directory)) {
       try (Stream<Path> found = Files.walk(directory)) {
@@ -68,7 +69,7 @@ public final class Disk {
     }
   }
 
-  /// A failure in words: Java names only the file for the most common ones.
+  /// Describes an I/O failure. For the most common ones, Java's message has only the file name.
   public static String reason(IOException failure) {
     return switch (failure) {
       case AccessDeniedException e -> "permission denied: " + e.getFile();

@@ -26,29 +26,29 @@ public record Problem(String code, Kind kind, String message, Map<String, Object
 
   private static final Pattern CODE = Pattern.compile("[a-z][a-z0-9_]*");
 
-  /// What the caller can do about a problem. Each boundary maps every kind in one exhaustive
-  /// switch.
+  /// The category of a problem, which determines how a caller should react. Each API maps all kinds
+  /// in one exhaustive switch.
   public enum Kind {
-    /// The request can never succeed as it is.
+    /// The request is invalid; retrying it unchanged cannot succeed.
     INVALID,
-    /// What the request names does not exist.
+    /// The requested resource does not exist.
     NOT_FOUND,
-    /// The state is not the one that the request expects: read it again, then decide.
+    /// The request conflicts with the current state; read the state again before retrying.
     CONFLICT,
-    /// A configured bound would be exceeded.
+    /// The request would exceed a limit or quota.
     LIMIT,
-    /// Others hold what the request needs: the same request may succeed later.
+    /// A required resource is in use; a retry may succeed.
     BUSY,
-    /// A part of the system that the request needs does not answer now.
+    /// A required component is currently unavailable.
     UNAVAILABLE,
-    /// Stored data contradicts itself; repeating the request does not help.
+    /// Stored data is corrupt or inconsistent; retrying does not help.
     CORRUPT,
-    /// The caller, or a deadline that it set, ended the request.
+    /// The request was cancelled, or its deadline expired.
     CANCELLED,
-    /// A defect of this program.
+    /// An internal error occurred.
     INTERNAL;
 
-    /// Whether it is the operator's to learn of, and no fault of who asked.
+    /// Whether this is a server-side fault that needs the operator's attention.
     public boolean isDefect() {
       return switch (this) {
         case CORRUPT, INTERNAL -> true;
@@ -65,16 +65,16 @@ public record Problem(String code, Kind kind, String message, Map<String, Object
       throw new IllegalArgumentException(
           "A problem code must match " + CODE + ", but was \"" + code + "\"");
     }
-    // Not Map.copyOf: it forgets the order.
+    // Map.copyOf would not preserve the order.
     details = Collections.unmodifiableMap(new LinkedHashMap<>(details));
   }
 
-  /// A problem without details.
+  /// Creates a problem without details.
   public static Problem of(Kind kind, String code, String message) {
     return new Problem(code, kind, message, Map.of());
   }
 
-  /// This problem with one more detail, placed last; an earlier value of the same key is replaced.
+  /// Returns a copy with one more detail, placed last. It replaces any value with the same key.
   public Problem with(String key, Object value) {
     Map<String, Object> extended = new LinkedHashMap<>(details);
     extended.remove(key);

@@ -17,13 +17,13 @@ public final class ProblemException extends RuntimeException {
     this(problem, null);
   }
 
-  /// A failure that another one caused.
+  /// Creates an exception with a cause.
   public ProblemException(Problem problem, @Nullable Throwable cause) {
     super(render(problem), cause);
     this.problem = Objects.requireNonNull(problem, "problem");
   }
 
-  /// What failed.
+  /// Returns the problem that this exception carries.
   public Problem problem() {
     return problem;
   }

@@ -19,8 +19,8 @@ public final class Seldom {
   private static final Duration PAUSE = Duration.ofMinutes(1);
   private static final int KINDS_MAX = 1_000;
 
-  /// @param since when the last one went through
-  /// @param left how many were left out since
+  /// @param since the time of the last logged message
+  /// @param left the number of messages suppressed since then
   private record Said(long since, long left) {}
 
   private final LongSupplier nanos;
@@ -35,10 +35,10 @@ public final class Seldom {
     this.nanos = nanos;
   }
 
-  /// Lets a message through, or counts it.
+  /// Logs a message, or counts it as suppressed.
   ///
-  /// @param kind messages of one kind stand for each other
-  /// @param message takes what is to be added to the message: how many there were besides
+  /// @param kind the key by which messages are throttled together
+  /// @param message logs the message; it receives a suffix with the number of suppressed messages
   public void say(String kind, Consumer<String> message) {
     long left;
     synchronized (kinds) {

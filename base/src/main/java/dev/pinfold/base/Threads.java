@@ -5,7 +5,7 @@ public final class Threads {
 
   private Threads() {}
 
-  /// Waits for the end of a thread, and leaves an interrupt for later.
+  /// Waits uninterruptibly for a thread to terminate, then restores the interrupt status.
   public static void join(Thread thread) {
     boolean interrupted = false;
     while (thread.isAlive()) {

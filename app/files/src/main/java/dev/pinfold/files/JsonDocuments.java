@@ -31,7 +31,7 @@ public final class JsonDocuments {
   /// Problem of a document that the end of the stream cuts off.
   public static final String CUT_OFF = "json_document_cut_off";
 
-  /// Objects that are no documents, but have a list of them.
+  /// The names of wrapper fields, which contain documents but are not documents themselves.
   ///
   /// @param arrays names of arrays whose elements are documents
   /// @param maps names of objects whose members are documents

@@ -39,7 +39,7 @@ public final class Authority {
 
   private static final Duration VALID = Duration.ofDays(3_650);
 
-  /// Clocks of clients may be behind.
+  /// Certificates are backdated by this much, because clients' clocks may be behind.
   private static final Duration EARLIER = Duration.ofDays(1);
 
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -77,7 +77,7 @@ public final class Authority {
     this.pair = pair;
   }
 
-  /// A new authority.
+  /// Creates a CA with a new key.
   public static Authority make(Instant now) {
     KeyPair keys = keys();
     byte[] extensions =
@@ -103,19 +103,19 @@ public final class Authority {
     }
   }
 
-  /// Its own certificate and key.
+  /// Returns the CA's certificate and key.
   public Pair pair() {
     return pair;
   }
 
-  /// A certificate for a server, with a new key.
+  /// Issues a server certificate with a new key.
   ///
-  /// @param names and addresses by which it is reached, at least one
+  /// @param names the server's host names and IP addresses, at least one
   public Pair vouch(List<String> names, Instant now) {
     return vouch(names, OF_A_SERVER, now);
   }
 
-  /// Likewise for a server that also shows it to other servers, as their client.
+  /// Issues a certificate for mutual TLS, valid for both server and client authentication.
   public Pair vouchMutually(List<String> names, Instant now) {
     return vouch(names, OF_SERVER_AND_CLIENT, now);
   }
@@ -173,7 +173,7 @@ public final class Authority {
     }
   }
 
-  /// RFC 5280 wants the short form before 2050.
+  /// Encodes a time. RFC 5280 requires UTCTime for dates before 2050.
   private static byte[] time(Instant time) {
     var utc = time.atZone(ZoneOffset.UTC);
     boolean isShort = utc.getYear() < 2050;

@@ -32,12 +32,13 @@ final class Der {
 
   private Der() {}
 
-  /// PKCS #1 in PKCS #8.
+  /// Converts an RSA key from PKCS #1 to PKCS #8.
   static byte[] wrapRsaKey(byte[] key) {
     return element(SEQUENCE, VERSION, element(SEQUENCE, RSA_ENCRYPTION), element(OCTETS, key));
   }
 
-  /// SEC 1 in PKCS #8. A key that does not name its curve gives what no key factory takes.
+  /// Converts an EC key from SEC 1 to PKCS #8. If the key names no curve, key factories reject the
+  /// result.
   static byte[] wrapEcKey(byte[] key) {
     byte[] algorithm = element(SEQUENCE, EC_PUBLIC_KEY, curve(key));
     return element(SEQUENCE, VERSION, algorithm, element(OCTETS, key));
@@ -79,7 +80,7 @@ final class Der {
     return length;
   }
 
-  /// A value of others, or of bytes.
+  /// Encodes an element whose content is the concatenation of `parts`.
   static byte[] element(int tag, byte[]... parts) {
     ByteArrayOutputStream content = new ByteArrayOutputStream();
     for (byte[] part : parts) {

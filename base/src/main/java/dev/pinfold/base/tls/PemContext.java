@@ -58,7 +58,7 @@ public final class PemContext {
     }
   }
 
-  /// What shows a certificate, for libraries that take no context.
+  /// Returns key managers for a certificate, for libraries that do not accept an SSL context.
   ///
   /// @throws ProblemException `unusable_tls_files`
   public static KeyManager[] shown(Path chainFile, Path keyFile) {
@@ -104,7 +104,7 @@ public final class PemContext {
     return store;
   }
 
-  /// The certificates in a file.
+  /// Reads the certificates in a PEM file.
   public static List<Certificate> certificates(Path file) {
     byte[] pem = read(file);
     try {
@@ -121,7 +121,7 @@ public final class PemContext {
     }
   }
 
-  /// The key in a file.
+  /// Reads the private key in a PEM file.
   static PrivateKey privateKey(Path file) {
     Matcher block = KEY.matcher(new String(read(file), StandardCharsets.US_ASCII));
     if (!block.find()) {
@@ -161,7 +161,7 @@ public final class PemContext {
     }
   }
 
-  /// Whether what the key signs is what the certificate confirms.
+  /// Whether the private key matches the certificate, tested by verifying a signature.
   private static boolean belongs(PrivateKey key, Certificate certificate)
       throws GeneralSecurityException {
     String algorithm =

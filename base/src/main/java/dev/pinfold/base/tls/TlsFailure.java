@@ -28,12 +28,12 @@ public enum TlsFailure {
     this.words = words;
   }
 
-  /// What is wrong, as a part of a sentence.
+  /// Returns the reason as a clause for an error message.
   public String words() {
     return words;
   }
 
-  /// What a failure of a connection means; null if it has nothing to do with TLS.
+  /// Classifies a connection failure; returns null if it is unrelated to TLS.
   public static @Nullable TlsFailure of(Throwable failure) {
     TlsFailure found = null;
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
@@ -54,7 +54,7 @@ public enum TlsFailure {
       case CertificateExpiredException _ -> EXPIRED;
       case CertificateNotYetValidException _ -> NOT_YET_VALID;
       case CertPathBuilderException _ -> UNTRUSTED;
-      // Its own cause says more, where it has one.
+      // If the exception has a cause, that cause is more specific.
       case CertPathValidatorException wrong when wrong.getCause() == null -> UNTRUSTED;
       case CertificateException _ when message.startsWith("No ") -> OTHER_NAME;
       case SSLException _ when message.contains(NO_TLS) -> PLAIN;

@@ -70,7 +70,7 @@ final class RoleManager implements AutoCloseable {
       if (own.hasStalled()) {
         throw ReplicationErrors.unavailable(
             "member_stalled",
-            "it stepped down as leader because its writes stalled: its disk may be hanging");
+            "the leader stepped down because its writes stalled: its disk may be hanging");
       }
     } else if (own == null && group.leads()) {
       Leadership next = new Leadership(group, replica, context.home(), context.dialer());

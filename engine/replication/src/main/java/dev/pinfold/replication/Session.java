@@ -176,7 +176,7 @@ final class Session implements JournalMachine.Observer, AutoCloseable {
     if (comparison.isOutvoted(context.poller().in(self.cluster()), group.voters().size())) {
       context.home().differs(true);
       throw ReplicationErrors.conflict(
-          ReplicationErrors.DIFFERS, "its database differs from that of the majority");
+          ReplicationErrors.DIFFERS, "the member's database differs from the majority's");
     }
     choresStuck = behind && index == lastIndex && group.leader() != null ? choresStuck + 1 : 0;
     lastIndex = index;

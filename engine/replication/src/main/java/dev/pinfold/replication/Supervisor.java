@@ -128,7 +128,7 @@ final class Supervisor implements AutoCloseable {
       if (options.directory().toFile().getUsableSpace() < room) {
         throw ReplicationErrors.unavailable(
             ReplicationErrors.FULL,
-            "its disk is full; it rejoins automatically when " + (room >> 20) + " MiB are free");
+            "the disk is full; the member rejoins when " + (room >> 20) + " MiB are free");
       }
     }
   }
@@ -186,7 +186,7 @@ final class Supervisor implements AutoCloseable {
     if (home.differs() || home.holds() == Report.Holds.NOTHING) {
       throw ReplicationErrors.conflict(
           ReplicationErrors.DIFFERS,
-          "its database is missing or differs from that of the majority");
+          "the member's database is missing or differs from the majority's");
     }
     if (home.holds() == Report.Holds.DATABASE && self.position().index() >= 0) {
       throw ReplicationErrors.conflict(
@@ -199,7 +199,7 @@ final class Supervisor implements AutoCloseable {
       replica.close();
       throw ReplicationErrors.conflict(
           ReplicationErrors.DIFFERS,
-          "its database is older than the log position that it had applied");
+          "the member's database is older than its last applied log position");
     }
     return replica;
   }

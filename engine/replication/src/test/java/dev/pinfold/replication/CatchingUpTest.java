@@ -142,7 +142,7 @@ class CatchingUpTest extends OnCluster {
     Disk.deleteTree(cluster.database("m3"));
     Files.move(old, cluster.database("m3"));
     cluster.start("m3");
-    cluster.awaitReason("m3", "older than the log position that it had applied");
+    cluster.awaitReason("m3", "older than its last applied log position");
     cluster.startAll();
     assertAllHave(5);
   }

@@ -166,7 +166,7 @@ final class ClusterPeers {
   void remove(Exchange exchange) {
     String id = ClusterFailures.peer(exchange);
     if (peers.find(id) == null) {
-      throw Failure.of(404, "peer_not_found", "there is no peer " + id).raise();
+      throw Failure.of(404, "peer_not_found", "peer not found: " + id).raise();
     }
     peers.remove(id);
     sweeps.removed(id);

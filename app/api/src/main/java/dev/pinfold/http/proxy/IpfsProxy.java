@@ -97,8 +97,7 @@ public final class IpfsProxy {
   }
 
   /// Treats every forwarded command as a write, because the proxy cannot tell which are read-only.
-  /// A
-  /// preflight request has no credentials and is exempt.
+  /// A preflight request has no credentials and is exempt.
   private void pass(Exchange exchange) {
     boolean asks = exchange.method().equals("OPTIONS");
     Handler passing = asks ? forwarder::pass : changing(forwarder::pass);

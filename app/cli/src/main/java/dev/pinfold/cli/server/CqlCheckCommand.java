@@ -28,8 +28,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "check",
     description = {
-      "Verifies the lists, counts and sums against a full scan of the pins.",
-      "Servers can keep running. Counts are compared only if nothing changes during the" + " check."
+      "Verifies the indexes, counts and checksums against a full scan of the pins.",
+      "Servers can keep running. Counts are compared only if nothing changes during the check."
     },
     footer = {
       "",

@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
     name = "escrow",
     description = {
       "Backs up, tests or restores a shard's key.",
-      "--out writes the key to a passphrase-encrypted escrow file, to be stored elsewhere.",
+      "Use --out to write the key to a passphrase-encrypted escrow file, to be stored elsewhere.",
       "--test checks that an escrow file unlocks the dataset, without loading or changing anything.",
       "--restore then writes the recovered key to a file."
     },

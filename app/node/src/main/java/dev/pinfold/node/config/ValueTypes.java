@@ -352,7 +352,7 @@ final class ValueTypes {
 
       @Override
       public String allowed() {
-        return "a list of: " + item.allowed();
+        return "a list; each item: " + item.allowed();
       }
 
       @Override

@@ -113,7 +113,7 @@ final class PinMetrics implements MultiCollector {
       all += count;
       unsettled += status.isSettled() ? 0 : count;
     }
-    scrape.gauges("pinfold_placements", "Placements by status.", "status", byStatus);
+    scrape.gauges("pinfold_placements", "Placements (pin replicas) by status.", "status", byStatus);
     scrape.gauge(
         "pinfold_drift_ratio",
         "Fraction of placements that have not reached their desired state.",

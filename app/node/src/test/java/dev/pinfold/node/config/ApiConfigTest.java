@@ -269,7 +269,7 @@ class ApiConfigTest {
   void namesMistakesOfListsAndLimits() {
     assertMistake(
         "pinning.delegates: \"/dnsaddr/ipfs.example.org\" is not a peer multiaddr; allowed: a"
-            + " list of: such as /dns4/ipfs.example.org/tcp/4001/p2p/PEER_ID"
+            + " list; each item: such as /dns4/ipfs.example.org/tcp/4001/p2p/PEER_ID"
             + " (pinfold.yaml, line 1)",
         "pinning: {delegates: [/dnsaddr/ipfs.example.org]}");
     assertMistake(
@@ -282,8 +282,8 @@ class ApiConfigTest {
                         + "/tcp/1/p2p/12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA")
             .collect(Collectors.joining(", ", "pinning: {delegates: [", "]}")));
     assertMistake(
-        "cluster.cors-origins: a group of keys is not a list; allowed: a list of: \"*\", or such as"
-            + " https://example.org (pinfold.yaml, line 1)",
+        "cluster.cors-origins: a group of keys is not a list; allowed: a list; each item: \"*\","
+            + " or such as https://example.org (pinfold.yaml, line 1)",
         "cluster: {cors-origins: {a: b}}");
     assertMistake(
         "limits.connections: \"0\" is not a whole number from 1 to 1000000;"

@@ -71,7 +71,7 @@ class BehaviourConfigTest {
             + " allowed: 1 to 1000000 (pinfold.yaml, line 1)",
         "retry: {attempts: 0}");
     assertMistake(
-        "allocate-by: \"\" is not a valid name; allowed: a list of: 1 to 255 characters"
+        "allocate-by: \"\" is not a valid name; allowed: a list; each item: 1 to 255 characters"
             + " without spaces (pinfold.yaml, line 1)",
         "allocate-by: 'region,'");
   }

@@ -208,7 +208,7 @@ final class Committer {
     }
   }
 
-  /// Writes the entries that else come before the first commit: a later format, a new branch.
+  /// Writes the entries that must precede the first commit: a format upgrade or a new timeline.
   ///
   /// @param known the greatest number that a commit has had in any history
   void beginJournal(long known) {

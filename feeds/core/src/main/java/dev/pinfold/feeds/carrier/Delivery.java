@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 
-/// Writes rows to a copy. It sizes batches, assigns fencing tokens, and retries or dead-letters
+/// Writes rows to a sink. It sizes batches, assigns fencing tokens, and retries or dead-letters
 /// rejected items.
 ///
 /// Used by one thread.

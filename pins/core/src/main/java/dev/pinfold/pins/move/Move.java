@@ -133,7 +133,7 @@ public final class Move implements AutoCloseable {
             Problem.of(
                     Problem.Kind.CONFLICT,
                     "move_under_way",
-                    "another move is in progress; finalise or abort it first")
+                    "another migration is in progress; finalise or abort it first")
                 .with("from", before.from())
                 .with("to", before.to())
                 .with("phase", before.phase().word()));
@@ -270,7 +270,7 @@ public final class Move implements AutoCloseable {
           Problem.of(
                   Problem.Kind.CONFLICT,
                   "move_not_ready",
-                  "this command is not allowed in the current phase of the move")
+                  "this command is not allowed in the current migration phase")
               .with("phase", state.phase().word())
               .with("allowed", phases.stream().map(Phase::word).toList()));
     }
@@ -388,7 +388,7 @@ public final class Move implements AutoCloseable {
         failure = null;
       } catch (ProblemException e) {
         failure = e.problem();
-        LOG.log(Logger.Level.WARNING, "a step of the move failed and will be retried", e);
+        LOG.log(Logger.Level.WARNING, "a migration step failed and will be retried", e);
         wait = PAUSE_AFTER_FAILURE;
       } finally {
         lock.unlock();
@@ -549,7 +549,7 @@ public final class Move implements AutoCloseable {
       LOG.log(
           Logger.Level.ERROR,
           "{0} pins still differ after repeated copying; another process is writing to store {1}."
-              + " The move is paused. Stop that process and resume the move, or abort it",
+              + " The migration is paused. Stop that process, then resume or abort the migration",
           state.differing(),
           to.name());
       passes = 0;

@@ -169,7 +169,7 @@ public record MoveState(
     } catch (IOException | IllegalArgumentException e) {
       throw new ProblemException(
           Problem.of(
-              Problem.Kind.CORRUPT, "invalid_record", "the stored state of the move is corrupt"),
+              Problem.Kind.CORRUPT, "invalid_record", "the migration state is corrupt"),
           e);
     }
   }

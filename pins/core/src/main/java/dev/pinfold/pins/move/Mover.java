@@ -52,7 +52,7 @@ public final class Mover implements AutoCloseable {
               Problem.of(
                       Problem.Kind.CONFLICT,
                       "store_incomplete",
-                      "this store is incomplete because a move to it was aborted; change the"
+                      "this store is incomplete because a migration was aborted; change the"
                           + " configuration to use the store \""
                           + record.from()
                           + "\"")
@@ -135,7 +135,7 @@ public final class Mover implements AutoCloseable {
     return move == null ? null : move.status();
   }
 
-  /// Gives the move a command.
+  /// Runs a command on the current migration.
   ///
   /// @throws ProblemException `no_move`, and what the command throws
   public MoveStatus tell(Consumer<Move> command) {
@@ -145,8 +145,7 @@ public final class Mover implements AutoCloseable {
     }
     if (told == null) {
       throw new ProblemException(
-          Problem.of(
-              Problem.Kind.NOT_FOUND, "no_move", "no move is in progress; start a move first"));
+          Problem.of(Problem.Kind.NOT_FOUND, "no_move", "no store migration is in progress"));
     }
     command.accept(told);
     return told.status();

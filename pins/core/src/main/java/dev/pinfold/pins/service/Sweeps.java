@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// Reallocates pins by scanning all of them when the set of peers changes.
 ///
 /// A new peer is assigned the pins that all peers should hold and the pins with too few peers.
-/// Other peers take over if a lost or removed peer leaves a pin with too few copies. The return of
-/// a peer starts a sweep only if some pin was short of peers in the meantime. The end of the
+/// Other peers take over if a lost or removed peer leaves a pin with too few replicas. The return
+/// of a peer starts a sweep only if some pin was short of peers in the meantime. The end of the
 /// [JoinGracePeriod] also starts one.
 ///
 /// One sweep runs at a time. Its progress is persisted, so it resumes after a restart.

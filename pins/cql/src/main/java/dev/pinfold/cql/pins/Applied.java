@@ -13,8 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/// A change that is applied but whose secondary data is not yet durable. Used by one thread at a
-/// time.
+/// A committed change whose secondary data is not yet durable. Used by one thread at a time.
 final class Applied {
 
   private final long number;

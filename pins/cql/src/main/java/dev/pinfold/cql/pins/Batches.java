@@ -23,8 +23,9 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Builds the conditional batches that decide changes. All conditions of a batch are on one
-/// partition: the pin is unchanged, the change is not fenced, and its operation has no outcome yet.
+/// Builds the conditional batches that commit changes. A batch applies only if the pin is
+/// unchanged, the change is not fenced, and its operation has no recorded outcome. All of these
+/// conditions are on one partition.
 record Batches(PinRows rows) {
 
   /// Builds the batch that decides a change.

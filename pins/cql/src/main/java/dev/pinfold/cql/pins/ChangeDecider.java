@@ -23,7 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/// Decides planned changes: writes intents and new list entries, then the conditional batches.
+/// Commits planned changes. It writes their intents and new list entries, and then executes the
+/// conditional batches that decide whether they are applied.
 ///
 /// Safe for use by many threads.
 final class ChangeDecider {

@@ -24,7 +24,8 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Turns proposals into changes: reads pins, or takes them from the cache, and applies the rules.
+/// Turns proposals into changes by applying the pin rules to the current pins, which it reads from
+/// the database or the cache.
 ///
 /// Safe for use by many threads.
 final class ChangePlanner {

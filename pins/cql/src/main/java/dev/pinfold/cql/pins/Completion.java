@@ -18,8 +18,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Completes decided changes: writes the secondary data of applied ones, marks aborted ones, and
-/// settles their numbers. A failed completion is retried in the background.
+/// Completes changes after their conditional write. It writes the secondary data of applied
+/// changes, marks the others as aborted, and settles their change numbers. A failed completion is
+/// retried in the background.
 ///
 /// Safe for use by many threads.
 final class Completion {

@@ -10,7 +10,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
-/// A decision, or the reason why its statement was not sent.
+/// The outcome of a conditional statement, or the reason why the statement was not sent.
 sealed interface Decided {
 
   record Was(Decision decision) implements Decided {}

@@ -160,7 +160,7 @@ final class Scans {
             Problem.of(
                     Problem.Kind.UNAVAILABLE,
                     "scan_too_old",
-                    "The scan took longer than earlier pin versions are retained; restart it.")
+                    "The scan needs pin versions that are no longer retained; restart it.")
                 .with("cid", cid));
       }
       return before.pin();

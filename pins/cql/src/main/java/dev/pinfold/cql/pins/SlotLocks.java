@@ -6,10 +6,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Local locks on slots, so that this node does not compete with itself: a lost conditional write
-/// costs as much as a successful one. An optimisation only; correctness does not depend on it.
+/// Local locks on slots, which keep this node's threads from contending for one partition. A
+/// rejected conditional write costs as much as a successful one. Correctness does not depend on
+/// these locks.
 ///
-/// Locks are taken in the order of their numbers.
+/// Locks are acquired in ascending order.
 final class SlotLocks {
 
   /// One for each slot in use. With shared ones any two batches of an import would meet.

@@ -2,8 +2,8 @@ package dev.pinfold.cql.session;
 
 import com.datastax.oss.driver.api.core.DefaultConsistencyLevel;
 
-/// Number of replicas that must take part in a read or a write. The replicas of every read and
-/// every write overlap: the pin store relies on it.
+/// The consistency level: the number of replicas that must take part in a read or write. At every
+/// level, read and write quorums overlap, which the pin store relies on.
 public enum Consistency {
   /// More than half of the replicas in the local data centre.
   LOCAL_QUORUM(DefaultConsistencyLevel.LOCAL_QUORUM, DefaultConsistencyLevel.LOCAL_QUORUM),

@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// Joins writes of one partition into one mutation, which costs little more than a single write.
+/// Combines writes to one partition into a single batch, which costs little more than one write.
 ///
-/// Each write keeps its own timestamp and stays idempotent. A batch of one partition needs no batch
-/// log, and engines do not limit its size as they do for others.
+/// Each write keeps its own timestamp and stays idempotent. A single-partition batch needs no batch
+/// log, and is exempt from the database's size limit for multi-partition batches.
 public final class Mutations {
 
   /// Maximum number of writes in one statement.

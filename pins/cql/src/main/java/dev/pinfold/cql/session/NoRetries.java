@@ -8,10 +8,10 @@ import com.datastax.oss.driver.api.core.servererrors.CoordinatorException;
 import com.datastax.oss.driver.api.core.servererrors.WriteType;
 import com.datastax.oss.driver.api.core.session.Request;
 
-/// Disables retries of the driver: [Call] retries, with the deadline and with waits in between. The
-/// driver creates an instance of its own.
+/// A retry policy that disables the driver's retries, because [Call] retries with a deadline and
+/// backoff. The driver instantiates this class itself.
 ///
-/// The deprecated methods of the interface call the new ones, with the same decisions.
+/// The interface's deprecated methods delegate to their replacements.
 @SuppressWarnings("deprecation")
 public final class NoRetries implements RetryPolicy {
 

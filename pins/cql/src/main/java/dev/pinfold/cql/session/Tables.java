@@ -8,7 +8,7 @@ import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.cql.Statement;
 import java.util.Iterator;
 
-/// Finds the table of a statement; of a batch, the first one.
+/// Extracts the table name from a statement. For a batch, it returns the first table.
 final class Tables {
 
   private static final String NONE = "";

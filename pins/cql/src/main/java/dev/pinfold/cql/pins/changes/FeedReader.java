@@ -19,10 +19,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
-/// Reads the feed: the segments of all writers merged by change number.
+/// Reads the change feed by merging the segments of all writers in order of change number.
 ///
-/// Reads stop at the horizon, the low watermark of all writers. So the result is final and has no
-/// gaps. Changes of two writers with the same number are never separated by a page.
+/// Reads stop at the horizon, the low watermark of all writers, so the result is final and has no
+/// gaps. A page boundary never separates changes that have the same number.
 ///
 /// Safe for use by many threads.
 public final class FeedReader {

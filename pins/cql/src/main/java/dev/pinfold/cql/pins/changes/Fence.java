@@ -10,15 +10,17 @@ import dev.pinfold.model.Cid;
 import java.util.List;
 import java.util.Map;
 
-/// Resolves an unknown outcome: finds out whether a change was applied, and makes the answer final.
+/// Resolves a conditional write whose outcome is unknown: determines whether the change was
+/// applied, and ensures that the result can no longer change.
 ///
-/// Each change conditionally inserts a row of part 2 under its number. The fence conditionally
-/// inserts the same row, marked as aborted. The first insertion wins: if it is the fence, the
-/// change can never be applied, even by a request still in flight.
+/// Each change conditionally inserts a history row (part 2 of the pin's partition) under its change
+/// number. The fence conditionally inserts the same row, marked as aborted. Only the first
+/// insertion succeeds. If that is the fence, the change can never be applied, even by a request
+/// still in flight.
 ///
-/// A serial read or a conditional statement without effect would not suffice. Either settles the
-/// proposals accepted by replicas; but a coordinator that was slower, or lost its turn, starts
-/// again with a newer ballot and finds the expected version of the pin.
+/// A serial read or a no-op conditional statement would not suffice. Both complete the Paxos
+/// proposals that replicas have accepted, but a slow or preempted coordinator could then retry with
+/// a newer ballot and still find the pin version that it expects.
 public final class Fence {
 
   private final Cql cql;

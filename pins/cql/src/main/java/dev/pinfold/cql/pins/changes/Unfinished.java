@@ -8,11 +8,11 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Retries unfinished changes until the cluster lets them complete. Meanwhile their numbers stay
-/// open, and scans and readers of the feed wait for them.
+/// Retries the completion of changes until it succeeds. Until then their change numbers stay open,
+/// and scans and feed readers wait for them.
 ///
-/// Each change is retried on its own, several at a time, so one that waits for an unresponsive node
-/// delays only a few others. After the store is closed, the node that takes the writer id over
+/// Changes are retried independently, several at a time, so a change that waits for an unresponsive
+/// node delays only a few others. After the store is closed, the node that takes over the writer id
 /// completes the rest.
 public final class Unfinished implements AutoCloseable {
 

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// One writer's counts for a subject. They include exactly its changes up to `upto`, except those
-/// in `missing`, plus those in `beyond`.
+/// One writer's counts for a subject. They cover that writer's changes with numbers up to `upto`,
+/// minus those in `missing`, plus those in `beyond`.
 ///
 /// @param beyond included change numbers greater than `upto`
 /// @param missing excluded change numbers up to `upto`

@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Validates list entries against their pins, and deletes stale ones.
 ///
-/// A deletion has as its timestamp the version that proved the entry stale, or the low watermark
-/// from before the read. An entry of a change in progress has a greater number and survives.
+/// The timestamp of a deletion is the pin version that proved the entry stale, or the low watermark
+/// from before the read. An entry written by a change in progress has a higher timestamp and is
+/// therefore not deleted.
 final class CheckedLists {
 
   /// An entry with the current state of its pin.

@@ -2,7 +2,7 @@ package dev.pinfold.cql.pins.lists;
 
 import java.util.Set;
 
-/// Changes that one change of a pin makes to lists.
+/// The list entries that one pin change inserts and deletes.
 ///
 /// @param put entries to insert: present only after the change
 /// @param deleted entries to delete: present only before the change

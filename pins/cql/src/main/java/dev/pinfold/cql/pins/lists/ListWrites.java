@@ -3,8 +3,8 @@ package dev.pinfold.cql.pins.lists;
 import com.datastax.oss.driver.api.core.cql.Statement;
 import java.util.List;
 
-/// List writes of one change. All reads are done before: from here on only writes can fail, so a
-/// committed change can always be completed.
+/// The prepared list writes of one change. Preparing them performs all necessary reads, so a
+/// committed change can always be completed by retrying only writes.
 ///
 /// @param puts durable before the change is decided
 /// @param deletions of stale entries, after the decision

@@ -27,7 +27,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/// Pending work of peers: a list for each lane of a peer, ordered by due time.
+/// The work queues of peers: one list per peer and lane, ordered by due time.
 final class PeerQueues {
 
   private static final int LOOK_MIN = 32;

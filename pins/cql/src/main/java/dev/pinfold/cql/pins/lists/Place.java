@@ -2,7 +2,7 @@ package dev.pinfold.cql.pins.lists;
 
 import java.nio.ByteBuffer;
 
-/// Sort key of an entry: position, then the bytes of its id.
+/// The sort key of a list entry: its position, then the bytes of its id.
 ///
 /// @param position milliseconds, from 0 to [#POSITION_MAX]
 /// @param id distinguishes entries of one position; empty sorts first

@@ -31,12 +31,13 @@ import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Queries over an owner's requests, the newest first.
+/// Queries an owner's requests, newest first.
 ///
-/// The most selective condition chooses the index: CIDs, then a metadata entry or a tag, then a
-/// whole name, then priorities that few requests have, then statuses, else the list of all
-/// requests. Each result is validated against the current request and the whole query. A search for
-/// a part of a name therefore costs as much as the requests it scans.
+/// The most selective condition determines the index. In order of preference, these are: CIDs, a
+/// metadata entry or tag, an exact name, uncommon priorities, and statuses. Without any of them,
+/// the query scans all of the owner's requests. Each result is validated against the current
+/// request and the whole query, so the cost of a substring search grows with the number of requests
+/// scanned.
 final class RequestLists {
 
   private static final int LIMIT_MAX = 1_000;

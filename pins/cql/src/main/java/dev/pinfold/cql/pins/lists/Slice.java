@@ -2,11 +2,11 @@ package dev.pinfold.cql.pins.lists;
 
 import java.util.Arrays;
 
-/// A range of positions in a list, from `start` to before `end`. Slices sort by their numbers in
-/// the order of their starts.
+/// A range of positions in a list, from `start` (inclusive) to `end` (exclusive). Slice numbers
+/// sort by `start`.
 ///
-/// Slices of different widths overlap, as a list changes its width when it grows. Readers search
-/// all of them, so a node with an outdated width causes no error.
+/// A list changes its slice width as it grows, so slices of different widths overlap. Readers
+/// search all of them, so a node that writes with an outdated width causes no error.
 ///
 /// ```
 /// 58 bits start | 6 bits exponent of the width; 0 is the slice of all positions

@@ -14,19 +14,18 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 
-/// Chooses the width of slices, and narrows or widens them with the rate of a list.
+/// Adapts the width of a list's slices to its insertion rate.
 ///
-/// A list starts with the default width of its table. After [Limits#full] entries in one slice,
-/// narrower slices are agreed upon from a position slightly in the future, so that all nodes learn
-/// of it in time. Where an import fills old positions, the new width takes effect at once. A node
-/// with outdated widths inserts into the wide slice, where readers find the entry; a deletion from
-/// the narrow slice then misses it and leaves a stale entry.
+/// A list starts with the default width of its table. When a slice reaches [Limits#full] entries,
+/// the nodes switch to narrower slices from a position slightly in the future, so that all of them
+/// learn the new width in time. If an import fills old positions, the new width applies
+/// immediately. A node with outdated widths inserts into the wide slice, where readers still find
+/// the entry. A deletion from the narrow slice then misses that entry and leaves it stale.
 ///
-/// Two counters detect a full slice. Each node counts its own insertions into recently used slices:
-/// this detects fast growth, even if entries are deleted as fast. And one insertion in
-/// [Limits#looked] counts the entries of the slice: this detects slow growth, and growth from many
-/// nodes. So a slice exceeds `full` by a small multiple of [Limits#looked] at most, whoever fills
-/// it.
+/// Two mechanisms detect a full slice. Each node counts its own insertions into recently used
+/// slices, which detects fast growth even if entries are deleted equally fast. In addition, one in
+/// [Limits#looked] insertions counts the slice's entries, which detects slow growth and growth from
+/// many nodes. A slice therefore exceeds `full` by at most a small multiple of [Limits#looked].
 ///
 /// After a burst, slices widen again step by step whenever a node's insertions into one slice would
 /// not have filled a much wider one.

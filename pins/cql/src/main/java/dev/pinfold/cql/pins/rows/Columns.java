@@ -28,10 +28,10 @@ import java.util.SortedMap;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/// Columns of table `pins` for pins and requests, and their values. Default values of a request are
+/// Maps pins and requests to the columns of the table `pins`. Default values of a request are
 /// omitted.
 ///
-/// Numbers that encode a value are never reused.
+/// The numeric codes of stored values are never reused.
 public final class Columns {
 
   /// All columns but the key, in the order of the checksum.

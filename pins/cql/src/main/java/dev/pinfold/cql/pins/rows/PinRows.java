@@ -39,9 +39,10 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/// Rows of table `pins`: their statements and their decoding.
+/// Builds the statements for the table `pins`, and decodes its rows.
 ///
-/// Rows of parts 0, 1 and 4 are written by updates only, so a row disappears with its last cell.
+/// Rows of the kinds [#PIN], [#REQUEST] and [#DONE_REQUEST] are written only with `UPDATE`, so such
+/// a row disappears when its last cell is deleted.
 public final class PinRows {
 
   /// Parts; never reused.

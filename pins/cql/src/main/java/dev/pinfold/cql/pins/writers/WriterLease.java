@@ -12,11 +12,12 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// Holds a writer id by its lease: this node's own id, or that of a dead writer during recovery.
+/// The lease on a writer id: this node's own id, or that of a dead writer during recovery.
 ///
-/// A lease counts from the *sending* of its last successful renewal, as others may have seen that
-/// at any time since. Elapsed time is the greater of monotonic and wall clock: the first stops
-/// while a machine is suspended, the second may be set back.
+/// The lease period starts when its last successful renewal was *sent*, because other nodes may
+/// have seen the renewal at any time since. Elapsed time is measured with both the monotonic clock
+/// and the wall clock, and the larger value is used: the monotonic clock stops while a machine is
+/// suspended, and the wall clock can be set back.
 ///
 /// Safe for use by many threads.
 final class WriterLease {
@@ -40,7 +41,7 @@ final class WriterLease {
   private volatile Sent sent;
   private volatile boolean lost;
 
-  /// Whether the row itself is gone, which only who empties the table does.
+  /// Whether the row is missing, which happens only if the table was truncated.
   private volatile boolean gone;
 
   private volatile @Nullable ProblemException failure;

@@ -14,8 +14,8 @@ import java.util.Objects;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/// Tables `writers` and `writer_horizons`. Ids are used from 0 up and their rows stay, so the first
-/// bucket that is not full is the last.
+/// Accesses the tables `writers` and `writer_horizons`. Ids are assigned from 0 upwards and their
+/// rows are never deleted, so a scan can stop at the first bucket that is not full.
 public final class WriterTable {
 
   /// The number of writer ids.

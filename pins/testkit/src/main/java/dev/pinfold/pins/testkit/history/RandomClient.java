@@ -24,9 +24,9 @@ import java.util.Map;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
-/// A client that sends random commands for a few pins that other clients also change. It uses the
-/// versions and epochs that it saw last, which may be stale. It repeats commands with an operation
-/// at random, and always until it learns their outcome.
+/// A test client that sends random commands for a few pins, which other clients also change. It
+/// uses the versions and epochs that it saw last, which may be stale. It retries a command that has
+/// an operation id until it learns the outcome, and sometimes repeats it afterwards.
 ///
 /// Not thread-safe.
 public final class RandomClient {

@@ -18,7 +18,7 @@ public enum Measure {
   SCRUB_AGE,
   /// Of a pool's free space, 0 to 1.
   FRAGMENTATION,
-  /// The part of a dataset's quota that is taken.
+  /// The fraction of a dataset's quota that is used.
   QUOTA_USED,
   /// Seconds that a replica is behind.
   REPLICATION_LAG,
