@@ -28,6 +28,7 @@ public final class Agent implements AutoCloseable {
   private static final Logger LOG = System.getLogger(Agent.class.getName());
 
   private static final Duration FLUSH_MIN = Duration.ofSeconds(1);
+  private static final Duration FIRST_PROBE = Duration.ofSeconds(5);
 
   /// How long new work waits for the first verification, which takes longer with very many pins.
   private static final Duration VERIFY_FIRST = Duration.ofMinutes(1);
@@ -139,7 +140,7 @@ public final class Agent implements AutoCloseable {
       throw new IllegalStateException("The agent is already started");
     }
     started = true;
-    reporters.add(thread("heartbeats", heartbeats::run));
+    reporters.add(thread("heartbeats", this::sendHeartbeats));
     reporters.add(thread("acknowledger", acknowledger::run));
     reporters.add(thread("supervisor", supervisor::run));
     producers.add(thread("watch", watch::run));
@@ -190,7 +191,8 @@ public final class Agent implements AutoCloseable {
 
   private void confirmed(Placement placement) {
     canaries.add(placement.cid(), placement.recursive());
-    if (placement.measureEpoch() instanceof Long epoch) {
+    Long epoch = placement.measureEpoch();
+    if (epoch != null) {
       sizes.add(placement.cid(), epoch, placement.recursive());
     }
   }
@@ -270,7 +272,8 @@ public final class Agent implements AutoCloseable {
 
   private void instructed(Heartbeat.Answer answer) {
     collector.ask(answer.collection());
-    if (answer.neighbors() instanceof Heartbeat.Neighbors neighbors) {
+    Heartbeat.Neighbors neighbors = answer.neighbors();
+    if (neighbors != null) {
       swarm.setNeighbors(neighbors);
     }
     if (answer.verify()) {
@@ -290,6 +293,12 @@ public final class Agent implements AutoCloseable {
       LOG.log(Level.INFO, "taking work while the first verification is still running");
     }
     fetcher.run();
+  }
+
+  /// A heartbeat before the first probe would report a healthy daemon as down.
+  private void sendHeartbeats() throws InterruptedException {
+    watch.awaitFirstProbe(FIRST_PROBE);
+    heartbeats.run();
   }
 
   private void verifyRepeatedly() throws InterruptedException {

@@ -136,6 +136,19 @@ final class DaemonMonitor {
     }
   }
 
+  /// Waits until the daemon is known to be up or down, or until the timeout.
+  void awaitFirstProbe(Duration timeout) throws InterruptedException {
+    long nanos = timeout.toNanos();
+    lock.lock();
+    try {
+      while (state.equals(UNKNOWN) && nanos > 0) {
+        nanos = changes.awaitNanos(nanos);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+
   /// Marks the daemon as down after a call could not reach it.
   void lost(ProblemException failure) {
     set(

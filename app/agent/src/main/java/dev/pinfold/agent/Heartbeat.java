@@ -83,6 +83,8 @@ public record Heartbeat(
   /// The daemons that this peer's daemon should be connected to.
   public record Neighbors(String version, List<Neighbor> peers) {}
 
+  /// The daemon of another peer.
+  ///
   /// @param id the daemon's IPFS peer id
   public record Neighbor(String id, List<String> addresses) {}
 }

@@ -102,7 +102,8 @@ final class SizeMeter {
                             one.cid(), Objects.requireNonNull(one.measureEpoch()), one.recursive()))
                 .toList());
         // A scan can take hours, and new pins do not wait for it.
-        if (queue.poll() instanceof Unsized first) {
+        Unsized first = queue.poll();
+        if (first != null) {
           measure(drain(first));
         }
         after = page.next();

@@ -40,7 +40,8 @@ final class Wire {
         .put("pinning", inFlight.pinning())
         .put("unpinning", inFlight.unpinning())
         .put("unacknowledged", inFlight.unacknowledged());
-    if (heartbeat.swarm() instanceof Heartbeat.Swarm swarm) {
+    Heartbeat.Swarm swarm = heartbeat.swarm();
+    if (swarm != null) {
       ObjectNode links = node.putObject("swarm").put("version", swarm.version());
       swarm.connected().forEach(links.putArray("connected")::add);
     }

@@ -135,7 +135,7 @@ final class WorkTable {
 
   private void dispatch() {
     for (Lane lane : lanes) {
-      while (open && !closed && lane.hasFreeSlot() && lane.next() instanceof Task task) {
+      for (Task task; lane.hasFreeSlot() && (task = next(lane)) != null; ) {
         Run run = lane.occupy(task);
         task.run = run;
         runs.add(run);
@@ -143,6 +143,10 @@ final class WorkTable {
       }
     }
     notifyAll();
+  }
+
+  private @Nullable Task next(Lane lane) {
+    return open && !closed ? lane.next() : null;
   }
 
   private void stop(Run run, Run.Stop reason) {
@@ -192,10 +196,8 @@ final class WorkTable {
     for (Lane lane : List.of(searches, transfers)) {
       // Runs that start below are not candidates, which bounds the loop.
       List<Run> candidates = new ArrayList<>(lane.running());
-      while (open
-          && !closed
-          && lane.next() instanceof Task waiter
-          && evictOne(lane, waiter.item, candidates, slice)) {
+      for (Task waiter;
+          (waiter = next(lane)) != null && evictOne(lane, waiter.item, candidates, slice); ) {
         dispatch();
       }
     }

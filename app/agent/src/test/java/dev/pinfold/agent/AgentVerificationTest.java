@@ -69,8 +69,9 @@ final class AgentVerificationTest extends AgentFixture {
     String twice = parentOf(file, leaf, file);
     String direct = parentOf(file);
     String folder =
-        "{\"Data\":{\"/\":{\"bytes\":\"CAE\"}},\"Links\":[{\"Name\":\"f\",\"Hash\":{\"/\":\"%s\"},\"Tsize\":1}]}";
-    String lying = put(folder.formatted(file), "dag-pb");
+        "{\"Data\":{\"/\":{\"bytes\":\"CAE\"}},\"Links\":[{\"Name\":\"f\",\"Hash\":{\"/\":\"%s\"},\"Tsize\":1}]}"
+            .formatted(file);
+    String lying = put(folder, "dag-pb");
     String cbor = put("{\"file\":{\"/\":\"" + file + "\"}}", "dag-cbor");
     want(List.of(file, twice, lying));
     believed(pinned(List.of(cbor)));

@@ -212,7 +212,8 @@ final class ClusterPeers {
     up.forEach(peer -> links.put(peer.ipfsId(), new TreeSet<>()));
     for (Peer peer : up) {
       for (String other : peers.mesh().connected(peer.id())) {
-        if (links.get(other) instanceof SortedSet<String> back) {
+        SortedSet<String> back = links.get(other);
+        if (back != null) {
           back.add(peer.ipfsId());
           Objects.requireNonNull(links.get(peer.ipfsId())).add(other);
         }

@@ -167,9 +167,8 @@ final class PinInfo {
         .text("error", error(id, status, placement))
         .number("attempt_count", placement == null ? 0 : placement.attempts())
         .bool("priority_pin", pin != null && placement != null && isUrgent(pin, placement, now));
-    if (status == TrackerStatus.PIN_ERROR
-        && placement != null
-        && placement.due() instanceof Instant due) {
+    Instant due = placement == null ? null : placement.due();
+    if (status == TrackerStatus.PIN_ERROR && due != null) {
       json.text("next_retry", Rfc3339.format(due));
     }
     json.endObject();

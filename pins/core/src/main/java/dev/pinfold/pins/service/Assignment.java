@@ -21,6 +21,9 @@ import java.util.Set;
 public record Assignment(
     Pin pin, Placement placement, int owner, Priority priority, List<String> origins) {
 
+  /// Each request costs a read, so only this many of the newest count besides the leading one.
+  private static final int REQUESTS_MAX = 256;
+
   /// Number of replicas whose addresses are added to the origins.
   private static final int HOLDERS_MAX = 3;
 
@@ -32,16 +35,17 @@ public record Assignment(
     }
     Set<String> origins = new LinkedHashSet<>();
     // Newest first, because origins go out of date and the list may be truncated.
-    for (RequestRef ref : pin.requests().reversed()) {
-      if (ref.id().equals(pin.lead())) {
-        origins.addAll(pin.spec().origins());
-      } else if (store.request(ref.id()) instanceof PinRequest request) {
+    List<RequestRef> newest = pin.requests().reversed();
+    for (RequestRef ref : newest.subList(0, Math.min(newest.size(), REQUESTS_MAX))) {
+      PinRequest request = ref.id().equals(pin.lead()) ? null : store.request(ref.id());
+      if (request != null) {
         origins.addAll(request.spec().origins());
         if (request.spec().priority().compareTo(group.priority()) < 0) {
           group = WorkGroup.of(ref.owner(), request.spec().priority(), placement);
         }
       }
     }
+    origins.addAll(pin.spec().origins());
     pin.placements().entrySet().stream()
         .filter(other -> other.getValue().status() == PlacementStatus.PINNED)
         .map(other -> peers.find(other.getKey()))

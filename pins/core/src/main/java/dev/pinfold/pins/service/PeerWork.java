@@ -81,7 +81,8 @@ public final class PeerWork {
     if (peers.heartbeat(told, session)) {
       sweeps.joined(told.id());
     }
-    if (leases.session(told.id(), session) && queues.get(told.id()) instanceof FairQueue queue) {
+    FairQueue queue = queues.get(told.id());
+    if (leases.session(told.id(), session) && queue != null) {
       queue.rereadHead();
     }
     return settings.heartbeat();
@@ -149,6 +150,11 @@ public final class PeerWork {
         }
       }
     }
+  }
+
+  private boolean canUnblock(String peer) {
+    FairQueue queue = queues.get(peer);
+    return queue != null && queue.canUnblock();
   }
 
   private FairQueue fairQueue(String peer) {
@@ -226,7 +232,7 @@ public final class PeerWork {
     told.stream()
         .map(Command.Acknowledge::peer)
         .distinct()
-        .filter(peer -> queues.get(peer) instanceof FairQueue queue && queue.canUnblock())
+        .filter(this::canUnblock)
         .forEach(roomy::add);
     service.arrivals().arrive(roomy);
     return mark.holdsUnpins() ? outcomes.stream().map(PeerWork::withoutUnpin).toList() : outcomes;

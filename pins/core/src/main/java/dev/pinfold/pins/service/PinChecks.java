@@ -11,8 +11,9 @@ import dev.pinfold.pins.Registry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +49,7 @@ public final class PinChecks {
   private final Registry registry;
 
   /// For each waiting caller, the checks without a result. Guarded by this object.
-  private final List<Set<Check>> awaited = new ArrayList<>();
+  private final Set<Set<Check>> awaited = Collections.newSetFromMap(new IdentityHashMap<>());
 
   PinChecks(Registry registry) {
     this.registry = registry;
@@ -131,7 +132,7 @@ public final class PinChecks {
       }
     } finally {
       synchronized (this) {
-        awaited.removeIf(other -> other == open);
+        awaited.remove(open);
       }
     }
   }
