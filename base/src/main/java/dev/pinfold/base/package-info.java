@@ -1,5 +1,5 @@
 /// Utilities for all modules: structured errors, name suggestions, keyed hashing, log throttling,
-/// and helpers for files and threads.
+/// backoff, periodic tasks, and helpers for files and threads.
 ///
 /// This package depends on the JDK only.
 @NullMarked

@@ -1,5 +1,6 @@
 package dev.pinfold.agent;
 
+import dev.pinfold.base.Backoff;
 import dev.pinfold.base.ProblemException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -53,7 +54,7 @@ final class Acknowledger {
       try {
         List<Acknowledgement.Answer> answers = coordinator.acknowledge(options.peer(), taken);
         server.answered(ServerOutageLog.Call.ACKS);
-        backoff.succeeded();
+        backoff.reset();
         outbox.done();
         counters.add(Counter.ACKNOWLEDGED, taken.size());
         answers.forEach(this::obey);
@@ -62,7 +63,7 @@ final class Acknowledger {
         if (!refused(e)) {
           server.failed(ServerOutageLog.Call.ACKS, e);
           outbox.putBack();
-          Thread.sleep(backoff.failed());
+          Thread.sleep(backoff.next());
         } else if (taken.size() > 1) {
           // One entry is invalid. Sending them individually identifies it.
           outbox.putBack();

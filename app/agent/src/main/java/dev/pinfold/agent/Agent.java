@@ -1,5 +1,6 @@
 package dev.pinfold.agent;
 
+import dev.pinfold.base.Backoff;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Clock;
@@ -129,7 +130,7 @@ public final class Agent implements AutoCloseable {
   }
 
   private Backoff backoff(RandomGenerator source) {
-    return new Backoff(options.times(), new SplittableRandom(source.nextLong()));
+    return new Backoff(options.times().pauseMin(), options.times().pauseMax(), new SplittableRandom(source.nextLong()));
   }
 
   /// Starts the agent's threads.

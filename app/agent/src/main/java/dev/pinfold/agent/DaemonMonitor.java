@@ -1,5 +1,6 @@
 package dev.pinfold.agent;
 
+import dev.pinfold.base.Backoff;
 import dev.pinfold.base.ProblemException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -78,14 +79,14 @@ final class DaemonMonitor {
                     id.agentVersion(),
                     last.freeBytes(),
                     last.repoBytes()));
-        backoff.succeeded();
+        backoff.reset();
         look.await(times.probe());
       } catch (ProblemException e) {
         if (Thread.interrupted()) {
           throw (InterruptedException) new InterruptedException().initCause(e);
         }
         lost(e);
-        look.await(Collections.min(List.of(backoff.failed(), times.probe())));
+        look.await(Collections.min(List.of(backoff.next(), times.probe())));
       }
     }
   }

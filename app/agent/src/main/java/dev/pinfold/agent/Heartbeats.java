@@ -1,5 +1,6 @@
 package dev.pinfold.agent;
 
+import dev.pinfold.base.Backoff;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -64,14 +65,14 @@ final class Heartbeats {
         last = clock.instant();
         known.countDown();
         server.answered(ServerOutageLog.Call.HEARTBEAT);
-        backoff.succeeded();
+        backoff.reset();
         onAnswer.accept(answer);
         interval = clamp(answer.interval());
         now.await(backoff.around(interval));
       } catch (RuntimeException e) {
         server.failed(ServerOutageLog.Call.HEARTBEAT, e);
         // The backoff is capped: a restarted server marks the peer as down after three intervals.
-        now.await(Collections.min(List.of(backoff.failed(), backoff.around(interval))));
+        now.await(Collections.min(List.of(backoff.next(), backoff.around(interval))));
       }
     }
   }

@@ -1,5 +1,6 @@
 package dev.pinfold.agent;
 
+import dev.pinfold.base.Backoff;
 import dev.pinfold.agent.Acknowledgement.State;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -81,8 +82,8 @@ public final class InstantPeer implements AutoCloseable {
     this.random = new SplittableRandom(random.nextLong());
     this.session = HexFormat.of().toHexDigits(random.nextLong());
     AgentOptions.Times times = AgentOptions.Times.DEFAULT;
-    this.workBackoff = new Backoff(times, new SplittableRandom(random.nextLong()));
-    this.heartbeatBackoff = new Backoff(times, new SplittableRandom(random.nextLong()));
+    this.workBackoff = new Backoff(times.pauseMin(), times.pauseMax(), new SplittableRandom(random.nextLong()));
+    this.heartbeatBackoff = new Backoff(times.pauseMin(), times.pauseMax(), new SplittableRandom(random.nextLong()));
     this.heartbeats = Thread.ofVirtual().name(name + "-heartbeats").unstarted(this::beat);
     this.work = Thread.ofVirtual().name(name + "-work").unstarted(this::work);
   }
@@ -123,7 +124,7 @@ public final class InstantPeer implements AutoCloseable {
   private Duration beatOnce() {
     try {
       Heartbeat.Answer answer = coordinator.heartbeat(heartbeat());
-      heartbeatBackoff.succeeded();
+      heartbeatBackoff.reset();
       String asked = answer.collection();
       if (asked != null) {
         collection = new GarbageCollection(asked, GarbageCollection.State.DONE, 0, List.of(), null);
@@ -177,7 +178,7 @@ public final class InstantPeer implements AutoCloseable {
     while (true) {
       try {
         List<WorkItem> items = coordinator.work(peer, behaviour.batch(), WORK_WAIT);
-        workBackoff.succeeded();
+        workBackoff.reset();
         return items;
       } catch (RuntimeException e) {
         Thread.sleep(pause("work", workBackoff, e));
@@ -237,7 +238,7 @@ public final class InstantPeer implements AutoCloseable {
     for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       try {
         List<Acknowledgement.Answer> answers = coordinator.acknowledge(peer, acknowledgements);
-        workBackoff.succeeded();
+        workBackoff.reset();
         return answers;
       } catch (RuntimeException e) {
         Thread.sleep(pause("acks", workBackoff, e));
@@ -252,7 +253,7 @@ public final class InstantPeer implements AutoCloseable {
           Level.INFO,
           "server call failed and will be retried: call=" + call + " " + LogText.line(failure));
     }
-    return backoff.failed();
+    return backoff.next();
   }
 
   /// Stops the peer. The server hands out its unacknowledged items again.

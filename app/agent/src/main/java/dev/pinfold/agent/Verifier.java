@@ -1,5 +1,6 @@
 package dev.pinfold.agent;
 
+import dev.pinfold.base.Backoff;
 import dev.pinfold.base.ProblemException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -61,13 +62,13 @@ final class Verifier {
         requested.clear();
         verification.run();
         server.answered(ServerOutageLog.Call.VERIFICATION);
-        backoff.succeeded();
+        backoff.reset();
         first.countDown();
         requested.await(backoff.around(options.times().verify()));
       } catch (RuntimeException e) {
         failed(e);
         first.countDown();
-        Thread.sleep(backoff.failed());
+        Thread.sleep(backoff.next());
       }
     }
   }

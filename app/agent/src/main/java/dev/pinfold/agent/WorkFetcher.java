@@ -1,5 +1,6 @@
 package dev.pinfold.agent;
 
+import dev.pinfold.base.Backoff;
 import java.util.List;
 
 /// Fetches work from the server whenever the [WorkTable] has capacity and the daemon is up.
@@ -50,7 +51,7 @@ final class WorkFetcher {
                 perGroup(room),
                 options.times().workWait());
         server.answered(ServerOutageLog.Call.WORK);
-        backoff.succeeded();
+        backoff.reset();
         if (items.isEmpty()) {
           // The server ends the request early when it has instructions for this peer.
           heartbeats.hurry();
@@ -60,7 +61,7 @@ final class WorkFetcher {
         }
       } catch (RuntimeException e) {
         server.failed(ServerOutageLog.Call.WORK, e);
-        Thread.sleep(backoff.failed());
+        Thread.sleep(backoff.next());
       }
       room = table.awaitRoom();
     }

@@ -1,5 +1,6 @@
 package dev.pinfold.replication;
 
+import dev.pinfold.base.Backoff;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
@@ -76,7 +77,7 @@ final class Supervisor implements AutoCloseable {
   }
 
   private void run() {
-    long pause = PAUSE_MIN.toNanos();
+    int doublings = 0;
     while (!closing) {
       long start = System.nanoTime();
       try {
@@ -87,8 +88,8 @@ final class Supervisor implements AutoCloseable {
         if (!closing) {
           boolean waits = tell(ReplicationErrors.of(e)) != Report.State.OUT;
           boolean lasted = System.nanoTime() - start > PAUSE_MAX.toNanos();
-          pause = waits || lasted ? PAUSE_MIN.toNanos() : Math.min(2 * pause, PAUSE_MAX.toNanos());
-          LockSupport.parkNanos(pause);
+          doublings = waits || lasted ? 0 : doublings + 1;
+          LockSupport.parkNanos(Backoff.delay(PAUSE_MIN, PAUSE_MAX, doublings).toNanos());
         }
       }
     }

@@ -1,10 +1,10 @@
 package dev.pinfold.shards;
 
 import dev.pinfold.base.Disk;
+import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
-import dev.pinfold.base.Threads;
 import dev.pinfold.documents.storage.SlotHash;
 import dev.pinfold.replication.link.LinkService;
 import dev.pinfold.shards.leader.Host;
@@ -26,12 +26,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /// A node of a sharded cluster. It caches the shard map, runs the replicas that the map
@@ -71,7 +70,8 @@ public final class ShardNode implements AutoCloseable {
   private final ReplicaManager copies;
   private final RequestDispatcher dispatcher;
   private final Seldom seldom = new Seldom();
-  private final List<Thread> threads = new ArrayList<>();
+  private final List<PeriodicTask> tasks =
+      List.of(task("shard-heartbeat", this::beat), task("shard-copies", this::keepCopies));
   private @Nullable Runnable deafen;
   private volatile boolean closed;
   private volatile Reply.HeartbeatAck lastAck =
@@ -151,37 +151,16 @@ public final class ShardNode implements AutoCloseable {
                 () -> map.header().cluster(),
                 dispatcher::answer)
             .listen();
-    repeat("shard-heartbeat", this::beat);
-    repeat("shard-copies", this::keepCopies);
+    tasks.forEach(PeriodicTask::start);
   }
 
-  private interface Work {
-    void run() throws IOException, InterruptedException;
+  private PeriodicTask task(String name, Callable<Duration> step) {
+    return new PeriodicTask(Thread.ofPlatform().daemon().name(name), step, this::failed);
   }
 
-  private void repeat(String name, Work work) {
-    threads.add(
-        Thread.ofPlatform()
-            .daemon()
-            .name(name)
-            .start(
-                () -> {
-                  while (!closed) {
-                    try {
-                      work.run();
-                    } catch (InterruptedException _) {
-                      return;
-                    } catch (IOException | RuntimeException e) {
-                      failed(e);
-                      LockSupport.parkNanos(PAUSE.toNanos());
-                    }
-                  }
-                }));
-  }
-
-  private void failed(Exception failure) {
+  private Duration failed(Exception failure) {
     if (closed) {
-      return;
+      return PAUSE;
     }
     if (failure instanceof ProblemException known) {
       trouble = known.problem().message();
@@ -202,9 +181,11 @@ public final class ShardNode implements AutoCloseable {
                   "shard node task failed and will be retried" + more,
                   failure));
     }
+    return PAUSE;
   }
 
-  private void beat() {
+  /// Sends a heartbeat. The directory delays its response, which paces the loop.
+  private Duration beat() {
     if (map.epoch() == 0) {
       findCluster();
     }
@@ -223,6 +204,7 @@ public final class ShardNode implements AutoCloseable {
     lastAck = next;
     heard = System.nanoTime();
     trouble = "";
+    return Duration.ZERO;
   }
 
   /// Joins an existing cluster. If every initial node reports that it has no cluster, the first of
@@ -270,7 +252,7 @@ public final class ShardNode implements AutoCloseable {
 
   /// Applies map changes to the replicas. The map is saved before any replica starts, so a restart
   /// finds every replica in it.
-  private void keepCopies() throws IOException, InterruptedException {
+  private Duration keepCopies() throws IOException, InterruptedException {
     long epoch = map.epoch();
     if (epoch > saved) {
       MapUpdate whole = map.whole();
@@ -287,6 +269,7 @@ public final class ShardNode implements AutoCloseable {
       pressure = copies.pressure(bytes);
     }
     map.awaitAfter(epoch, MEASURE_EVERY);
+    return Duration.ZERO;
   }
 
   /// Returns a client that shares this node's shard map.
@@ -332,9 +315,10 @@ public final class ShardNode implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
+    tasks.forEach(PeriodicTask::stop);
     copies.retire();
-    threads.forEach(Thread::interrupt);
-    threads.forEach(Threads::join);
+    tasks.forEach(PeriodicTask::cancel);
+    tasks.forEach(PeriodicTask::join);
     if (deafen != null) {
       deafen.run();
     }

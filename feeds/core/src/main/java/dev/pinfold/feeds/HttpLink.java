@@ -9,6 +9,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
@@ -56,20 +57,25 @@ public final class HttpLink implements AutoCloseable {
     } else if (remote.secret() != null) {
       request.header("Authorization", "ApiKey " + remote.secret());
     }
-    // The client's own time limit ends with the head of an answer.
+    return send(request.build(), Remote.CALLING);
+  }
+
+  /// Sends a request as it is, without the remote's credentials, and returns the response.
+  ///
+  /// @param timeout covers the response body too, unlike the request's own timeout
+  public HttpResponse<byte[]> send(HttpRequest request, Duration timeout) throws IOException {
     Future<HttpResponse<byte[]>> answer =
         client.sendAsync(
-            request.build(),
+            request,
             HttpResponse.BodyHandlers.limiting(
                 HttpResponse.BodyHandlers.ofByteArray(), ANSWER_BYTES_MAX));
     try {
-      return answer.get(Remote.CALLING.toSeconds(), TimeUnit.SECONDS);
+      return answer.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("the request to " + remote + " was interrupted", e);
     } catch (TimeoutException e) {
-      throw new IOException(
-          remote + " did not respond within " + Remote.CALLING.toSeconds() + " s", e);
+      throw new IOException(remote + " did not respond within " + timeout.toSeconds() + " s", e);
     } catch (ExecutionException e) {
       throw new IOException(
           remote

@@ -1,5 +1,6 @@
 package dev.pinfold.http.cluster;
 
+import dev.pinfold.base.Backoff;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Failure;
@@ -140,7 +141,7 @@ public final class Collecting {
       @Nullable CompletableFuture<Freed> own, Map<Peer, String> asked, Listener listener)
       throws InterruptedException {
     CompletableFuture<Freed> running = own;
-    Duration pause = LOOK_FIRST;
+    Backoff backoff = new Backoff(LOOK_FIRST, LOOK_LAST);
     long signed = System.nanoTime();
     while (true) {
       long ends = collections.ends();
@@ -162,9 +163,7 @@ public final class Collecting {
         signed = System.nanoTime();
         listener.waiting();
       }
-      collections.await(ends, pause);
-      Duration longer = pause.multipliedBy(2);
-      pause = longer.compareTo(LOOK_LAST) < 0 ? longer : LOOK_LAST;
+      collections.await(ends, backoff.next());
     }
   }
 

@@ -1,12 +1,12 @@
 package dev.pinfold.node.backup;
 
+import dev.pinfold.base.Backoff;
 import dev.pinfold.base.Disk;
+import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.ProblemException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,10 +22,11 @@ final class BackupTask {
   }
 
   private final Duration every;
-  private final Duration longest;
+  private final Backoff backoff;
   private final Step step;
-  private final Thread thread;
-  private final CountDownLatch ending = new CountDownLatch(1);
+  private final Step last;
+  private final PeriodicTask task;
+  private volatile boolean finishing;
   private volatile @Nullable String failure;
 
   /// @param every the interval between the starts of consecutive steps
@@ -33,37 +34,35 @@ final class BackupTask {
   /// @param last runs once after [#finish]
   BackupTask(String name, Duration every, Duration longest, Step step, Step last) {
     this.every = every;
-    this.longest = longest;
+    this.backoff = new Backoff(every.multipliedBy(2), longest);
     this.step = step;
-    this.thread =
-        Thread.ofPlatform()
-            .name("backup-" + name)
-            .daemon()
-            .unstarted(
-                () -> {
-                  try {
-                    repeat();
-                    failure = attempt(last);
-                  } catch (InterruptedException | CancellationException _) {
-                    failure = "the operation was interrupted";
-                  }
-                });
+    this.last = last;
+    this.task =
+        new PeriodicTask(
+            Thread.ofPlatform().name("backup-" + name).daemon(),
+            this::run,
+            _ -> {
+              failure = "the operation was interrupted";
+              return backoff.next();
+            });
   }
 
   void start() {
-    thread.start();
+    task.start();
   }
 
-  private void repeat() throws InterruptedException {
-    long pause = every.toNanos();
-    long left;
-    do {
-      long begun = System.nanoTime();
-      String failed = attempt(step);
-      failure = failed;
-      pause = failed == null ? every.toNanos() : Math.min(2 * pause, longest.toNanos());
-      left = failed == null ? begun + pause - System.nanoTime() : pause;
-    } while (!ending.await(left, TimeUnit.NANOSECONDS));
+  private Duration run() throws InterruptedException {
+    long begun = System.nanoTime();
+    boolean isLast = finishing;
+    if (isLast) {
+      task.stop();
+    }
+    failure = attempt(isLast ? last : step);
+    if (failure != null) {
+      return backoff.next();
+    }
+    backoff.reset();
+    return every.minusNanos(System.nanoTime() - begun);
   }
 
   /// Runs a step. Returns the reason if it fails, otherwise null.
@@ -90,23 +89,18 @@ final class BackupTask {
 
   /// Stops the task after its current step.
   void finish() {
-    ending.countDown();
+    finishing = true;
+    task.wake();
   }
 
   /// Interrupts the task.
   void cancel() {
-    finish();
-    thread.interrupt();
+    task.cancel();
   }
 
   /// Waits for the task to stop and returns whether it did. The wait is limited because a hung
   /// network share can block a step indefinitely.
   boolean await(Duration patience) {
-    try {
-      return thread.join(patience);
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
+    return task.join(patience);
   }
 }

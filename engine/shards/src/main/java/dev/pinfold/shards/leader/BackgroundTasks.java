@@ -1,5 +1,6 @@
 package dev.pinfold.shards.leader;
 
+import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
 import dev.pinfold.base.Threads;
@@ -8,9 +9,9 @@ import dev.pinfold.shards.map.ShardMap;
 import dev.pinfold.shards.wire.RetryableErrors;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
@@ -31,7 +32,7 @@ final class BackgroundTasks {
   private final String owner;
   private final Leadership leadership;
   private final Seldom seldom = new Seldom();
-  private final List<Semaphore> bells = new CopyOnWriteArrayList<>();
+  private final List<PeriodicTask> tasks = new CopyOnWriteArrayList<>();
   private final List<Thread> threads = new CopyOnWriteArrayList<>();
 
   /// @param owner the name of the shard or directory, for log messages
@@ -41,17 +42,28 @@ final class BackgroundTasks {
   }
 
   void start(String name, Task task) {
-    Semaphore bell = new Semaphore(0);
-    bells.add(bell);
-    run(
-        name,
-        () -> {
-          while (!leadership.hasEnded()) {
-            if (!step(name, task)) {
-              await(bell);
-            }
-          }
-        });
+    repeat(name, () -> task.step() ? Duration.ZERO : EVERY);
+  }
+
+  private void repeat(String name, Callable<Duration> step) {
+    PeriodicTask task =
+        new PeriodicTask(
+            Thread.ofVirtual().name(name), () -> duringTerm(step), e -> failed(name, e));
+    tasks.add(task);
+    task.start();
+  }
+
+  /// Runs a step that may use the database, or stops all tasks if the term has ended.
+  private Duration duringTerm(Callable<Duration> step) throws Exception {
+    if (!leadership.enter()) {
+      tasks.forEach(PeriodicTask::stop);
+      return EVERY;
+    }
+    try {
+      return step.call();
+    } finally {
+      leadership.leave();
+    }
   }
 
   /// Runs an action once, in a thread that may use the database.
@@ -73,65 +85,40 @@ final class BackgroundTasks {
 
   /// Wakes all tasks whenever the map changes.
   void follow(ShardMap map) {
-    run(
+    AtomicLong seen = new AtomicLong();
+    repeat(
         "map",
         () -> {
-          try {
-            for (long epoch = 0; !leadership.hasEnded(); ) {
-              map.awaitAfter(epoch, EVERY);
-              long now = map.epoch();
-              if (now > epoch) {
-                epoch = now;
-                wake();
-              }
-            }
-          } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
+          map.awaitAfter(seen.get(), EVERY);
+          long epoch = map.epoch();
+          if (epoch > seen.getAndSet(epoch)) {
+            wake();
           }
+          return Duration.ZERO;
         });
   }
 
   void wake() {
-    bells.forEach(Semaphore::release);
+    tasks.forEach(PeriodicTask::wake);
   }
 
-  private static void await(Semaphore bell) {
-    try {
-      if (bell.tryAcquire(EVERY.toMillis(), TimeUnit.MILLISECONDS)) {
-        bell.drainPermits();
-      }
-    } catch (InterruptedException _) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private boolean step(String name, Task task) {
-    try {
-      return task.step();
-    } catch (ProblemException e) {
+  private Duration failed(String name, Exception failure) {
+    if (failure instanceof ProblemException e) {
       if (!leadership.hasEnded()) {
+        System.Logger.Level level =
+            RetryableErrors.isRetryable(e)
+                ? System.Logger.Level.DEBUG
+                : System.Logger.Level.WARNING;
+        String message = owner + ": task " + name + " failed and will be retried: ";
         seldom.say(
             name + e.problem().code(),
-            more ->
-                LOG.log(
-                    RetryableErrors.isRetryable(e)
-                        ? System.Logger.Level.DEBUG
-                        : System.Logger.Level.WARNING,
-                    owner
-                        + ": task "
-                        + name
-                        + " failed and will be retried: "
-                        + e.problem().message()
-                        + more));
+            more -> LOG.log(level, message + e.problem().message() + more));
       }
-    } catch (RuntimeException e) {
-      seldom.say(
-          name,
-          more ->
-              LOG.log(
-                  System.Logger.Level.ERROR, owner + ": internal error in task " + name + more, e));
+    } else if (!(failure instanceof InterruptedException && leadership.hasEnded())) {
+      String message = owner + ": internal error in task " + name;
+      seldom.say(name, more -> LOG.log(System.Logger.Level.ERROR, message + more, failure));
     }
-    return false;
+    return EVERY;
   }
 
   /// Polls a condition until it is true.
@@ -150,7 +137,9 @@ final class BackgroundTasks {
   }
 
   void close() {
+    tasks.forEach(PeriodicTask::cancel);
     threads.forEach(Thread::interrupt);
+    tasks.forEach(PeriodicTask::join);
     threads.forEach(Threads::join);
   }
 }

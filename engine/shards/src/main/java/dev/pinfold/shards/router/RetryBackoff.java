@@ -1,5 +1,6 @@
 package dev.pinfold.shards.router;
 
+import dev.pinfold.base.Backoff;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.shards.wire.RetryableErrors;
@@ -10,7 +11,7 @@ import java.util.concurrent.ThreadLocalRandom;
 ///
 /// Not thread-safe.
 final class RetryBackoff {
-  private static final long PAUSE_MAX_MILLIS = 100;
+  private static final Duration PAUSE_MAX = Duration.ofMillis(100);
 
   private final Duration limit;
   private long since;
@@ -41,10 +42,9 @@ final class RetryBackoff {
 
   /// Sleeps for a random time whose upper limit grows with the number of attempts.
   static void pause(int tries) {
+    long bound = Backoff.delay(Duration.ofMillis(1), PAUSE_MAX, tries).toMillis();
     try {
-      Thread.sleep(
-          ThreadLocalRandom.current()
-              .nextLong(Math.min(PAUSE_MAX_MILLIS, 1L << Math.min(tries, 10))));
+      Thread.sleep(ThreadLocalRandom.current().nextLong(bound));
     } catch (InterruptedException _) {
       throw RetryableErrors.cancelled();
     }

@@ -1,5 +1,6 @@
 package dev.pinfold.feeds.caches;
 
+import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.Seldom;
 import dev.pinfold.feeds.Remote;
 import dev.pinfold.pins.Registry;
@@ -11,10 +12,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -52,8 +49,7 @@ public final class Channel implements AutoCloseable {
   private final String self = UUID.randomUUID().toString();
   private final Registry registry;
   private final Clock clock;
-  private final ScheduledExecutorService threads =
-      Executors.newScheduledThreadPool(2, Thread.ofPlatform().name("redis").daemon().factory());
+  private final List<PeriodicTask> tasks = List.of(task(BEAT, this::beat), task(LOOK, this::look));
   private final Seldom seldom = new Seldom();
 
   /// The last message that may be lost: nothing holds before a later one has come back.
@@ -72,24 +68,22 @@ public final class Channel implements AutoCloseable {
     this.secret = roster.secret();
     this.link = new RedisLink(redis);
     news.expect(roster.servers().keySet());
-    repeat(BEAT, this::beat);
-    repeat(LOOK, this::look);
+    tasks.forEach(PeriodicTask::start);
   }
 
-  private void repeat(Duration pause, Runnable step) {
-    Runnable lasting =
+  private PeriodicTask task(Duration pause, Runnable step) {
+    return new PeriodicTask(
+        Thread.ofPlatform().name("redis").daemon(),
         () -> {
-          try {
-            step.run();
-          } catch (RuntimeException e) {
-            seldom.say(
-                "",
-                more ->
-                    LOG.log(System.Logger.Level.WARNING, "the shared cache failed: " + e + more));
-          }
-        };
-    Future<?> _ =
-        threads.scheduleWithFixedDelay(lasting, 0, pause.toMillis(), TimeUnit.MILLISECONDS);
+          step.run();
+          return pause;
+        },
+        e -> {
+          seldom.say(
+              "",
+              more -> LOG.log(System.Logger.Level.WARNING, "the shared cache failed: " + e + more));
+          return pause;
+        });
   }
 
   private void beat() {
@@ -155,7 +149,8 @@ public final class Channel implements AutoCloseable {
 
   @Override
   public void close() {
-    threads.close();
+    tasks.forEach(PeriodicTask::stop);
+    tasks.forEach(PeriodicTask::join);
     link.close();
     Roster.sign(registry, self, false, clock.millis());
   }

@@ -1,13 +1,12 @@
 package dev.pinfold.feeds.caches;
 
+import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.Seldom;
-import dev.pinfold.base.Threads;
+import dev.pinfold.feeds.HttpLink;
 import dev.pinfold.feeds.Remote;
 import dev.pinfold.pins.ReadCache;
 import java.io.IOException;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
@@ -30,6 +29,7 @@ public final class Purger implements AutoCloseable {
 
   private static final System.Logger LOG = System.getLogger(Purger.class.getName());
   private static final Duration PAUSE = Duration.ofMillis(200);
+  private static final Duration PAUSE_AFTER_FAILURE = Duration.ofMillis(2_200);
 
   /// Tags in a header of 8 KiB.
   private static final int TAGS_MAX = 100;
@@ -38,20 +38,18 @@ public final class Purger implements AutoCloseable {
   private static final int WAITING_MAX = 2_000;
 
   private final Remote remote;
-  private final HttpClient client =
-      HttpClient.newBuilder()
-          .version(HttpClient.Version.HTTP_1_1)
-          .connectTimeout(Remote.CONNECTING)
-          .build();
+  private final HttpLink link;
   private final Set<String> waiting = new HashSet<>();
   private final LongAdder failures = new LongAdder();
   private final Seldom seldom = new Seldom();
-  private final Thread thread;
+  private final PeriodicTask task =
+      new PeriodicTask(Thread.ofVirtual().name("purger"), this::purge, this::failed);
 
   /// @param remote whose secret is sent as `Fastly-Key`
   public Purger(Remote remote) {
     this.remote = remote;
-    this.thread = Thread.ofVirtual().name("purger").start(this::run);
+    this.link = new HttpLink(remote);
+    task.startAfter(PAUSE);
   }
 
   /// A cache whose changes are purged, too.
@@ -91,50 +89,37 @@ public final class Purger implements AutoCloseable {
     return groups;
   }
 
-  private void run() {
-    try {
-      while (true) {
-        Thread.sleep(PAUSE);
-        purge();
+  private Duration purge() throws IOException {
+    for (List<String> tags : take()) {
+      HttpRequest.Builder request =
+          HttpRequest.newBuilder(remote.url())
+              .header("Surrogate-Key", String.join(" ", tags))
+              .POST(HttpRequest.BodyPublishers.noBody());
+      if (remote.secret() != null) {
+        request.header("Fastly-Key", remote.secret());
       }
-    } catch (InterruptedException _) {
-      client.shutdownNow();
+      int status = link.send(request.build(), Remote.CONNECTING).statusCode();
+      if (status / 100 != 2) {
+        throw new IOException("HTTP status " + status);
+      }
     }
+    return PAUSE;
   }
 
-  private void purge() throws InterruptedException {
-    try {
-      for (List<String> tags : take()) {
-        HttpRequest.Builder request =
-            HttpRequest.newBuilder(remote.url())
-                .timeout(Remote.CONNECTING)
-                .header("Surrogate-Key", String.join(" ", tags))
-                .POST(HttpRequest.BodyPublishers.noBody());
-        if (remote.secret() != null) {
-          request.header("Fastly-Key", remote.secret());
-        }
-        int status =
-            client.send(request.build(), HttpResponse.BodyHandlers.discarding()).statusCode();
-        if (status / 100 != 2) {
-          throw new IOException("HTTP status " + status);
-        }
-      }
-    } catch (IOException e) {
+  private Duration failed(Exception failure) {
+    // Only close() interrupts a request.
+    if (!Thread.currentThread().isInterrupted()) {
       failures.increment();
       add(List.of(ALL));
-      seldom.say(
-          "",
-          more ->
-              LOG.log(
-                  System.Logger.Level.WARNING,
-                  "cannot purge the HTTP cache at " + remote + ": " + e + more));
-      Thread.sleep(PAUSE.multipliedBy(10));
+      String message = "cannot purge the HTTP cache at " + remote + ": " + failure;
+      seldom.say("", more -> LOG.log(System.Logger.Level.WARNING, message + more));
     }
+    return PAUSE_AFTER_FAILURE;
   }
 
   @Override
   public void close() {
-    thread.interrupt();
-    Threads.join(thread);
+    task.close();
+    link.close();
   }
 }

@@ -1,5 +1,6 @@
 package dev.pinfold.feeds.carrier;
 
+import dev.pinfold.base.Backoff;
 import dev.pinfold.feeds.Batch;
 import dev.pinfold.feeds.Copy;
 import dev.pinfold.feeds.Pace;
@@ -29,6 +30,7 @@ final class Delivery {
   private static final Duration QUICK = Duration.ofSeconds(1);
   private static final Duration SLOW = Duration.ofSeconds(5);
   private static final Duration LATER = Duration.ofMillis(20);
+  private static final Duration LATER_MAX = Duration.ofSeconds(2);
   private static final int IN_VAIN_MAX = 6;
 
   private final Source source;
@@ -131,7 +133,7 @@ final class Delivery {
       if (inVain > IN_VAIN_MAX) {
         throw new IOException(later.values().iterator().next());
       }
-      LockSupport.parkNanos(LATER.toNanos() << inVain);
+      LockSupport.parkNanos(Backoff.delay(LATER, LATER_MAX, inVain).toNanos());
       left = left.only(later.keySet());
     }
   }

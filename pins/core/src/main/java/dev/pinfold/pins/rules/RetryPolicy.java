@@ -1,5 +1,6 @@
 package dev.pinfold.pins.rules;
 
+import dev.pinfold.base.Backoff;
 import java.time.Duration;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -15,10 +16,6 @@ public record RetryPolicy(Duration first, Duration longest, int attemptsMax) {
   ///
   /// @param attempts the number of failures so far, at least 1
   @Nullable Instant next(Instant now, int attempts) {
-    if (attempts >= attemptsMax) {
-      return null;
-    }
-    Duration wait = first.multipliedBy(1L << Math.min(attempts - 1, 30));
-    return now.plus(wait.compareTo(longest) > 0 ? longest : wait);
+    return attempts >= attemptsMax ? null : now.plus(Backoff.delay(first, longest, attempts - 1));
   }
 }

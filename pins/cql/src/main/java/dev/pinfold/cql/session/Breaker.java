@@ -1,6 +1,7 @@
 package dev.pinfold.cql.session;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.pinfold.base.Backoff;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 
@@ -82,8 +83,7 @@ final class Breaker {
       // Either the probe, or an attempt sent before the breaker opened.
       if (probing && now - opensUntil >= 0) {
         probing = false;
-        Duration longer = pause.multipliedBy(2);
-        pause = longer.compareTo(rules.pauseLongest()) < 0 ? longer : rules.pauseLongest();
+        pause = Backoff.delay(pause, rules.pauseLongest(), 1);
         opensUntil = now + pause.toNanos();
       }
     } else if (failures >= rules.failures() && now - failingSince >= rules.silence().toNanos()) {

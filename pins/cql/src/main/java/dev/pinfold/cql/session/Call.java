@@ -1,5 +1,6 @@
 package dev.pinfold.cql.session;
 
+import dev.pinfold.base.Backoff;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.session.Observer.Outcome;
@@ -152,9 +153,8 @@ final class Call<T> {
   }
 
   private long waitNanos(Patience patience) {
-    double doubled = (double) patience.retryFirst().toNanos() * Math.pow(2, attempts - 1);
-    long wait = (long) Math.min((double) patience.retryLongest().toNanos(), doubled);
-    return wait / 2 + ground.random().nextLong(wait / 2 + 1);
+    Duration delay = Backoff.delay(patience.retryFirst(), patience.retryLongest(), attempts - 1);
+    return Backoff.jitter(delay, ground.random()).toNanos();
   }
 
   /// Fails without an attempt, as the breaker is open.

@@ -1,6 +1,7 @@
 package dev.pinfold.volumes.replica;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.pinfold.base.Backoff;
+import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.volumes.spec.ReplicaSpec;
@@ -41,8 +42,6 @@ public final class Replicator implements AutoCloseable {
 
   private static final Duration PAUSE_MIN = Duration.ofSeconds(1);
   private static final Duration PAUSE_MAX = Duration.ofMinutes(5);
-  private static final int DOUBLINGS_MAX = 9;
-  private static final long NANOS_OF_MILLI = 1_000_000;
 
   /// How long [#close] waits for a command that it cannot end.
   private static final Duration CLOSING = Duration.ofSeconds(30);
@@ -57,11 +56,7 @@ public final class Replicator implements AutoCloseable {
   private final Map<Key, ReplicaStatus> statuses = new ConcurrentHashMap<>();
   private final Map<String, Replication> running = new ConcurrentHashMap<>();
   private final Map<String, Object> making = new ConcurrentHashMap<>();
-  private final List<Thread> threads = new ArrayList<>();
-  private final Object pausing = new Object();
-
-  @GuardedBy("pausing")
-  private int retries;
+  private final Map<String, PeriodicTask> tasks = new ConcurrentHashMap<>();
 
   private volatile boolean closed;
 
@@ -86,11 +81,16 @@ public final class Replicator implements AutoCloseable {
   public synchronized void start() {
     for (ReplicaSpec replica : spec.replicas()) {
       // A platform thread, because pipe reads would pin a virtual thread.
-      threads.add(
-          Thread.ofPlatform()
-              .name("pinfold-replica-" + replica.name())
-              .daemon()
-              .start(() -> follow(replica)));
+      PeriodicTask task =
+          new PeriodicTask(
+              Thread.ofPlatform().name("pinfold-replica-" + replica.name()).daemon(),
+              () -> follow(replica),
+              failure -> {
+                LOG.error("replication failed replica={}", replica.name(), failure);
+                return PAUSE_MAX;
+              });
+      tasks.put(replica.name(), task);
+      task.start();
     }
   }
 
@@ -109,48 +109,21 @@ public final class Replicator implements AutoCloseable {
     return statuses.getOrDefault(key, ReplicaStatus.none(key.replica(), key.shard()));
   }
 
-  private void follow(ReplicaSpec replica) {
-    while (!closed) {
-      long begun = System.nanoTime();
-      int failures = once(replica);
-      Duration wait = replica.every().minusNanos(System.nanoTime() - begun);
-      pause(failures == 0 ? wait : max(wait, pauseAfter(failures)));
-    }
+  /// Replicates once, and returns the delay before the next round.
+  private Duration follow(ReplicaSpec replica) {
+    long begun = System.nanoTime();
+    int failures = once(replica);
+    Duration wait = replica.every().minusNanos(System.nanoTime() - begun);
+    return failures == 0 ? wait : max(wait, Backoff.delay(PAUSE_MIN, PAUSE_MAX, failures - 1));
   }
 
   private static Duration max(Duration one, Duration other) {
     return one.compareTo(other) > 0 ? one : other;
   }
 
-  /// Returns the backoff after the given number of consecutive failures.
-  static Duration pauseAfter(int failures) {
-    Duration pause = PAUSE_MIN.multipliedBy(1L << Math.min(failures - 1, DOUBLINGS_MAX));
-    return pause.compareTo(PAUSE_MAX) > 0 ? PAUSE_MAX : pause;
-  }
-
   /// Retries failed replications immediately, skipping the backoff.
   public void retry() {
-    synchronized (pausing) {
-      retries++;
-      pausing.notifyAll();
-    }
-  }
-
-  private void pause(Duration time) {
-    long end = System.nanoTime() + time.toNanos();
-    synchronized (pausing) {
-      int known = retries;
-      try {
-        for (long left = time.toNanos();
-            !closed && retries == known && left > 0;
-            left = end - System.nanoTime()) {
-          pausing.wait(left / NANOS_OF_MILLI + 1);
-        }
-      } catch (InterruptedException _) {
-        // Only close() interrupts, and it has said so.
-        Thread.currentThread().interrupt();
-      }
-    }
+    tasks.values().forEach(PeriodicTask::wake);
   }
 
   /// Brings all shards to one replica.
@@ -282,18 +255,15 @@ public final class Replicator implements AutoCloseable {
   public synchronized void close() {
     closed = true;
     running.values().forEach(Replication::cancel);
-    threads.forEach(Thread::interrupt);
+    tasks.values().forEach(PeriodicTask::cancel);
     Instant until = clock.instant().plus(CLOSING);
-    for (Thread thread : threads) {
-      try {
-        if (!thread.join(max(Duration.between(clock.instant(), until), Duration.ofMillis(1)))) {
-          throw FailureType.TIMEOUT.failure(
-              "close", thread.getName(), "the replication thread did not stop");
-        }
-      } catch (InterruptedException _) {
-        Thread.currentThread().interrupt();
-        return;
-      }
-    }
+    tasks.forEach(
+        (replica, task) -> {
+          Duration left = max(Duration.between(clock.instant(), until), Duration.ofMillis(1));
+          if (!task.join(left) && !Thread.currentThread().isInterrupted()) {
+            throw FailureType.TIMEOUT.failure(
+                "close", "pinfold-replica-" + replica, "the replication thread did not stop");
+          }
+        });
   }
 }

@@ -1,5 +1,6 @@
 package dev.pinfold.volumes.watch;
 
+import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.volumes.spec.WatchSpec;
 import dev.pinfold.volumes.tool.FailureType;
 import dev.pinfold.volumes.watch.alert.Alert;
@@ -52,8 +53,10 @@ public final class Watcher implements AutoCloseable {
   private final Baseline baseline = new Baseline();
   private AlertBoard board;
   private volatile @Nullable Found last;
-  private volatile @Nullable Thread thread;
-  private volatile boolean closed;
+  private final PeriodicTask task =
+      new PeriodicTask(
+          Thread.ofPlatform().daemon().name("pinfold-volumes"), this::step, this::failed);
+  private long roundBegun;
 
   /// The result of a monitoring round.
   ///
@@ -173,32 +176,32 @@ public final class Watcher implements AutoCloseable {
   /// Watches from now on, in a thread of its own.
   public void start() {
     if (!spec.every().isZero()) {
-      thread = Thread.ofPlatform().daemon().name("pinfold-volumes").start(this::loop);
+      task.start();
     }
   }
 
-  private void loop() {
-    while (!closed) {
-      Instant begun = Instant.now();
-      try {
-        round();
-      } catch (RuntimeException e) {
-        // The next round may succeed, and the metrics show that they are stale. A round interrupted
-        // by close() is not an error.
-        if (!closed) {
-          LOG.error("a volume monitoring round failed", e);
-        }
-      }
-      Duration left = spec.every().minus(Duration.between(begun, Instant.now()));
-      pause(left.isNegative() ? Duration.ZERO : left);
+  private Duration step() {
+    roundBegun = System.nanoTime();
+    round();
+    return untilNextRound();
+  }
+
+  private Duration failed(Exception failure) {
+    // A round interrupted by close() is not an error.
+    if (!task.isStopped()) {
+      LOG.error("a volume monitoring round failed", failure);
     }
+    return untilNextRound();
+  }
+
+  private Duration untilNextRound() {
+    return spec.every().minusNanos(System.nanoTime() - roundBegun);
   }
 
   private void pause(Duration time) {
     try {
       Thread.sleep(time);
     } catch (InterruptedException _) {
-      closed = true;
       Thread.currentThread().interrupt();
     }
   }
@@ -206,17 +209,9 @@ public final class Watcher implements AutoCloseable {
   /// Ends it, within [#CLOSING] even if a pool does not answer.
   @Override
   public void close() {
-    closed = true;
-    Thread running = thread;
-    if (running != null) {
-      running.interrupt();
-      try {
-        if (!running.join(CLOSING)) {
-          LOG.warn("a volume monitoring round did not finish in time; shutting down without it");
-        }
-      } catch (InterruptedException _) {
-        Thread.currentThread().interrupt();
-      }
+    task.cancel();
+    if (!task.join(CLOSING)) {
+      LOG.warn("a volume monitoring round did not finish in time; shutting down without it");
     }
     channels.close();
   }

@@ -3,6 +3,7 @@ package dev.pinfold.cql.pins.changes;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.Statement;
+import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
@@ -17,11 +18,10 @@ import dev.pinfold.cql.session.Cql;
 import dev.pinfold.model.Cid;
 import dev.pinfold.pins.PinEvent;
 import java.lang.System.Logger;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Completes the open changes of dead writers: it makes each outcome final and writes the secondary
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class Recovery implements AutoCloseable {
 
   private static final Logger LOG = System.getLogger(Recovery.class.getName());
-  private static final long PAUSE_MILLIS = 5_000;
+  private static final Duration PAUSE = Duration.ofSeconds(5);
 
   /// Older changes are not fenced off, as the former states of their pins have expired, or are
   /// about to. No later write is possible, or this change would have been recovered then.
@@ -49,8 +49,8 @@ public final class Recovery implements AutoCloseable {
   private final Events events;
   private final PreparedStatement intents;
   private final Seldom seldom = new Seldom();
-  private final CountDownLatch closing = new CountDownLatch(1);
-  private final Thread thread;
+  private final PeriodicTask task =
+      new PeriodicTask(Thread.ofPlatform().name("cql-recovery").daemon(), this::step, this::failed);
 
   public Recovery(
       Cql cql,
@@ -75,32 +75,27 @@ public final class Recovery implements AutoCloseable {
         cql.prepare(
             "SELECT number, cid, events, state FROM feed"
                 + " WHERE writer = ? AND segment = ? AND number >= ?");
-    this.thread = Thread.ofPlatform().name("cql-recovery").daemon().unstarted(this::run);
   }
 
   /// Starts to look for dead writers in the background.
   public void start() {
-    thread.start();
+    task.startAfter(PAUSE);
   }
 
-  private void run() {
-    try {
-      while (!closing.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
-        try {
-          recoverAll();
-        } catch (ProblemException e) {
-          seldom.say(
-              e.problem().code(),
-              more ->
-                  LOG.log(
-                      Logger.Level.WARNING,
-                      "recovery of a dead writer failed and will be retried" + more,
-                      e));
-        }
-      }
-    } catch (InterruptedException _) {
-      // Closed: this thread ends.
-    }
+  private Duration step() {
+    recoverAll();
+    return PAUSE;
+  }
+
+  private Duration failed(Exception failure) {
+    seldom.say(
+        failure instanceof ProblemException known ? known.problem().code() : "",
+        more ->
+            LOG.log(
+                Logger.Level.WARNING,
+                "recovery of a dead writer failed and will be retried" + more,
+                failure));
+    return PAUSE;
   }
 
   /// Takes over all writers with expired leases.
@@ -126,7 +121,7 @@ public final class Recovery implements AutoCloseable {
   private long recover(int dead, long segment, long from) {
     long last = from;
     for (Row row : cql.rows(intents.bind(dead, segment, from))) {
-      if (closing.getCount() == 0) {
+      if (task.isStopped()) {
         throw new ProblemException(
             Problem.of(Problem.Kind.CANCELLED, "store_closed", "The store is closed."));
       }
@@ -177,11 +172,7 @@ public final class Recovery implements AutoCloseable {
 
   @Override
   public void close() {
-    closing.countDown();
-    try {
-      thread.join();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    task.stop();
+    task.join();
   }
 }

@@ -2,6 +2,7 @@ package dev.pinfold.cql.pins.counts;
 
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
+import dev.pinfold.base.Backoff;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
@@ -48,8 +49,8 @@ public final class Counts implements AutoCloseable {
   private static final int REMEMBERED_MAX = 50_000;
 
   public static final int PEER_BUCKETS = 16;
-  private static final long PAUSE_MILLIS = 50;
-  private static final long PAUSE_MILLIS_MAX = 1_000;
+  private static final Duration PAUSE_FIRST = Duration.ofMillis(50);
+  private static final Duration PAUSE_MAX = Duration.ofSeconds(1);
   private static final long CLOSE_MILLIS = 10_000;
 
   private static final String READ =
@@ -303,17 +304,16 @@ public final class Counts implements AutoCloseable {
     if (broken != null) {
       return broken;
     }
-    long pause = PAUSE_MILLIS;
+    Backoff backoff = new Backoff(PAUSE_FIRST, PAUSE_MAX);
     while (true) {
       try {
         writers.checkLease();
         write(round);
         return null;
       } catch (ProblemException e) {
-        if (writers.isLost() || !pause(pause)) {
+        if (writers.isLost() || !pause(backoff.next().toMillis())) {
           return e;
         }
-        pause = Math.min(PAUSE_MILLIS_MAX, 2 * pause);
       } catch (RuntimeException e) {
         return new ProblemException(
             Problem.of(Kind.INTERNAL, "counts_not_written", "Counts could not be written."), e);

@@ -2,6 +2,7 @@ package dev.pinfold.volumes.watch.alert;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.pinfold.base.Backoff;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.IOException;
@@ -33,6 +34,7 @@ public final class Channels implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Channels.class);
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Duration FIRST_WAIT = Duration.ofMillis(500);
+  private static final Duration LONGEST_WAIT = Duration.ofSeconds(2);
   private static final int CLIENT_ERRORS = 400;
   private static final int SERVER_ERRORS = 500;
   private static final int TOO_MANY = 429;
@@ -70,7 +72,7 @@ public final class Channels implements AutoCloseable {
       return false;
     }
     byte[] body = body(notice);
-    Duration wait = FIRST_WAIT;
+    Backoff backoff = new Backoff(FIRST_WAIT, LONGEST_WAIT);
     for (int attempt = 1; ; attempt++) {
       try {
         switch (channel) {
@@ -91,8 +93,7 @@ public final class Channels implements AutoCloseable {
           return false;
         }
       }
-      sleep.accept(wait);
-      wait = wait.multipliedBy(2);
+      sleep.accept(backoff.next());
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.pinfold.volumes.watch.heal;
 
+import dev.pinfold.base.Backoff;
 import dev.pinfold.volumes.tool.FailureType;
 import java.time.Duration;
 
@@ -72,10 +73,6 @@ public record Recovery(
   ///
   /// @param attempt 1 for the first, before which there is no wait
   Duration waitBefore(int attempt) {
-    if (attempt <= 1) {
-      return Duration.ZERO;
-    }
-    Duration wait = firstWait.multipliedBy(1L << Math.min(attempt - 2, 30));
-    return wait.compareTo(waitMax) > 0 ? waitMax : wait;
+    return attempt <= 1 ? Duration.ZERO : Backoff.delay(firstWait, waitMax, attempt - 2);
   }
 }
