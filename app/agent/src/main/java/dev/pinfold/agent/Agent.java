@@ -130,7 +130,10 @@ public final class Agent implements AutoCloseable {
   }
 
   private Backoff backoff(RandomGenerator source) {
-    return new Backoff(options.times().pauseMin(), options.times().pauseMax(), new SplittableRandom(source.nextLong()));
+    return new Backoff(
+        options.times().pauseMin(),
+        options.times().pauseMax(),
+        new SplittableRandom(source.nextLong()));
   }
 
   /// Starts the agent's threads.

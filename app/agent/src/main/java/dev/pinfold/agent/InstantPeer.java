@@ -1,7 +1,7 @@
 package dev.pinfold.agent;
 
-import dev.pinfold.base.Backoff;
 import dev.pinfold.agent.Acknowledgement.State;
+import dev.pinfold.base.Backoff;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -82,8 +82,10 @@ public final class InstantPeer implements AutoCloseable {
     this.random = new SplittableRandom(random.nextLong());
     this.session = HexFormat.of().toHexDigits(random.nextLong());
     AgentOptions.Times times = AgentOptions.Times.DEFAULT;
-    this.workBackoff = new Backoff(times.pauseMin(), times.pauseMax(), new SplittableRandom(random.nextLong()));
-    this.heartbeatBackoff = new Backoff(times.pauseMin(), times.pauseMax(), new SplittableRandom(random.nextLong()));
+    this.workBackoff =
+        new Backoff(times.pauseMin(), times.pauseMax(), new SplittableRandom(random.nextLong()));
+    this.heartbeatBackoff =
+        new Backoff(times.pauseMin(), times.pauseMax(), new SplittableRandom(random.nextLong()));
     this.heartbeats = Thread.ofVirtual().name(name + "-heartbeats").unstarted(this::beat);
     this.work = Thread.ofVirtual().name(name + "-work").unstarted(this::work);
   }

@@ -1,5 +1,6 @@
 package dev.pinfold.http.admin;
 
+import dev.pinfold.http.fields.ExtensionFields;
 import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.model.Priority;
 import dev.pinfold.pins.service.SpecEdit;
@@ -36,7 +37,11 @@ record EditJson(Clock clock, Priority highest) {
     if (replicates) {
       scope.requireOperator("replication");
     }
-    Priority priority = edit.has("priority") ? PinSpecJson.priority(edit) : null;
+    JsonValue wanted = edit.object().optional("priority");
+    Priority priority =
+        wanted == null
+            ? null
+            : ExtensionFields.priority(wanted, Priority.CRITICAL, PinSpecJson::invalid);
     if (priority != null && priority.compareTo(highest) < 0) {
       scope.requireOperator("a priority above " + highest.word());
     }

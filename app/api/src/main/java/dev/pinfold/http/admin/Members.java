@@ -96,7 +96,7 @@ final class Members {
     return value == null ? otherwise : bounded(value, charsMax);
   }
 
-  private static String bounded(JsonValue value, int charsMax) {
+  static String bounded(JsonValue value, int charsMax) {
     String text = value.asText();
     if (text.length() > charsMax) {
       throw invalid(value.place(), text.length() + " characters", "up to " + charsMax);

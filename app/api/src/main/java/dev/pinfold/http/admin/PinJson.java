@@ -1,6 +1,7 @@
 package dev.pinfold.http.admin;
 
 import dev.pinfold.http.exchange.PinStreams;
+import dev.pinfold.http.fields.ExtensionFields;
 import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
@@ -104,9 +105,8 @@ final class PinJson {
         .texts("user_allocations", spec.userAllocations())
         .text("pin_update", text(spec.pinUpdate()))
         .text("reference", text(spec.reference()))
-        .number("shard_size", spec.shardSize())
-        .texts("tags", spec.tags())
-        .text("priority", spec.priority().word());
+        .number("shard_size", spec.shardSize());
+    ExtensionFields.writeAll(spec, json);
   }
 
   private static @Nullable String text(@Nullable Cid cid) {

@@ -2,6 +2,7 @@ package dev.pinfold.http.admin;
 
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.exchange.PeerIdRule;
+import dev.pinfold.http.fields.ExtensionFields;
 import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multiaddr;
@@ -28,9 +29,7 @@ final class PinSpecJson {
           "metadata",
           "pin_update",
           "origins",
-          "user_allocations",
-          "tags",
-          "priority");
+          "user_allocations");
 
   private static final int CID_CHARS_MAX = 2_048;
   static final int NAME_CHARS_MAX = 1_024;
@@ -45,6 +44,7 @@ final class PinSpecJson {
   /// @param more additional fields to allow
   PinSpec read(Members wish, String... more) {
     List<String> known = new ArrayList<>(MEMBERS);
+    known.addAll(ExtensionFields.NAMES);
     known.addAll(List.of(more));
     wish.only(known.toArray(String[]::new));
     SpecEdit.Replication factors = replication(wish);
@@ -53,8 +53,8 @@ final class PinSpecJson {
             .name(wish.text("name", "", NAME_CHARS_MAX))
             .mode(mode(wish))
             .replication(factors.min(), factors.max())
-            .expireAt(wish.end("expire_at", "expire_in", clock))
-            .priority(priority(wish));
+            .expireAt(wish.end("expire_at", "expire_in", clock));
+    ExtensionFields.read(wish.object(), spec, Priority.CRITICAL, PinSpecJson::invalid);
     JsonValue metadata = wish.object().optional("metadata");
     if (metadata != null) {
       spec.metadata(metadata.asTextMap());
@@ -67,7 +67,7 @@ final class PinSpecJson {
         .forEach(peer -> peers.add(PeerIdRule.check("user_allocations", peer)));
     List<String> origins = new ArrayList<>();
     texts(wish, "origins").forEach(origin -> origins.add(origin(origin)));
-    return spec.userAllocations(peers).origins(origins).tags(texts(wish, "tags")).build();
+    return spec.userAllocations(peers).origins(origins).build();
   }
 
   /// Reads both replication factors. An omitted one takes the value of the other.
@@ -103,10 +103,10 @@ final class PinSpecJson {
     throw Members.invalid("$.mode", word, "recursive or direct");
   }
 
-  static Priority priority(Members wish) {
-    String word = wish.text("priority", Priority.NORMAL.word(), 64);
-    return Priority.of(word)
-        .orElseThrow(() -> Members.invalid("$.priority", word, "critical, high, normal or low"));
+  /// Returns the failure for a value that is not among the allowed ones.
+  static RuntimeException invalid(JsonValue value, List<String> allowed) {
+    return Members.invalid(
+        value.place(), Members.bounded(value, 64), ExtensionFields.listed(allowed, "or"));
   }
 
   static String origin(String text) {

@@ -1,10 +1,11 @@
 package dev.pinfold.http.admin;
 
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.http.fields.ExtensionFields;
+import dev.pinfold.http.fields.ExtensionFilter;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinStatus;
-import dev.pinfold.model.Priority;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.RequestQuery.NameMatch;
@@ -15,25 +16,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Parses a filter on pin requests from query parameters.
 final class RequestFilter {
-
-  /// The parameters of a filter.
-  static final List<String> PARAMETERS =
-      List.of(
-          "owner",
-          "status",
-          "cid",
-          "name",
-          "match",
-          "after",
-          "before",
-          "meta",
-          "meta.",
-          "tag",
-          "priority");
 
   private static final int CIDS_MAX = 100;
   private static final int CONDITIONS_MAX = 16;
@@ -43,9 +30,22 @@ final class RequestFilter {
 
   /// Returns the filter's parameter names together with a route's additional ones.
   static String[] parameters(String... more) {
-    List<String> names = new ArrayList<>(PARAMETERS);
-    names.addAll(List.of(more));
-    return names.toArray(String[]::new);
+    return parameters(List.of("owner", "status", "cid", "name", "match"), more);
+  }
+
+  /// Returns the parameter names of a search, which has `q` instead of `cid`, `name` and `match`.
+  static String[] searchParameters(String... more) {
+    return parameters(List.of("q", "owner", "status"), more);
+  }
+
+  private static String[] parameters(List<String> first, String[] last) {
+    return Stream.of(
+            first,
+            List.of("after", "before", "meta", "meta."),
+            ExtensionFilter.PARAMETERS,
+            List.of(last))
+        .flatMap(List::stream)
+        .toArray(String[]::new);
   }
 
   static RequestQuery read(Scope scope, Parameters parameters) {
@@ -58,11 +58,8 @@ final class RequestFilter {
             .withStatuses(statuses(parameters))
             .withCids(cids(parameters))
             .withTimes(parameters.time("after"), parameters.time("before"))
-            .withMetadata(metadata(parameters))
-            .withTags(Set.copyOf(parameters.texts("tag", CONDITIONS_MAX)))
-            .withPriorities(priorities(parameters));
-    NameMatch name = name(parameters);
-    return name == null ? query : query.withName(name);
+            .withMetadata(metadata(parameters));
+return ExtensionFilter.read(new FilterParameters(parameters)).addTo(query).withName(name(parameters));
   }
 
   private static Set<PinStatus> statuses(Parameters parameters) {
@@ -78,17 +75,22 @@ final class RequestFilter {
     return statuses;
   }
 
-  private static Set<Priority> priorities(Parameters parameters) {
-    Set<Priority> priorities = EnumSet.noneOf(Priority.class);
-    for (String word : parameters.list("priority", Priority.values().length)) {
-      priorities.add(
-          Priority.of(word)
-              .orElseThrow(
-                  () ->
-                      Parameters.invalid(
-                          "priority", word, "one or more of critical, high, normal and low")));
+  private record FilterParameters(Parameters parameters) implements ExtensionFilter.Source {
+    @Override
+    public List<String> repeated(String name, int max) {
+      return parameters.texts(name, max);
     }
-    return priorities;
+
+    @Override
+    public List<String> choices(String name, int possible) {
+      return parameters.list(name, possible);
+    }
+
+    @Override
+    public RuntimeException invalid(String name, String found, List<String> allowed) {
+      return Parameters.invalid(
+          name, found, "one or more of " + ExtensionFields.listed(allowed, "and"));
+    }
   }
 
   private static List<Cid> cids(Parameters parameters) {

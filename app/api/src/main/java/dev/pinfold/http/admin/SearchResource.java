@@ -27,19 +27,7 @@ record SearchResource(Services services, Supplier<Feeds> feeds) {
 
   void search(Exchange exchange) {
     Parameters parameters =
-        Parameters.of(
-            exchange,
-            "q",
-            "owner",
-            "status",
-            "after",
-            "before",
-            "meta",
-            "meta.",
-            "tag",
-            "priority",
-            "limit",
-            "cursor");
+        Parameters.of(exchange, RequestFilter.searchParameters("limit", "cursor"));
     int owner =
         Scope.of(exchange, services.owners())
             .number(Objects.requireNonNullElse(parameters.text("owner"), "*"));

@@ -12,6 +12,7 @@ import dev.pinfold.http.Router;
 import dev.pinfold.http.WhenEmpty;
 import dev.pinfold.http.exchange.PinStreams;
 import dev.pinfold.http.exchange.PinStreams.Line;
+import dev.pinfold.http.fields.ExtensionFilter;
 import dev.pinfold.http.idempotency.IdempotencyKey;
 import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.http.rights.RouteRights;
@@ -196,7 +197,7 @@ public final class ClusterApi {
 
   private void allocations(Exchange exchange) {
     Set<PinType> types = types(exchange.query().first("filter", ""));
-    LabelFilter labels = LabelFilter.read(exchange.query());
+    ExtensionFilter labels = PinOptions.filter(exchange.query());
     BiConsumer<PinsetEntry, JsonWriter> line =
         (pin, to) -> {
           PinSpec spec = pin.options();
@@ -213,7 +214,7 @@ public final class ClusterApi {
 
   /// Streams one line for each pin that matches the labels.
   /// @param all scans all pins; used when the filter is not selective
-  private void list(Exchange exchange, LabelFilter labels, Line line, Consumer<ItemSink> all) {
+  private void list(Exchange exchange, ExtensionFilter labels, Line line, Consumer<ItemSink> all) {
     exchange.hold(PinStreams.HELD_BYTES);
     exchange.stream(
         JSON,
@@ -289,7 +290,7 @@ public final class ClusterApi {
     if (wanted == null) {
       throw Failure.of(400, "invalid_filter", "invalid filter value").raise();
     }
-    LabelFilter labels = LabelFilter.read(exchange.query());
+    ExtensionFilter labels = PinOptions.filter(exchange.query());
     PinInfo info = new PinInfo(peers, wanted, clock.instant());
     Set<PlacementStatus> queued = info.queued(service.store());
     if (queued != null) {
@@ -328,7 +329,7 @@ public final class ClusterApi {
 
   /// Lists pins with unfinished work from the work queues, without a full scan.
   private void unsettled(
-      Exchange exchange, PinInfo info, LabelFilter labels, Set<PlacementStatus> statuses) {
+      Exchange exchange, PinInfo info, ExtensionFilter labels, Set<PlacementStatus> statuses) {
     exchange.hold(PinStreams.HELD_BYTES);
     exchange.stream(
         JSON,

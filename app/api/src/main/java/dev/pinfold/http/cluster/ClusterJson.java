@@ -1,11 +1,11 @@
 package dev.pinfold.http.cluster;
 
+import dev.pinfold.http.fields.ExtensionFields;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinSpec;
-import dev.pinfold.model.Priority;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.PinsetEntry;
 import java.time.Instant;
@@ -67,7 +67,7 @@ public final class ClusterJson {
         .number("max_depth", spec.maxDepth())
         .text("reference", reference == null ? null : reference.toString())
         .text("timestamp", Rfc3339.format(pin.created()));
-    labels(spec, json);
+    ExtensionFields.write(spec, json);
     json.endObject();
   }
 
@@ -86,16 +86,6 @@ public final class ClusterJson {
     @Override
     public void text(byte[] utf8, int start, int length) {
       json.text(utf8, start, length);
-    }
-  }
-
-  /// Writes tags and priority, which are Pinfold extensions, unless they have default values.
-  static void labels(PinSpec spec, JsonWriter json) {
-    if (!spec.tags().isEmpty()) {
-      json.texts("tags", spec.tags());
-    }
-    if (spec.priority() != Priority.NORMAL) {
-      json.text("priority", spec.priority().word());
     }
   }
 }

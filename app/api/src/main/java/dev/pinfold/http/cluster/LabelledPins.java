@@ -1,6 +1,7 @@
 package dev.pinfold.http.cluster;
 
 import dev.pinfold.http.exchange.PinStreams;
+import dev.pinfold.http.fields.ExtensionFilter;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.pins.PinStore;
@@ -16,14 +17,14 @@ record LabelledPins(PinStore store, Owners owners) {
 
   private static final int PAGE = 500;
 
-  void forEach(LabelFilter filter, Consumer<Pin> each) {
+  void forEach(ExtensionFilter filter, Consumer<Pin> each) {
     int last = owners.lastNumber();
     for (int owner = 1; owner <= last; owner++) {
-      forEach(filter.of(owner), filter, each);
+      forEach(filter.addTo(RequestQuery.of(owner)), filter, each);
     }
   }
 
-  private void forEach(RequestQuery query, LabelFilter filter, Consumer<Pin> each) {
+  private void forEach(RequestQuery query, ExtensionFilter filter, Consumer<Pin> each) {
     String token = null;
     do {
       PinStore.RequestPage page = store.requests(query, PAGE, token);
@@ -35,7 +36,7 @@ record LabelledPins(PinStore store, Owners owners) {
     } while (token != null);
   }
 
-  private void forEach(List<PinRequest> requests, LabelFilter filter, Consumer<Pin> each) {
+  private void forEach(List<PinRequest> requests, ExtensionFilter filter, Consumer<Pin> each) {
     List<@Nullable Pin> pins = store.pins(requests.stream().map(PinRequest::cid).toList());
     for (int i = 0; i < requests.size(); i++) {
       Pin pin = pins.get(i);

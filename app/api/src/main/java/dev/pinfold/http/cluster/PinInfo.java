@@ -1,5 +1,6 @@
 package dev.pinfold.http.cluster;
 
+import dev.pinfold.http.fields.ExtensionFields;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.Cid;
@@ -122,7 +123,7 @@ final class PinInfo {
         .texts("origins", spec.origins())
         .text("created", Rfc3339.format(pin == null ? Rfc3339.ZERO : pin.created()))
         .texts("metadata", spec.metadata().isEmpty() ? null : spec.metadata());
-    ClusterJson.labels(spec, json);
+    ExtensionFields.write(spec, json);
     json.beginObject("peer_map");
     Map<String, Placement> placements = pin == null ? Map.of() : pin.placements();
     for (String id : peers.keySet()) {

@@ -3,13 +3,14 @@ package dev.pinfold.http.cluster;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Failure;
 import dev.pinfold.http.Query;
+import dev.pinfold.http.fields.ExtensionFields;
+import dev.pinfold.http.fields.ExtensionFilter;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.GoDuration;
 import dev.pinfold.model.Multiaddr;
 import dev.pinfold.model.PeerId;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinSpec;
-import dev.pinfold.model.Priority;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.service.Wish;
 import java.time.Clock;
@@ -18,6 +19,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Parses pin options from a query. Unknown parameters are ignored, as in IPFS Cluster.
@@ -50,21 +52,21 @@ final class PinOptions {
     int both = integer("replication", 0);
     boolean given = !query.first("replication", "").isEmpty();
     Map<String, String> metadata = query.withPrefix("meta-");
-    return new PinSpec.Builder()
-        .name(query.first("name", ""))
-        .mode(PinMode.of(query.first("mode", "")))
-        .replication(
-            given ? both : integer("replication-min", 0),
-            given ? both : integer("replication-max", 0))
-        .shardSize(shardSize())
-        .userAllocations(userAllocations())
-        .expireAt(expireAt())
-        .metadata(metadata)
-        .pinUpdate(pinUpdate())
-        .origins(origins())
-        .tags(query.all("tag").stream().filter(tag -> !tag.isEmpty()).toList())
-        .priority(priority())
-        .build();
+    PinSpec.Builder spec =
+        new PinSpec.Builder()
+            .name(query.first("name", ""))
+            .mode(PinMode.of(query.first("mode", "")))
+            .replication(
+                given ? both : integer("replication-min", 0),
+                given ? both : integer("replication-max", 0))
+            .shardSize(shardSize())
+            .userAllocations(userAllocations())
+            .expireAt(expireAt())
+            .metadata(metadata)
+            .pinUpdate(pinUpdate())
+            .origins(origins());
+    ExtensionFields.read(query, spec, PinOptions::invalid);
+    return spec.build();
   }
 
   private int integer(String name, int otherwise) {
@@ -75,7 +77,7 @@ final class PinOptions {
     try {
       return Integer.parseInt(text);
     } catch (NumberFormatException _) {
-      throw bad("invalid_parameter", "parameter " + name + " invalid");
+      throw invalid(name);
     }
   }
 
@@ -169,12 +171,35 @@ final class PinOptions {
     return origins;
   }
 
-  private Priority priority() {
-    String word = query.first("priority", "");
-    return word.isEmpty()
-        ? Priority.NORMAL
-        : Priority.of(word)
-            .orElseThrow(() -> bad("invalid_parameter", "parameter priority invalid"));
+  /// Parses the filter of a pin list.
+  /// @throws dev.pinfold.http.FailureException 400, naming the invalid parameter
+  static ExtensionFilter filter(Query query) {
+    return ExtensionFilter.read(new FilterParameters(query));
+  }
+
+  private record FilterParameters(Query query) implements ExtensionFilter.Source {
+    @Override
+    public List<String> repeated(String name, int max) {
+      List<String> values = query.all(name).stream().distinct().toList();
+      if (values.size() > max) {
+        throw bad("invalid_parameter", "too many " + name + " parameters");
+      }
+      return values;
+    }
+
+    @Override
+    public List<String> choices(String name, int possible) {
+      return query.all(name).stream().flatMap(list -> Stream.of(list.split(",", -1))).toList();
+    }
+
+    @Override
+    public RuntimeException invalid(String name, String found, List<String> allowed) {
+      return PinOptions.invalid(name);
+    }
+  }
+
+  private static RuntimeException invalid(String name) {
+    return bad("invalid_parameter", "parameter " + name + " invalid");
   }
 
   private static RuntimeException bad(String code, String message) {

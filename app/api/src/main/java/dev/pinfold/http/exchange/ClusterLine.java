@@ -2,6 +2,7 @@ package dev.pinfold.http.exchange;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.http.fields.ExtensionFields;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.http.json.JsonValue.JsonNumber;
@@ -85,7 +86,7 @@ public record ClusterLine(Overrides overrides, InstantSource undated) {
     if (metadata != null) {
       spec.metadata(metadata.asTextMap());
     }
-    labels(pin, spec);
+    extensions(pin, spec);
     depth(pin, spec);
     replication(pin, allocations, spec);
     return new Imported(cid, spec.build(), made(pin), allocations);
@@ -121,15 +122,13 @@ public record ClusterLine(Overrides overrides, InstantSource undated) {
     return new Imported(cid, spec.build(), made == null ? undated.instant() : made, peers);
   }
 
-  /// Reads tags and priority, which only Pinfold exports.
-  static void labels(JsonObject pin, PinSpec.Builder spec) {
-    spec.tags(texts(pin, "tags"));
-    JsonValue priority = pin.optional("priority");
-    if (priority != null) {
-      spec.priority(
-          Priority.of(priority.asText())
-              .orElseThrow(() -> invalid(priority, "critical, high, normal or low")));
-    }
+  /// Reads the fields that only Pinfold exports.
+  static void extensions(JsonObject pin, PinSpec.Builder spec) {
+    ExtensionFields.read(
+        pin,
+        spec,
+        Priority.CRITICAL,
+        (value, allowed) -> invalid(value, ExtensionFields.listed(allowed, "or")));
   }
 
   /// The depth determines the mode, because IPFS Cluster stores only the depth.

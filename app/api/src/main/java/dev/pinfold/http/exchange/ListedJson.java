@@ -96,7 +96,7 @@ record ListedJson(ClusterLine cluster) {
             .name(text(pin, shape.name()))
             .metadata(texts(at(pin, shape.metadata())));
     if (shape.form() == Form.PINNING_SERVICE && at(pin, "pin") instanceof JsonObject asked) {
-      ClusterLine.labels(asked, spec);
+      ClusterLine.extensions(asked, spec);
     }
     return new Wish(line, shape.form(), cluster.pin(parse(cid), spec), false);
   }

@@ -3,10 +3,11 @@ package dev.pinfold.http.pinning;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Query;
+import dev.pinfold.http.fields.ExtensionFields;
+import dev.pinfold.http.fields.ExtensionFilter;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinStatus;
-import dev.pinfold.model.Priority;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.RequestQuery;
@@ -29,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 record ListParameters(RequestQuery query, int limit, @Nullable RequestId behind) {
 
   private static final int CIDS_MAX = 10;
-  private static final int TAGS_MAX = 16;
   private static final int LIMIT_MAX = 1_000;
   private static final int LIMIT_DEFAULT = 10;
 
@@ -38,21 +38,13 @@ record ListParameters(RequestQuery query, int limit, @Nullable RequestId behind)
   /// @throws dev.pinfold.http.FailureException 400, naming the invalid parameter
   static ListParameters read(Query parameters, int owner) {
     Reading reading = new Reading(parameters);
-    RequestQuery query =
-        new RequestQuery(
-            owner,
-            reading.statuses(),
-            reading.name(),
-            reading.cids(),
-            reading.time("after"),
-            reading.time("before"),
-            reading.meta(),
-            reading.tags(),
-            reading.priorities());
+RequestQuery query = RequestQuery.of(owner).withStatuses(reading.statuses()).withName(reading.name()).withCids(reading.cids())
+.withTimes(reading.time("after"), reading.time("before")).withMetadata(reading.meta());
+query = ExtensionFilter.read(reading).addTo(query);
     return new ListParameters(query, reading.limit(), reading.cursor(owner));
   }
 
-  private record Reading(Query parameters) {
+  private record Reading(Query parameters) implements ExtensionFilter.Source {
 
     /// The one value of a parameter, or null.
     private @Nullable String single(String name) {
@@ -110,28 +102,24 @@ record ListParameters(RequestQuery query, int limit, @Nullable RequestId behind)
       return statuses;
     }
 
-    Set<String> tags() {
-      List<String> tags = parameters.all("tag");
-      if (tags.size() > TAGS_MAX) {
-        throw Refusals.parameter("tag", tags.size() + " tags", "up to " + TAGS_MAX).raise();
+    @Override
+    public List<String> repeated(String name, int max) {
+      List<String> values = parameters.all(name);
+      if (values.size() > max) {
+        throw Refusals.parameter(name, values.size() + " " + name + "s", "up to " + max).raise();
       }
-      return Set.copyOf(tags);
+      return values;
     }
 
-    Set<Priority> priorities() {
-      Set<Priority> priorities = EnumSet.noneOf(Priority.class);
-      for (String word : list("priority")) {
-        priorities.add(
-            Priority.of(word)
-                .orElseThrow(
-                    () ->
-                        Refusals.parameter(
-                                "priority",
-                                word,
-                                "critical, high, normal and low, separated by commas")
-                            .raise()));
-      }
-      return priorities;
+    @Override
+    public List<String> choices(String name, int possible) {
+      return list(name);
+    }
+
+    @Override
+    public RuntimeException invalid(String name, String found, List<String> allowed) {
+      String listed = ExtensionFields.listed(allowed, "and");
+      return Refusals.parameter(name, found, listed + ", separated by commas").raise();
     }
 
     @Nullable NameMatch name() {

@@ -1,6 +1,7 @@
 package dev.pinfold.http.pinning;
 
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.http.fields.ExtensionFields;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.http.json.JsonValue.JsonArray;
@@ -11,12 +12,10 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multiaddr;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.Priority;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// The specification's `Pin` object.
@@ -49,29 +48,12 @@ record PinObject(Cid cid, PinSpec spec) {
     if (meta != null) {
       spec.metadata(meta(meta));
     }
-    JsonValue tags = pin.optional("tags");
-    if (tags != null) {
-      spec.tags(tags.asTexts());
-    }
-    JsonValue priority = pin.optional("priority");
-    if (priority != null) {
-      spec.priority(priority(priority, highest));
-    }
+    ExtensionFields.read(
+        pin,
+        spec,
+        highest,
+        (value, allowed) -> Refusals.value(value, value.asText(), String.join(", ", allowed)));
     return new PinObject(cid, spec.build());
-  }
-
-  private static Priority priority(JsonValue value, Priority highest) {
-    return Priority.of(value.asText())
-        .filter(priority -> priority.compareTo(highest) >= 0)
-        .orElseThrow(
-            () ->
-                Refusals.value(
-                    value,
-                    value.asText(),
-                    Arrays.stream(Priority.values())
-                        .filter(priority -> priority.compareTo(highest) >= 0)
-                        .map(Priority::word)
-                        .collect(Collectors.joining(", "))));
   }
 
   /// Reads a CID.
@@ -141,12 +123,7 @@ record PinObject(Cid cid, PinSpec spec) {
     if (!spec.metadata().isEmpty()) {
       json.texts("meta", spec.metadata());
     }
-    if (!spec.tags().isEmpty()) {
-      json.texts("tags", spec.tags());
-    }
-    if (spec.priority() != Priority.NORMAL) {
-      json.text("priority", spec.priority().word());
-    }
+    ExtensionFields.write(spec, json);
   }
 
   /// Returns a canonical encoding, which is equal for equal `Pin` objects.

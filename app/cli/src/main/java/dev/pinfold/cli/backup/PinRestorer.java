@@ -11,6 +11,7 @@ import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Table;
+import dev.pinfold.http.fields.ExtensionFields;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinType;
@@ -161,9 +162,8 @@ final class PinRestorer {
             "replication_max", spec.replicationMax(),
             "metadata", spec.metadata(),
             "origins", spec.origins(),
-            "user_allocations", spec.userAllocations(),
-            "tags", List.copyOf(spec.tags()),
-            "priority", spec.priority().word());
+            "user_allocations", spec.userAllocations());
+    wish.putAll(ExtensionFields.values(spec));
     if (spec.expireAt() != null) {
       wish.put("expire_at", Rfc3339.format(spec.expireAt()));
     }

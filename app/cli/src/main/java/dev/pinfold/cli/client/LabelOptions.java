@@ -29,8 +29,13 @@ final class LabelOptions {
   String query(String name, String value) {
     Map<String, @Nullable Object> parameters = new LinkedHashMap<>();
     parameters.put(name, value);
+    addTo(parameters);
+    return PinPaths.query(parameters);
+  }
+
+  /// Adds these filters to query parameters.
+  void addTo(Map<String, @Nullable Object> parameters) {
     parameters.put("tag", tags);
     parameters.put("priority", priority);
-    return PinPaths.query(parameters);
   }
 }

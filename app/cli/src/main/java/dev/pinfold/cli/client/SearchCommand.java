@@ -69,8 +69,7 @@ public final class SearchCommand implements Callable<Integer> {
     query.put("q", String.join(" ", words));
     query.put("owner", owner);
     query.put("status", status);
-    query.put("tag", labels.tags);
-    query.put("priority", labels.priority);
+    labels.addTo(query);
     query.put("meta", Json.text(metadata));
     ApiClient admin = server.admin();
     Output output = common.output();

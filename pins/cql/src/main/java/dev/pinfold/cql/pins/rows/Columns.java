@@ -1,5 +1,6 @@
 package dev.pinfold.cql.pins.rows;
 
+import com.datastax.oss.driver.api.core.cql.Row;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
@@ -23,8 +24,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 /// The numeric codes of stored values are never reused.
 public final class Columns {
 
-  /// All columns but the key, in the order of the checksum.
+  /// All columns but the key, in the order of the checksum. Append new columns at the end,
+  /// because stored checksums depend on the positions.
   static final List<String> NAMES =
       List.of(
           "version",
@@ -189,6 +194,28 @@ public final class Columns {
     }
   }
 
+  /// Reads the columns of a spec.
+  static PinSpec spec(Row row) {
+    ByteBuffer update = row.getByteBuffer("pin_update");
+    ByteBuffer reference = row.getByteBuffer("reference");
+    return new PinSpec(
+        type(row.getByte("type")),
+        Objects.requireNonNullElse(row.getString("name"), ""),
+        mode(row.getByte("mode")),
+        row.getInt("rf_min"),
+        row.getInt("rf_max"),
+        row.getLong("shard_size"),
+        PinRows.list(row, "user_allocations", String.class),
+        row.isNull("expire_at") ? null : PinRows.time(row, "expire_at", "expire_nanos"),
+        new TreeMap<>(PinRows.map(row, "metadata", String.class)),
+        update == null ? null : PinRows.cid(update),
+        PinRows.list(row, "origins", String.class),
+        row.isNull("max_depth") ? -1 : row.getInt("max_depth"),
+        reference == null ? null : PinRows.cid(reference),
+        new TreeSet<>(Objects.requireNonNullElse(row.getSet("tags", String.class), Set.of())),
+        row.isNull("priority") ? Priority.NORMAL : priority(row.getByte("priority")));
+  }
+
   /// Adds milliseconds, and the remaining nanoseconds in a column of their own.
   private static void time(String name, String rest, Instant time, Map<String, Object> columns) {
     Instant millis = time.truncatedTo(ChronoUnit.MILLIS);
@@ -229,6 +256,32 @@ public final class Columns {
       case NORMAL -> 2;
       case LOW -> 3;
     };
+  }
+
+  private static PinType type(byte number) {
+    for (PinType type : PinType.values()) {
+      if (number(type) == number) {
+        return type;
+      }
+    }
+    throw new IllegalArgumentException("unknown pin type " + number);
+  }
+
+  static PinMode mode(byte number) {
+    return switch (number) {
+      case 0 -> PinMode.RECURSIVE;
+      case 1 -> PinMode.DIRECT;
+      default -> throw new IllegalArgumentException("unknown pin mode " + number);
+    };
+  }
+
+  private static Priority priority(byte number) {
+    for (Priority priority : Priority.values()) {
+      if (number(priority) == number) {
+        return priority;
+      }
+    }
+    throw new IllegalArgumentException("unknown priority " + number);
   }
 
   /// The differing columns of `now`; null for columns only in `before`.

@@ -14,14 +14,10 @@ import com.datastax.oss.driver.api.core.type.UserDefinedType;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
-import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinRequest;
-import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinStatus;
-import dev.pinfold.model.PinType;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
-import dev.pinfold.model.Priority;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
 import java.nio.ByteBuffer;
@@ -34,7 +30,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -290,7 +285,7 @@ public final class PinRows {
           new RequestRef(
               id(Objects.requireNonNull(ref.getByteBuffer("id"))),
               ref.getBoolean("keyed"),
-              mode(ref.getByte("mode")),
+              Columns.mode(ref.getByte("mode")),
               ref.getInt("rf_min"),
               ref.getInt("rf_max")));
     }
@@ -299,7 +294,7 @@ public final class PinRows {
     Pin pin =
         new Pin(
             cid,
-            spec(row),
+            Columns.spec(row),
             time(row, "created", "created_nanos"),
             RequestRef.leading(refs),
             refs,
@@ -318,7 +313,7 @@ public final class PinRows {
         id,
         cid,
         row.getBoolean("keyed"),
-        spec(row),
+        Columns.spec(row),
         time(row, "created", "created_nanos"),
         status,
         row.getLong("version"));
@@ -333,42 +328,21 @@ public final class PinRows {
     return cid(Objects.requireNonNull(row.getByteBuffer("cid")));
   }
 
-  private static Cid cid(ByteBuffer buffer) {
+  static Cid cid(ByteBuffer buffer) {
     byte[] bytes = new byte[buffer.remaining()];
     buffer.duplicate().get(bytes);
     return Cid.of(bytes);
   }
 
-  private static PinSpec spec(Row row) {
-    ByteBuffer update = row.getByteBuffer("pin_update");
-    ByteBuffer reference = row.getByteBuffer("reference");
-    return new PinSpec(
-        type(row.getByte("type")),
-        Objects.requireNonNullElse(row.getString("name"), ""),
-        mode(row.getByte("mode")),
-        row.getInt("rf_min"),
-        row.getInt("rf_max"),
-        row.getLong("shard_size"),
-        list(row, "user_allocations", String.class),
-        row.isNull("expire_at") ? null : time(row, "expire_at", "expire_nanos"),
-        new TreeMap<>(map(row, "metadata", String.class)),
-        update == null ? null : cid(update),
-        list(row, "origins", String.class),
-        row.isNull("max_depth") ? -1 : row.getInt("max_depth"),
-        reference == null ? null : cid(reference),
-        new TreeSet<>(Objects.requireNonNullElse(row.getSet("tags", String.class), Set.of())),
-        row.isNull("priority") ? Priority.NORMAL : priority(row.getByte("priority")));
-  }
-
-  private static <T> List<T> list(Row row, String name, Class<T> type) {
+  static <T> List<T> list(Row row, String name, Class<T> type) {
     return Objects.requireNonNullElse(row.getList(name, type), List.of());
   }
 
-  private static <T> Map<String, T> map(Row row, String name, Class<T> type) {
+  static <T> Map<String, T> map(Row row, String name, Class<T> type) {
     return Objects.requireNonNullElse(row.getMap(name, String.class, type), Map.of());
   }
 
-  private static Instant time(Row row, String millis, String nanos) {
+  static Instant time(Row row, String millis, String nanos) {
     return Objects.requireNonNull(row.getInstant(millis)).plusNanos(row.getInt(nanos));
   }
 
@@ -381,31 +355,5 @@ public final class PinRows {
         Instant.ofEpochMilli(udt.getLong("assigned")),
         Instant.ofEpochMilli(udt.getLong("observed")),
         udt.isNull("due") ? null : Instant.ofEpochMilli(udt.getLong("due")));
-  }
-
-  private static PinType type(byte number) {
-    for (PinType type : PinType.values()) {
-      if (Columns.number(type) == number) {
-        return type;
-      }
-    }
-    throw new IllegalArgumentException("unknown pin type " + number);
-  }
-
-  private static PinMode mode(byte number) {
-    return switch (number) {
-      case 0 -> PinMode.RECURSIVE;
-      case 1 -> PinMode.DIRECT;
-      default -> throw new IllegalArgumentException("unknown pin mode " + number);
-    };
-  }
-
-  private static Priority priority(byte number) {
-    for (Priority priority : Priority.values()) {
-      if (Columns.number(priority) == number) {
-        return priority;
-      }
-    }
-    throw new IllegalArgumentException("unknown priority " + number);
   }
 }

@@ -1,0 +1,96 @@
+package dev.pinfold.http.fields;
+
+import dev.pinfold.http.Query;
+import dev.pinfold.http.json.JsonValue;
+import dev.pinfold.http.json.JsonValue.JsonObject;
+import dev.pinfold.http.json.JsonWriter;
+import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.Priority;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/// Reads and writes the fields that Pinfold adds to a pin. They have the same JSON form in the
+/// three APIs, in exports and in imports; only the error formats differ.
+public final class ExtensionFields {
+
+  /// The JSON names of the fields.
+  public static final List<String> NAMES = List.of("tags", "priority");
+
+  /// Creates an API's error for an invalid JSON value.
+  public interface Invalid {
+    RuntimeException of(JsonValue value, List<String> allowed);
+  }
+
+  private ExtensionFields() {}
+
+  /// Reads the fields that are present in a JSON object.
+  ///
+  /// @param highest the highest priority to accept
+  public static void read(JsonObject pin, PinSpec.Builder spec, Priority highest, Invalid invalid) {
+    JsonValue tags = pin.optional("tags");
+    if (tags != null) {
+      spec.tags(tags.asTexts());
+    }
+    JsonValue priority = pin.optional("priority");
+    if (priority != null) {
+      spec.priority(priority(priority, highest, invalid));
+    }
+  }
+
+  /// Reads the fields that are present in query parameters.
+  ///
+  /// @param invalid creates the error for the named parameter
+  public static void read(
+      Query query, PinSpec.Builder spec, Function<String, RuntimeException> invalid) {
+    spec.tags(query.all("tag").stream().filter(tag -> !tag.isEmpty()).toList());
+    String priority = query.first("priority", "");
+    if (!priority.isEmpty()) {
+      spec.priority(Priority.of(priority).orElseThrow(() -> invalid.apply("priority")));
+    }
+  }
+
+  /// Reads a priority that is not above `highest`.
+  public static Priority priority(JsonValue value, Priority highest, Invalid invalid) {
+    return Priority.of(value.asText())
+        .filter(priority -> priority.compareTo(highest) >= 0)
+        .orElseThrow(() -> invalid.of(value, priorityWords(highest)));
+  }
+
+  static List<String> priorityWords(Priority highest) {
+    return Arrays.stream(Priority.values()).skip(highest.ordinal()).map(Priority::word).toList();
+  }
+
+  /// Writes the fields that differ from their defaults.
+  public static void write(PinSpec spec, JsonWriter json) {
+    if (!spec.tags().isEmpty()) {
+      json.texts("tags", spec.tags());
+    }
+    if (spec.priority() != Priority.NORMAL) {
+      json.text("priority", spec.priority().word());
+    }
+  }
+
+  /// Writes all fields.
+  public static void writeAll(PinSpec spec, JsonWriter json) {
+    json.texts("tags", spec.tags()).text("priority", spec.priority().word());
+  }
+
+  /// Returns all fields as JSON values, by name.
+  public static Map<String, Object> values(PinSpec spec) {
+    Map<String, Object> values = new LinkedHashMap<>();
+    values.put("tags", List.copyOf(spec.tags()));
+    values.put("priority", spec.priority().word());
+    return values;
+  }
+
+  /// Lists allowed values for an error, such as "high, normal or low".
+  public static String listed(List<String> allowed, String conjunction) {
+    String others = String.join(", ", allowed.subList(0, allowed.size() - 1));
+    return others.isEmpty()
+        ? allowed.getLast()
+        : others + " " + conjunction + " " + allowed.getLast();
+  }
+}
