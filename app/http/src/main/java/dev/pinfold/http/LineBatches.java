@@ -2,6 +2,7 @@ package dev.pinfold.http;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.Threads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -149,17 +150,6 @@ public final class LineBatches implements AutoCloseable {
   @Override
   public void close() {
     reader.interrupt();
-    boolean interrupted = false;
-    while (true) {
-      try {
-        reader.join();
-        break;
-      } catch (InterruptedException e) {
-        interrupted = true;
-      }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
-    }
+    Threads.join(reader);
   }
 }

@@ -59,7 +59,9 @@ final class RequestFilter {
             .withCids(cids(parameters))
             .withTimes(parameters.time("after"), parameters.time("before"))
             .withMetadata(metadata(parameters));
-return ExtensionFilter.read(new FilterParameters(parameters)).addTo(query).withName(name(parameters));
+    return ExtensionFilter.read(new FilterParameters(parameters))
+        .addTo(query)
+        .withName(name(parameters));
   }
 
   private static Set<PinStatus> statuses(Parameters parameters) {

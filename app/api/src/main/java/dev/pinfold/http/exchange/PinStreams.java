@@ -2,6 +2,7 @@ package dev.pinfold.http.exchange;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.Threads;
 import dev.pinfold.http.FairShareLimiter;
 import dev.pinfold.http.ItemSink;
 import dev.pinfold.http.json.JsonWriter;
@@ -129,7 +130,7 @@ public final class PinStreams {
           Problem.of(Problem.Kind.CANCELLED, "interrupted", "The stream was interrupted."), e);
     } finally {
       readers.forEach(Thread::interrupt);
-      join(readers);
+      readers.forEach(Threads::join);
     }
   }
 
@@ -207,22 +208,6 @@ public final class PinStreams {
         }
       }
       return true;
-    }
-  }
-
-  private static void join(List<Thread> threads) {
-    boolean interrupted = false;
-    for (Thread thread : threads) {
-      while (thread.isAlive()) {
-        try {
-          thread.join();
-        } catch (InterruptedException _) {
-          interrupted = true;
-        }
-      }
-    }
-    if (interrupted) {
-      Thread.currentThread().interrupt();
     }
   }
 }

@@ -38,9 +38,14 @@ record ListParameters(RequestQuery query, int limit, @Nullable RequestId behind)
   /// @throws dev.pinfold.http.FailureException 400, naming the invalid parameter
   static ListParameters read(Query parameters, int owner) {
     Reading reading = new Reading(parameters);
-RequestQuery query = RequestQuery.of(owner).withStatuses(reading.statuses()).withName(reading.name()).withCids(reading.cids())
-.withTimes(reading.time("after"), reading.time("before")).withMetadata(reading.meta());
-query = ExtensionFilter.read(reading).addTo(query);
+    RequestQuery query =
+        RequestQuery.of(owner)
+            .withStatuses(reading.statuses())
+            .withName(reading.name())
+            .withCids(reading.cids())
+            .withTimes(reading.time("after"), reading.time("before"))
+            .withMetadata(reading.meta());
+    query = ExtensionFilter.read(reading).addTo(query);
     return new ListParameters(query, reading.limit(), reading.cursor(owner));
   }
 

@@ -91,7 +91,7 @@ final class IndexedReach {
         yield enough;
       }
       case Path.Position(int position) -> {
-        int at = type == ValueType.ARRAY ? position(b, pos, position) : -1;
+        int at = type == ValueType.ARRAY ? Reach.elementAt(b, pos, position) : -1;
         yield at >= 0 && walk(b, at, names.findElement(node), segments, i + 1, names, visitor);
       }
       case Path.ElementId(int id) -> {
@@ -122,22 +122,5 @@ final class IndexedReach {
       }
     }
     return false;
-  }
-
-  private static int position(byte[] b, int pos, int position) {
-    int wanted = position;
-    if (wanted < 0) {
-      Packed.Elements count = new Packed.Elements(b, pos);
-      while (count.next()) {
-        wanted++;
-      }
-    }
-    Packed.Elements elements = new Packed.Elements(b, pos);
-    while (wanted >= 0 && elements.next()) {
-      if (wanted-- == 0) {
-        return elements.value();
-      }
-    }
-    return -1;
   }
 }

@@ -282,7 +282,7 @@ final class Reach {
   /// The position in `b` of an element, or -1.
   ///
   /// @param position from 0; a negative one counts from the end
-  private static int elementAt(byte[] b, int pos, int position) {
+  static int elementAt(byte[] b, int pos, int position) {
     int wanted = position;
     if (wanted < 0) {
       Packed.Elements count = new Packed.Elements(b, pos);

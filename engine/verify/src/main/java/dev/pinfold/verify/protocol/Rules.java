@@ -66,12 +66,6 @@ public record Rules(
         admits, decides, false, conversionsFirst, conversionsWound, keepsAges, woundsArrive);
   }
 
-  /// Returns rules in which conversions go to the end of the queue.
-  public Rules conversionsLast() {
-    return new Rules(
-        admits, decides, queuesFairly, false, conversionsWound, keepsAges, woundsArrive);
-  }
-
   /// Returns rules without the conversion rule.
   public Rules conversionsWoundNobody() {
     return new Rules(

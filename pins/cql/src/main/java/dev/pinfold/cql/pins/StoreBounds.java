@@ -41,9 +41,6 @@ public final class StoreBounds {
   /// Number of groups of an owner's widths.
   public static final int WIDTH_BUCKETS = Widths.BUCKETS;
 
-  /// Duration of the narrowest slices.
-  public static final double SLICE_SECONDS_LEAST = seconds(Slice.NARROWEST);
-
   /// Default duration of a slice in a peer's queue.
   public static final double PEER_SLICE_SECONDS = seconds(ListTable.PEERS.shift());
 

@@ -101,11 +101,6 @@ public enum FailureType {
     return code;
   }
 
-  /// Returns whether a retry may succeed, either later or after an automatic repair.
-  public boolean isRecoverable() {
-    return recoverable;
-  }
-
   /// The problem.
   ///
   /// @param operation such as `snapshot`

@@ -23,8 +23,6 @@ public record Slice(long number) {
   /// minutes, 19 hours, 12 days.
   static final int[] SHIFTS = {10, 14, 18, 22, 26, 30};
 
-  public static final int NARROWEST = SHIFTS[0];
-
   static final int WIDEST = SHIFTS[SHIFTS.length - 1];
 
   /// Narrower slices are *narrow*: the directory lists them in the partition of their era.
