@@ -112,6 +112,7 @@ final class KuboContentTest {
   }
 
   @Test
+  @SuppressWarnings("InputStreamSlowMultibyteRead") // Speed is irrelevant here.
   void clientThatDisconnectsIsNotBlamedOnTheDaemon() {
     InputStream broken =
         new InputStream() {

@@ -385,7 +385,7 @@ public final class Uploads implements AutoCloseable {
     private boolean isAllocatedHere(@Nullable Pin pin) {
       return pin != null
           && local.stream()
-              .map(pin.placements()::get)
+              .map(peer -> pin.placements().get(peer))
               .anyMatch(place -> place != null && place.status().intent() == PinIntent.HELD);
     }
 

@@ -13,6 +13,7 @@ import dev.pinfold.http.cluster.KuboFixture;
 import dev.pinfold.http.cluster.Multipart;
 import dev.pinfold.model.Cid;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
@@ -65,7 +66,8 @@ class ForwarderTest extends KuboFixture {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void hopByHopHeadersAndUnwantedCredentialsAreDropped(boolean authorizing) throws IOException {
-    HttpServer echo = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    HttpServer echo =
+        HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
     echo.createContext(
         "/",
         exchange -> {

@@ -31,7 +31,7 @@ final class Trash {
   private Trash() {}
 
   /// Makes RocksDB delete files gradually on a background thread. It first renames them to
-  /// `*.trash`; files that remain at shutdown are deleted after the next start.
+  /// `*.trash`; files that remain at shutdown are deleted after a restart.
   static SstFileManager ofRocks() {
     try {
       return new SstFileManager(Env.getDefault(), null, BYTES_A_SECOND, SHARE_MAX, PIECE_BYTES);

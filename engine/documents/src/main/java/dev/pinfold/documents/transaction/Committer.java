@@ -393,7 +393,7 @@ final class Committer {
     dirtyCounts.addAll(collections);
   }
 
-  /// Persists the counts, so that the next start does not need to replay them. Called after the
+  /// Persists the counts, so that a restart does not need to replay them. Called after the
   /// last commit.
   void writeCounts() {
     synchronized (monitor) {

@@ -80,6 +80,7 @@ final class ParquetTest extends SinkContract {
   @Override
   @Test
   @Tag("feeds")
+  @SuppressWarnings("JUnitMethodInvoked") // Runs the inherited test with another setup.
   void isRightAfterAHundredThousandChangesInAllTrouble() throws Exception {
     system.close();
     system = SystemProcess.disk(true);

@@ -115,6 +115,7 @@ public final class PinChecks {
 
   /// Runs `request`, then waits until all of `peers` have reported on the CID, or until the
   /// timeout.
+  @SuppressWarnings("ReferenceEquality") // Another caller may await an equal set.
   void await(List<String> peers, Cid cid, Duration timeout, Runnable request)
       throws InterruptedException {
     Set<Check> open = new HashSet<>();
