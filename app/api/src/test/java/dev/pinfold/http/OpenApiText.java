@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -37,10 +36,12 @@ public final class OpenApiText {
   /// Every route is described, no other is, and each as what it is.
   ///
   /// @param routes and what they need
-  public void checkDescribes(Map<String, Right> routes) {
+  public void checkDescribes(List<Route> routes) {
     SortedMap<String, List<String>> operations = operations();
     SortedMap<String, Right> wanted = new TreeMap<>();
-    routes.forEach((name, needs) -> wanted.put(BOUND.matcher(name).replaceAll("{$1}"), needs));
+    routes.forEach(
+        route ->
+            wanted.put(BOUND.matcher(route.name()).replaceAll("{$1}"), route.access().needs()));
     assertEquals(wanted.keySet(), operations.keySet());
     operations.forEach(
         (name, body) -> {

@@ -1,5 +1,7 @@
 package dev.pinfold.console;
 
+import static dev.pinfold.http.Access.OPEN;
+import static dev.pinfold.http.ForwardingPolicy.RETRY;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -7,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.pinfold.http.Api;
 import dev.pinfold.http.ErrorShape;
 import dev.pinfold.http.MemoryTransport;
-import dev.pinfold.http.Router;
+import dev.pinfold.http.Routes;
 import dev.pinfold.http.auth.OpenAccess;
 import dev.pinfold.http.auth.Principal;
 import java.io.IOException;
@@ -33,7 +35,10 @@ class ConsoleTest {
   private static final Api API =
       Api.named("admin")
           .router(
-              Router.builder().openGet("/", CONSOLE).openGet("/console/{file...}", CONSOLE).build())
+              new Routes<Console>()
+                  .add("GET /", OPEN, RETRY, console -> console)
+                  .add("GET /console/{file...}", OPEN, RETRY, console -> console)
+                  .bind(CONSOLE))
           .errors(ErrorShape.problemDetails())
           .authenticator(new OpenAccess(new Principal("operator")))
           .build();

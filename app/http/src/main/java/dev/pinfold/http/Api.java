@@ -4,7 +4,6 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.auth.Authentication;
 import dev.pinfold.http.auth.Authenticator;
 import dev.pinfold.http.auth.Principal;
-import dev.pinfold.http.auth.Right;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -29,7 +28,6 @@ public final class Api {
   private final Router router;
   private final ErrorShape errors;
   private final Authenticator authenticator;
-  private final Set<String> ofConfined;
   private final Cors cors;
   private final PageRules pages;
   private final RequestsInFlight inFlight;
@@ -46,7 +44,6 @@ public final class Api {
     this.router = router;
     this.errors = errors;
     this.authenticator = authenticator;
-    this.ofConfined = from.ofConfined;
     this.cors = from.cors;
     this.pages = new PageRules(from.cors, from.hostNames);
     this.inFlight = from.inFlight;
@@ -82,7 +79,7 @@ public final class Api {
   public void handle(Transport transport) {
     long startNanos = System.nanoTime();
     RuntimeException unrelayed = null;
-    if (relay != null && !hasRoute(transport)) {
+    if (relay != null && !(router.find(transport) instanceof Router.Found.Match)) {
       try {
         relay.accept(this, transport);
         return;
@@ -104,12 +101,6 @@ public final class Api {
       recover(transport, progress, e);
     }
     note(transport, progress, System.nanoTime() - startNanos);
-  }
-
-  private boolean hasRoute(Transport transport) {
-    List<String> segments = Router.segments(transport.rawPath());
-    return segments != null
-        && router.find(transport.method(), segments) instanceof Router.Found.Route;
   }
 
   /// Returns the timeout that the client set for its request, or null.
@@ -193,15 +184,14 @@ public final class Api {
         transport.answer(405, null);
         progress.status = 405;
       }
-      case Router.Found.Route route -> {
-        progress.route = route.match().pattern();
-        Failure forbidden =
-            principal == null ? null : forbidden(principal, transport.method(), route);
+      case Router.Found.Match match -> {
+        progress.route = match.path().pattern();
+        Failure forbidden = principal == null ? null : forbidden(principal, match.route().access());
         if (forbidden != null) {
           fail(transport, progress, forbidden);
           return;
         }
-        run(transport, progress, route, principal);
+        run(transport, progress, match, principal);
       }
     }
   }
@@ -209,12 +199,12 @@ public final class Api {
   private void run(
       Transport transport,
       Progress progress,
-      Router.Found.Route route,
+      Router.Found.Match match,
       @Nullable Principal principal) {
-    RequestPermit permit = new RequestPermit(sharer(principal, route.match()), inFlight, memory);
+    RequestPermit permit = new RequestPermit(sharer(principal, match.path()), inFlight, memory);
     Exchange exchange =
         new Exchange(transport, progress.requestId, Query.parse(transport.rawQuery()), permit);
-    exchange.matched(route.match());
+    exchange.matched(match.path());
     exchange.sharedFor(sharedFor);
     try (TimeLimit limit = TimeLimit.of(transport.header(TimeLimit.HEADER))) {
       try {
@@ -222,7 +212,7 @@ public final class Api {
           exchange.authenticated(principal, () -> authenticatedAgain(transport));
           permit.enter();
         }
-        route.handler().handle(exchange);
+        match.handler().handle(exchange);
       } catch (RuntimeException e) {
         throw limit.told(e);
       }
@@ -259,7 +249,7 @@ public final class Api {
   /// Returns whether the request needs no authentication: OPTIONS requests and open routes.
   private static boolean isOpen(Transport transport, Router.Found found) {
     return transport.method().equals("OPTIONS")
-        || (found instanceof Router.Found.Route route && route.needs() == Right.NONE);
+        || (found instanceof Router.Found.Match match && match.route().access() == Access.OPEN);
   }
 
   private static Failure unauthorized(Authentication.Refused refused) {
@@ -271,19 +261,16 @@ public final class Api {
   }
 
   /// Returns the failure if the principal may not use the route, otherwise null.
-  private @Nullable Failure forbidden(
-      Principal principal, String method, Router.Found.Route route) {
-    if (principal.confined()
-        && !ofConfined.contains(
-            (method.equals("HEAD") ? "GET" : method) + " " + route.match().pattern())) {
+  private static @Nullable Failure forbidden(Principal principal, Access access) {
+    if (principal.confined() && !access.admitsOwners()) {
       return Failure.of(
           403, "right_missing", "An owner's token cannot be used for this operation.");
     }
-    return principal.right().compareTo(route.needs()) >= 0
+    return principal.right().compareTo(access.needs()) >= 0
         ? null
         : Failure.of(
                 403, "right_missing", "The token lacks the permission required for this operation.")
-            .with("needed", route.needs().word())
+            .with("needed", access.needs().word())
             .with("given", principal.right().word());
   }
 
@@ -377,7 +364,6 @@ public final class Api {
     private @Nullable Router router;
     private @Nullable ErrorShape errors;
     private @Nullable Authenticator authenticator;
-    private Set<String> ofConfined = Set.of();
     private Cors cors = Cors.NONE;
     private @Nullable Set<String> hostNames;
     private RequestsInFlight inFlight = new RequestsInFlight(IN_FLIGHT_MAX);
@@ -407,13 +393,6 @@ public final class Api {
     /// Sets the authenticator.
     public Builder authenticator(Authenticator value) {
       authenticator = value;
-      return this;
-    }
-
-    /// Sets the routes, such as `GET /pins/{cid}`, whose handlers restrict a confined [Principal]
-    /// to its own data. All other routes reject such principals.
-    public Builder ofConfined(Set<String> routes) {
-      ofConfined = Set.copyOf(routes);
       return this;
     }
 

@@ -1,66 +1,73 @@
 package dev.pinfold.http;
 
-import dev.pinfold.http.auth.Right;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Maps a method and path pattern to a [Handler].
-///
-/// ```java
-/// Router.builder()
-///     .get("/pins", this::list)
-///     .post("/pins/{cid}", this::pin)
-///     .post("/pins/{keyType:ipfs|ipns|ipld}/{path...}", this::pinPath)
-///     .openGet("/health", exchange -> exchange.empty(204))
-///     .build();
-/// ```
-///
+/// Maps a method and path to a [Handler]. [Routes#bind] creates a router.
 /// If patterns overlap, literal segments win over parameters, and parameters over `{name...}`.
 public final class Router {
 
-  private record Target(Handler handler, Right needs) {}
+  /// A router without routes.
+  public static final Router EMPTY = new Router(List.of());
+
+  record Target(Route route, Handler handler) {}
 
   private record Entry(PathPattern pattern, Map<String, Target> targets) {}
 
-  private final List<Entry> entries;
-  private final @Nullable Handler otherwise;
+  private final List<Target> targets;
+  private final List<Entry> entries = new ArrayList<>();
+  private final @Nullable Target otherwise;
 
-  private Router(Map<PathPattern, Map<String, Target>> routes, @Nullable Handler otherwise) {
-    this.otherwise = otherwise;
-    List<Entry> ordered = new ArrayList<>();
-    routes.forEach((pattern, targets) -> ordered.add(new Entry(pattern, Map.copyOf(targets))));
-    entries = Collections.unmodifiableList(ordered);
-  }
-
-  /// Returns a builder whose routes, except open ones, require the highest permission.
-  public static Builder builder() {
-    return new Builder(null);
-  }
-
-  /// Returns a builder whose routes require the permissions in a table.
-  /// @param rights the permission per route, such as `GET /pins/{cid}`
-  public static Builder builder(Map<String, Right> rights) {
-    return new Builder(rights);
-  }
-
-  /// Returns each route, such as `GET /pins/{cid}`, with its required permission.
-  public SortedMap<String, Right> routes() {
-    SortedMap<String, Right> routes = new TreeMap<>();
-    for (Entry entry : entries) {
-      entry
-          .targets()
-          .forEach(
-              (method, target) ->
-                  routes.put(method + " " + entry.pattern().text(), target.needs()));
+  Router(List<Target> targets) {
+    this.targets = targets;
+    Map<String, Target> named = new HashMap<>();
+    for (Target target : targets) {
+      if (named.put(target.route().name(), target) != null) {
+        throw new IllegalArgumentException("Duplicate route: " + target.route().name());
+      }
     }
-    return routes;
+    this.otherwise = named.remove(Route.ANY);
+    Map<PathPattern, Map<String, Target>> byPattern = new TreeMap<>();
+    named.forEach(
+        (name, target) -> {
+          int space = name.indexOf(' ');
+          byPattern
+              .computeIfAbsent(new PathPattern(name.substring(space + 1)), _ -> new HashMap<>())
+              .put(name.substring(0, space), target);
+        });
+    byPattern.forEach((pattern, methods) -> entries.add(new Entry(pattern, methods)));
+  }
+
+  /// Returns a router with the routes of both routers.
+  public Router and(Router other) {
+    return new Router(Stream.concat(targets.stream(), other.targets.stream()).toList());
+  }
+
+  /// Returns the routes that this router serves.
+  public List<Route> routes() {
+    return targets.stream().map(Target::route).toList();
+  }
+
+  /// Returns a function that finds the forwarding policy of a request. A write that matches no
+  /// route is never retried, because a leader that runs a later release may serve it.
+  public static Function<Transport, ForwardingPolicy> policies(List<Route> routes) {
+    Router router = new Router(routes.stream().map(route -> new Target(route, _ -> {})).toList());
+    return request -> {
+      if (router.find(request) instanceof Found.Match match) {
+        return match.route().forwarding();
+      }
+      return switch (request.method()) {
+        case "GET", "HEAD", "OPTIONS" -> ForwardingPolicy.RETRY;
+        default -> ForwardingPolicy.ONCE;
+      };
+    };
   }
 
   /// Returns whether a catch-all handler receives all other requests, including CORS preflights.
@@ -72,13 +79,18 @@ public final class Router {
   sealed interface Found {
 
     /// A matching route.
-    record Route(PathMatch match, Handler handler, Right needs) implements Found {}
+    record Match(PathMatch path, Route route, Handler handler) implements Found {}
 
     /// The path matches, but not the method.
     record OtherMethods(String pattern, String allow) implements Found {}
 
     /// No route matches.
     record Nothing() implements Found {}
+  }
+
+  Found find(Transport request) {
+    List<String> segments = segments(request.rawPath());
+    return segments == null ? new Found.Nothing() : find(request.method(), segments);
   }
 
   /// @param segments the decoded path segments
@@ -90,14 +102,14 @@ public final class Router {
       if (match != null) {
         Target target = target(entry, method);
         if (target != null) {
-          return new Found.Route(match, target.handler(), target.needs());
+          return new Found.Match(match, target.route(), target.handler());
         }
         pattern = pattern.isEmpty() ? match.pattern() : pattern;
         allowed.addAll(entry.targets().keySet());
       }
     }
     if (otherwise != null) {
-      return new Found.Route(PathMatch.NONE, otherwise, Right.ADMINISTER);
+      return new Found.Match(PathMatch.NONE, otherwise.route(), otherwise.handler());
     }
     if (allowed.isEmpty()) {
       return new Found.Nothing();
@@ -124,73 +136,5 @@ public final class Router {
       segments.add(decoded);
     }
     return segments;
-  }
-
-  /// Collects routes.
-  public static final class Builder {
-
-    private final Map<PathPattern, Map<String, Target>> routes = new TreeMap<>();
-    private @Nullable Handler otherwise;
-
-    private final @Nullable Map<String, Right> rights;
-
-    private Builder(@Nullable Map<String, Right> rights) {
-      this.rights = rights;
-    }
-
-    /// Adds a route for GET and HEAD.
-    public Builder get(String pattern, Handler handler) {
-      return add("GET", pattern, handler, Right.ADMINISTER);
-    }
-
-    /// Adds a POST route.
-    public Builder post(String pattern, Handler handler) {
-      return add("POST", pattern, handler, Right.ADMINISTER);
-    }
-
-    /// Adds a PUT route.
-    public Builder put(String pattern, Handler handler) {
-      return add("PUT", pattern, handler, Right.ADMINISTER);
-    }
-
-    /// Adds a PATCH route.
-    public Builder patch(String pattern, Handler handler) {
-      return add("PATCH", pattern, handler, Right.ADMINISTER);
-    }
-
-    /// Adds a DELETE route.
-    public Builder delete(String pattern, Handler handler) {
-      return add("DELETE", pattern, handler, Right.ADMINISTER);
-    }
-
-    /// Adds a route for GET and HEAD that needs no authentication.
-    public Builder openGet(String pattern, Handler handler) {
-      return add("GET", pattern, handler, Right.NONE);
-    }
-
-    /// Sets the handler for all requests that match no other route.
-    public Builder otherwise(Handler handler) {
-      otherwise = handler;
-      return this;
-    }
-
-    private Builder add(String method, String pattern, Handler handler, Right byDefault) {
-      Right needs = rights == null ? byDefault : rights.get(method + " " + pattern);
-      if (needs == null || (needs == Right.NONE) != (byDefault == Right.NONE)) {
-        throw new IllegalArgumentException(
-            "The permission table has " + needs + " for " + method + " " + pattern);
-      }
-      Map<String, Target> targets =
-          routes.computeIfAbsent(new PathPattern(pattern), p -> new HashMap<>());
-      if (targets.put(method, new Target(handler, needs)) != null) {
-        throw new IllegalArgumentException("Duplicate route: " + method + " " + pattern);
-      }
-      return this;
-    }
-
-    /// Builds the router.
-    public Router build() {
-      return new Router(routes, otherwise);
-    }
   }
 }

@@ -3,6 +3,7 @@ package dev.pinfold.http;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -13,7 +14,7 @@ class RouterTest {
   private static final Handler NONE = exchange -> {};
 
   private static final Router ROUTER =
-      Router.builder()
+      new TestRoutes()
           .get("/pins", NONE)
           .get("/pins/{cid}", NONE)
           .post("/pins/{cid}", NONE)
@@ -26,8 +27,8 @@ class RouterTest {
 
   private static String find(String method, String path) {
     return switch (ROUTER.find(method, Router.segments(path))) {
-      case Router.Found.Route route ->
-          route.match().pattern() + " " + route.match().values() + route.match().rests();
+      case Router.Found.Match route ->
+          route.path().pattern() + " " + route.path().values() + route.path().rests();
       case Router.Found.OtherMethods other -> "405 " + other.allow();
       case Router.Found.Nothing _ -> "404";
     };
@@ -64,11 +65,37 @@ class RouterTest {
 
   @Test
   void malformedPatternsAndRoutesTwiceAreRefused() {
-    Router.Builder routes = Router.builder().get("/a", NONE);
-    assertThrows(IllegalArgumentException.class, () -> routes.get("/a", NONE));
-    assertThrows(IllegalArgumentException.class, () -> routes.get("a", NONE));
-    assertThrows(IllegalArgumentException.class, () -> routes.get("/b/", NONE));
-    assertThrows(IllegalArgumentException.class, () -> routes.get("/{x}/{x}", NONE));
-    assertThrows(IllegalArgumentException.class, () -> routes.get("/{x...}/y", NONE));
+    for (String pattern : List.of("/a", "a", "/b/", "/{x}/{x}", "/{x...}/y")) {
+      assertThrows(
+          IllegalArgumentException.class,
+          () -> new TestRoutes().get("/a", NONE).get(pattern, NONE).build(),
+          pattern);
+    }
+    assertThrows(
+        IllegalArgumentException.class,
+        () -> new TestRoutes().get("/a", NONE).openGet("/a", NONE).build());
+    assertThrows(IllegalArgumentException.class, () -> ROUTER.and(ROUTER));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "GET,/pins/a,FOLLOWER",
+    "HEAD,/pins/a,FOLLOWER",
+    "POST,/pins/a,OPERATION",
+    "POST,/pins/recover,ONCE",
+    "DELETE,/pins/a,ONCE",
+    "POST,/other,ONCE",
+    "POST,/pins/%zz,ONCE",
+    "GET,/other,RETRY",
+    "OPTIONS,/pins/a,RETRY"
+  })
+  void aRequestHasTheForwardingPolicyOfItsRoute(
+      String method, String path, ForwardingPolicy policy) {
+    List<Route> routes =
+        List.of(
+            new Route("GET /pins/{cid}", Access.READ, ForwardingPolicy.FOLLOWER),
+            new Route("POST /pins/{cid}", Access.PIN, ForwardingPolicy.OPERATION),
+            new Route("POST /pins/recover", Access.PIN, ForwardingPolicy.ONCE));
+    assertEquals(policy, Router.policies(routes).apply(new MemoryTransport(method, path)));
   }
 }

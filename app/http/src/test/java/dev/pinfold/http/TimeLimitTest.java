@@ -16,7 +16,7 @@ class TimeLimitTest {
   private static final Api API =
       Api.named("test")
           .router(
-              Router.builder()
+              new TestRoutes()
                   .get("/slow", _ -> waitForNothing())
                   .get("/quick", exchange -> exchange.empty(204))
                   .build())

@@ -5,9 +5,19 @@ import dev.pinfold.http.AccessLog;
 import dev.pinfold.http.Api;
 import dev.pinfold.http.OwnerRateLimit;
 import dev.pinfold.http.RequestObserver;
+import dev.pinfold.http.Route;
+import dev.pinfold.http.Router;
+import dev.pinfold.http.Routes;
 import dev.pinfold.http.admin.AdminApi;
+import dev.pinfold.http.admin.Alert;
+import dev.pinfold.http.admin.Audit;
+import dev.pinfold.http.admin.BackupResource;
+import dev.pinfold.http.admin.ClusterResource;
+import dev.pinfold.http.admin.FeedsResource;
 import dev.pinfold.http.admin.Membership;
 import dev.pinfold.http.admin.Metrics;
+import dev.pinfold.http.admin.ShardsResource;
+import dev.pinfold.http.admin.VolumesResource;
 import dev.pinfold.http.cluster.ClusterApi;
 import dev.pinfold.http.cluster.Collecting;
 import dev.pinfold.http.cluster.ServerIdentity;
@@ -21,15 +31,18 @@ import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.log.LineFile;
 import dev.pinfold.node.metrics.Exposition;
 import dev.pinfold.node.metrics.NodeMetrics;
+import dev.pinfold.node.volume.VolumeWork;
 import dev.pinfold.node.volume.VolumesPort;
 import dev.pinfold.pins.service.Services;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Builds the HTTP APIs of a node and one listener for each of them.
@@ -118,7 +131,8 @@ final class ApiListeners implements Listeners {
     if (config.cluster().endpoint().enabled()) {
       Api api =
           apis.cluster(
-              new ClusterApi(
+              ClusterApi.ROUTES.bind(
+                  new ClusterApi(
                       services.pins(),
                       services.owners(),
                       services.peers(),
@@ -126,40 +140,39 @@ final class ApiListeners implements Listeners {
                       identity,
                       parts.uploads(),
                       services.collections(),
-                      services.clock())
-                  .routes(config.admin().console()));
+                      apis::issueToken,
+                      config.admin().console(),
+                      services.clock())));
       made.put(api.name(), api);
     }
     if (config.pinning().endpoint().enabled()) {
       Api api =
           apis.pinning(
-              new PinningApi(
+              PinningApi.ROUTES.bind(
+                  new PinningApi(
                       services.pins(),
                       services.owners(),
                       services.peers(),
                       config.pinning().delegates(),
                       config.pinning().highestPriority(),
-                      services.clock())
-                  .router(config.admin().console()));
+                      config.admin().console(),
+                      services.clock())));
       made.put(api.name(), api);
     }
     if (config.admin().endpoint().enabled()) {
       Api api =
           apis.admin(
-              new AdminApi(
-                      services,
-                      parts.jobs(),
-                      parts.mover(),
-                      front(parts.readiness(), parts.metrics()),
-                      config.cluster().owner(),
-                      config.pinning().highestPriority())
-                  .with(parts.volume() == null ? null : parts.volume().checkpointing())
-                  .withVolumes(parts.volume() == null ? null : new VolumesPort(parts.volume()))
-                  .withFeeds(parts.feeds())
-                  .withBackups(parts.backups())
-                  .withMembership(membership)
-                  .withShards(parts.shards())
-                  .router());
+              AdminApi.ROUTES
+                  .bind(
+                      new AdminApi(
+                          services,
+                          parts.jobs(),
+                          parts.mover(),
+                          front(parts.readiness(), parts.metrics()),
+                          () -> alerts(parts, membership),
+                          config.cluster().owner(),
+                          config.pinning().highestPriority()))
+                  .and(optionalRoutes(parts, membership)));
       made.put(api.name(), api);
     }
     Uploads uploads = parts.uploads();
@@ -170,7 +183,8 @@ final class ApiListeners implements Listeners {
       closing.add("IPFS daemon of the proxy", daemon::close);
       Api api =
           apis.proxy(
-              new IpfsProxy(
+              IpfsProxy.ROUTES.bind(
+                  new IpfsProxy(
                       services.pins(),
                       services.owners(),
                       services.peers(),
@@ -179,11 +193,76 @@ final class ApiListeners implements Listeners {
                           services.peers(), services.collections(), identity, uploads.daemon()),
                       daemon,
                       uploads.daemon()::resolve,
-                      authorizes)
-                  .router());
+                      authorizes)));
       made.put(api.name(), api);
     }
     return made;
+  }
+
+  private static Router optionalRoutes(NodeParts parts, @Nullable Membership membership) {
+    Services services = parts.services();
+    Audit audit = new Audit(services.audit());
+    VolumeWork volume = parts.volume();
+    return VolumesResource.ROUTES
+        .bind(
+            volume == null
+                ? new VolumesResource(null, null, audit)
+                : new VolumesResource(new VolumesPort(volume), volume.checkpointing(), audit))
+        .and(ClusterResource.ROUTES.bind(new ClusterResource(membership, audit)))
+        .and(ShardsResource.ROUTES.bind(new ShardsResource(parts.shards(), audit)))
+        .and(
+            BackupResource.ROUTES.bind(
+                new BackupResource(
+                    parts.backups(), services.work().restoreMark(), services.store(), audit)))
+        .and(FeedsResource.ROUTES.bind(new FeedsResource(parts.feeds(), services, audit)));
+  }
+
+  private static List<Alert> alerts(NodeParts parts, @Nullable Membership membership) {
+    List<Alert> alerts = new ArrayList<>();
+    if (membership != null) {
+      alerts.addAll(Alert.all("members", "", membership.alerts()));
+    }
+    if (parts.shards() != null) {
+      alerts.addAll(Alert.all("shards", "", parts.shards().alerts()));
+    }
+    if (parts.backups() != null) {
+      alerts.addAll(Alert.all("backup", "", parts.backups().status().alerts()));
+    }
+    if (parts.services().work().restoreMark().holdsUnpins()) {
+      alerts.add(new Alert("backup", "unpins_held", "", ""));
+    }
+    if (parts.volume() != null) {
+      alerts.addAll(new VolumesPort(parts.volume()).alerts());
+    }
+    long now = parts.services().clock().millis();
+    parts
+        .feeds()
+        .all()
+        .forEach(
+            feed ->
+                alerts.addAll(
+                    Alert.all(
+                        "feeds", feed.plan().name(), feed.status().alerts(feed.plan(), now))));
+    return alerts;
+  }
+
+  /// Returns the routes that an API declares.
+  static List<Route> declared(String api) {
+    return switch (api) {
+      case "cluster" -> ClusterApi.ROUTES.declared();
+      case "pinning" -> PinningApi.ROUTES.declared();
+      case "ipfs-proxy" -> IpfsProxy.ROUTES.declared();
+      default ->
+          Stream.<Routes<?>>of(
+                  AdminApi.ROUTES,
+                  VolumesResource.ROUTES,
+                  ClusterResource.ROUTES,
+                  ShardsResource.ROUTES,
+                  BackupResource.ROUTES,
+                  FeedsResource.ROUTES)
+              .flatMap(routes -> routes.declared().stream())
+              .toList();
+    };
   }
 
   static AdminApi.Front front(Readiness readiness, NodeMetrics metrics) {

@@ -5,12 +5,14 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Api;
 import dev.pinfold.http.Cors;
 import dev.pinfold.http.ErrorShape;
+import dev.pinfold.http.Exchange;
 import dev.pinfold.http.OwnerRateLimit;
 import dev.pinfold.http.RequestMemory;
 import dev.pinfold.http.RequestObserver;
 import dev.pinfold.http.RequestsInFlight;
 import dev.pinfold.http.Router;
 import dev.pinfold.http.TokenHandler;
+import dev.pinfold.http.Transport;
 import dev.pinfold.http.auth.Authenticator;
 import dev.pinfold.http.auth.OpenAccess;
 import dev.pinfold.http.auth.PasswordAuthenticator;
@@ -19,13 +21,11 @@ import dev.pinfold.http.auth.Principal;
 import dev.pinfold.http.auth.Right;
 import dev.pinfold.http.auth.SignedTokens;
 import dev.pinfold.http.auth.TokenAuthenticator;
-import dev.pinfold.http.rights.RouteRights;
 import dev.pinfold.node.config.AdminConfig;
 import dev.pinfold.node.config.ClusterConfig;
 import dev.pinfold.node.config.Endpoint;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.Secret;
-import dev.pinfold.node.relay.Relay;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Token;
 import java.security.MessageDigest;
@@ -35,6 +35,7 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -135,14 +136,13 @@ final class Apis {
     return owner == null ? 0 : owner.quota().requestsPerSecond();
   }
 
-  Api cluster(Router.Builder routes) {
-    return api(
-            config.cluster().endpoint(),
-            routes
-                .post("/token", exchange -> new TokenHandler(clusterTokens).handle(exchange))
-                .build(),
-            ErrorShape.cluster(),
-            clusterUsers)
+  /// Serves `POST /token` with the current credentials.
+  void issueToken(Exchange exchange) {
+    new TokenHandler(clusterTokens).handle(exchange);
+  }
+
+  Api cluster(Router routes) {
+    return api(config.cluster().endpoint(), routes, ErrorShape.cluster(), clusterUsers)
         .cors(cors())
         .rateLimit(rateLimit)
         .build();
@@ -193,7 +193,6 @@ final class Apis {
 
   Api admin(Router routes) {
     return api(config.admin().endpoint(), routes, ErrorShape.problemDetails(), operators)
-        .ofConfined(RouteRights.OF_OWNERS)
         // Owner rate limits do not apply to an operator, even one with an owner's name.
         .rateLimit(rateLimit.at(principal -> principal.confined() ? allowed(principal) : 0))
         .sharer("peer")
@@ -202,7 +201,7 @@ final class Apis {
 
   /// Builds the API that a cluster member listens with. It serves `own` locally and relays all
   /// other routes.
-  Api front(Endpoint endpoint, Router own, Relay relay) {
+  Api front(Endpoint endpoint, Router own, BiConsumer<Api, Transport> relay) {
     Api.Builder api;
     if (endpoint.equals(config.admin().endpoint())) {
       api = api(endpoint, own, ErrorShape.problemDetails(), operators);
@@ -216,7 +215,7 @@ final class Apis {
               endpoint.equals(config.ipfsProxy()) ? ErrorShape.kubo() : ErrorShape.cluster(),
               clusterUsers);
     }
-    return api.relay(relay::relay).build();
+    return api.relay(relay).build();
   }
 
   private Authenticator ownersByToken() {

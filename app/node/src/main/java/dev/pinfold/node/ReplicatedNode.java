@@ -3,9 +3,15 @@ package dev.pinfold.node;
 import dev.pinfold.base.Problem;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.Replica;
+import dev.pinfold.http.Access;
 import dev.pinfold.http.Api;
+import dev.pinfold.http.ForwardingPolicy;
+import dev.pinfold.http.Handler;
 import dev.pinfold.http.Router;
+import dev.pinfold.http.Routes;
+import dev.pinfold.http.Transport;
 import dev.pinfold.http.admin.AdminApi;
+import dev.pinfold.http.admin.ClusterResource;
 import dev.pinfold.http.admin.Membership;
 import dev.pinfold.node.config.Endpoint;
 import dev.pinfold.node.config.NodeConfig;
@@ -38,6 +44,10 @@ import org.jspecify.annotations.Nullable;
 /// Sweeps, expiry and backups therefore run on the leader only and stop when it steps down.
 /// Thread-safe.
 final class ReplicatedNode implements Deployment, Tenant {
+
+  private static final Routes<Handler> LIVE =
+      new Routes<Handler>()
+          .add("GET /health/live", Access.OPEN, ForwardingPolicy.RETRY, handler -> handler);
 
   private record Running(Tenure tenure, SingleNode node) {}
 
@@ -117,13 +127,19 @@ final class ReplicatedNode implements Deployment, Tenant {
   private Api front(Endpoint endpoint) {
     Router own;
     if (endpoint.equals(config.admin().endpoint())) {
-      own = AdminApi.ofMember(ApiListeners.front(readiness, metrics), membership);
+      own =
+          AdminApi.FRONT
+              .bind(ApiListeners.front(readiness, metrics))
+              .and(ClusterResource.LOCAL.bind(() -> membership));
     } else if (endpoint.equals(config.ipfsProxy())) {
-      own = Router.builder().build();
+      own = Router.EMPTY;
     } else {
-      own = Router.builder().openGet("/health/live", exchange -> exchange.empty(204)).build();
+      own = LIVE.bind(exchange -> exchange.empty(204));
     }
-    return fronts.front(endpoint, own, relay);
+    Function<Transport, ForwardingPolicy> policies =
+        Router.policies(ApiListeners.declared(endpoint.api()));
+    return fronts.front(
+        endpoint, own, (api, client) -> relay.relay(api, client, policies.apply(client)));
   }
 
   /// Runs a lookup on the local replica. Returns null while the replica is not readable.

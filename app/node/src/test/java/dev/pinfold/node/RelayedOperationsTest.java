@@ -56,6 +56,11 @@ class RelayedOperationsTest {
       twice("cluster", "DELETE", "/pins/" + CID, "");
       twice("admin", "PUT", "/v1/owners/cluster/pins/" + CID, "{}");
       twice("admin", "DELETE", "/v1/owners/cluster/pins/" + CID, "");
+      String request =
+          twice("admin", "POST", "/v1/requests", "{\"owner\":\"cluster\",\"cid\":\"" + CID + "\"}");
+      String path = "/v1/requests/" + new JsonMapper().readTree(request).path("id").asText();
+      twice("admin", "PATCH", path, "{\"name\":\"renamed\",\"expire_in\":\"1h\"}");
+      twice("admin", "DELETE", path, "");
       twice("ipfs-proxy", "POST", "/api/v0/pin/add?arg=" + CID, "");
       twice("ipfs-proxy", "POST", "/api/v0/pin/rm?arg=" + CID, "");
       String pin = "{\"cid\":\"" + CID + "\"}";
@@ -74,7 +79,7 @@ class RelayedOperationsTest {
     String id = UUID.randomUUID().toString();
     Api front =
         Api.named(api)
-            .router(Router.builder().build())
+            .router(Router.EMPTY)
             .errors(ErrorShape.cluster())
             .authenticator(new OpenAccess(new Principal("cluster")))
             .relay((_, transport) -> apis.get(api).handle(under(id, transport)))

@@ -3,8 +3,8 @@ package dev.pinfold.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.pinfold.http.Access;
 import dev.pinfold.http.auth.Right;
-import dev.pinfold.http.rights.RouteRights;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.pins.service.Quota;
 import dev.pinfold.pins.service.Tokens;
@@ -23,6 +23,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -100,7 +101,7 @@ class RightsTest {
   void theClusterApiLetsInWhomItShould() throws Exception {
     check(
         server.clusterUri(),
-        RouteRights.CLUSTER,
+        rights("cluster", Access::needs),
         List.of(
             Caller.stranger("nobody", null),
             Caller.stranger("a wrong password", basic("alice:other")),
@@ -113,7 +114,7 @@ class RightsTest {
   void thePinningServiceLetsInWhomItShould() throws Exception {
     check(
         server.pinningUri(),
-        RouteRights.PINNING,
+        rights("pinning", Access::needs),
         List.of(
             Caller.stranger("nobody", null),
             Caller.stranger("a wrong token", "Bearer other"),
@@ -130,7 +131,7 @@ class RightsTest {
   void pinfoldsOwnApiLetsInWhomItShould() throws Exception {
     check(
         server.adminUri(),
-        RouteRights.ADMIN,
+        rights("admin", Access::needs),
         List.of(
             Caller.stranger("nobody", null),
             Caller.stranger("a wrong token", "Bearer other"),
@@ -143,18 +144,24 @@ class RightsTest {
 
   @Test
   void ownersHaveFewRoutesOfPinfoldsOwnApi() throws Exception {
-    Map<String, Right> table = new TreeMap<>(RouteRights.ADMIN);
-    table.replaceAll(
-        (route, needs) ->
-            needs == Right.NONE || RouteRights.OF_OWNERS.contains(route)
-                ? needs
-                : Right.ADMINISTER);
+    Map<String, Right> table =
+        rights(
+            "admin",
+            access ->
+                access == Access.OPEN || access.admitsOwners() ? access.needs() : Right.ADMINISTER);
     check(
         server.adminUri(),
         table,
         List.of(
             Caller.bearer("an old token", ofOwner("alice", null), Right.PIN, "right_missing"),
             Caller.bearer("to read", ofOwner("alice", "read"), Right.READ, "right_missing")));
+  }
+
+  private static Map<String, Right> rights(String api, Function<Access, Right> needs) {
+    Map<String, Right> rights = new TreeMap<>();
+    RouteRulesTest.declared(api)
+        .forEach(route -> rights.put(route.name(), needs.apply(route.access())));
+    return rights;
   }
 
   private void check(URI api, Map<String, Right> table, List<Caller> callers) throws Exception {

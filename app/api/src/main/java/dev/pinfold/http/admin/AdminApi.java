@@ -1,20 +1,31 @@
 package dev.pinfold.http.admin;
 
+import static dev.pinfold.http.Access.ADMINISTER;
+import static dev.pinfold.http.Access.OPEN;
+import static dev.pinfold.http.Access.OWNER_PIN;
+import static dev.pinfold.http.Access.OWNER_READ;
+import static dev.pinfold.http.Access.PIN;
+import static dev.pinfold.http.Access.READ;
+import static dev.pinfold.http.ForwardingPolicy.FOLLOWER;
+import static dev.pinfold.http.ForwardingPolicy.ONCE;
+import static dev.pinfold.http.ForwardingPolicy.OPERATION;
+import static dev.pinfold.http.ForwardingPolicy.RETRY;
+
 import dev.pinfold.http.ApiDescription;
+import dev.pinfold.http.Exchange;
 import dev.pinfold.http.Greeting;
 import dev.pinfold.http.Handler;
-import dev.pinfold.http.Router;
-import dev.pinfold.http.rights.RouteRights;
+import dev.pinfold.http.Routes;
 import dev.pinfold.model.Priority;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.jobs.Jobs;
 import dev.pinfold.pins.move.Mover;
 import dev.pinfold.pins.service.Owners;
-import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.Services;
 import java.time.Clock;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The routes of the admin API. Errors are RFC 9457 problem details, see
@@ -33,21 +44,118 @@ public final class AdminApi {
               "/metrics serves Prometheus metrics",
               "/openapi.yaml describes the API"));
 
-  private final Router.Builder routes;
-  private volatile @Nullable Checkpoints checkpoints;
-  private volatile @Nullable Backups backups;
-  private volatile @Nullable Membership membership;
-  private volatile @Nullable Shards shards;
-  private volatile @Nullable Volumes volumes;
-  private volatile Feeds feeds = List::of;
+  /// The routes that each process serves locally, even without a leader.
+  public static final Routes<Front> FRONT =
+      new Routes<Front>()
+          .add("GET /", OPEN, RETRY, front -> front::home)
+          .add("GET /console/{file...}", OPEN, RETRY, Front::console)
+          .add("GET /health/live", OPEN, RETRY, front -> front.health()::live)
+          .add("GET /health/ready", OPEN, RETRY, front -> front.health()::ready)
+          .add("GET /metrics", OPEN, RETRY, front -> front.health()::metrics)
+          .add("GET /openapi.yaml", OPEN, RETRY, _ -> ApiDescription.of("admin"));
+
+  /// All routes except those of optional parts, whose resources declare their own. The handlers of
+  /// `OWNER_` routes restrict an owner through [Scope].
+  public static final Routes<AdminApi> ROUTES =
+      FRONT
+          .<AdminApi>within(api -> api.front)
+          .add("GET /v1/owners", READ, RETRY, api -> api.owners::list)
+          .add("POST /v1/owners", ADMINISTER, ONCE, api -> api.owners::create)
+          .add("GET /v1/owners/{name}", OWNER_READ, RETRY, api -> api.owners::get)
+          .add("PATCH /v1/owners/{name}", ADMINISTER, ONCE, api -> api.owners::change)
+          .add("DELETE /v1/owners/{name}", ADMINISTER, ONCE, api -> api.owners::remove)
+          .add("POST /v1/owners/{name}/hand-over", ADMINISTER, ONCE, api -> api.owners::handOver)
+          .add("GET /v1/owners/{name}/tokens", READ, RETRY, api -> api.tokens::list)
+          .add("POST /v1/owners/{name}/tokens", ADMINISTER, ONCE, api -> api.tokens::issue)
+          .add("GET /v1/tokens", READ, RETRY, api -> api.tokens::listOfServer)
+          .add("POST /v1/tokens", ADMINISTER, ONCE, api -> api.tokens::issueForServer)
+          .add("DELETE /v1/tokens/{id}", ADMINISTER, ONCE, api -> api.tokens::revoke)
+          .add("GET /v1/peers", READ, RETRY, api -> api.peers::list)
+          .add("GET /v1/peers/{peer}", READ, RETRY, api -> api.peers::get)
+          .add("PUT /v1/peers/{peer}", PIN, RETRY, api -> api.agent::heartbeat)
+          .add("DELETE /v1/peers/{peer}", ADMINISTER, ONCE, api -> api.peers::remove)
+          .add("GET /v1/peers/{peer}/work", PIN, RETRY, api -> api.agent::work)
+          .add("POST /v1/peers/{peer}/acks", PIN, RETRY, api -> api.agent::acknowledge)
+          .add("GET /v1/peers/{peer}/placements", READ, RETRY, api -> api.agent::placements)
+          .add("POST /v1/peers/{peer}/drift", PIN, RETRY, api -> api.agent::drift)
+          .add("GET /v1/pins", OWNER_READ, FOLLOWER, api -> api.pins::list)
+          .add("GET /v1/placements", READ, RETRY, api -> api.pins::unsettled)
+          .add("GET /v1/pins/count", OWNER_READ, FOLLOWER, api -> api.pins::count)
+          .add("GET /v1/pins/{cid}", OWNER_READ, FOLLOWER, api -> api.pins::get)
+          .add("GET /v1/pins/{cid}/events", OWNER_READ, FOLLOWER, api -> api.pins::events)
+          .add("POST /v1/pins/{cid}/recover", OWNER_PIN, ONCE, api -> api.pins::recover)
+          .add("GET /v1/owners/{owner}/pins/{cid}", READ, FOLLOWER, api -> api.owned::get)
+          .add("PUT /v1/owners/{owner}/pins/{cid}", PIN, OPERATION, api -> api.owned::put)
+          .add("DELETE /v1/owners/{owner}/pins/{cid}", PIN, OPERATION, api -> api.owned::delete)
+          .add("GET /v1/session", OWNER_READ, RETRY, api -> api.session::get)
+          .add("POST /v1/session", OWNER_READ, RETRY, api -> api.session::begin)
+          .add("DELETE /v1/session", OWNER_READ, RETRY, api -> api.session::end)
+          .add("POST /v1/requests", OWNER_PIN, OPERATION, api -> api.requests::add)
+          .add("PATCH /v1/requests/{id}", OWNER_PIN, OPERATION, api -> api.requests::change)
+          .add("DELETE /v1/requests/{id}", OWNER_PIN, OPERATION, api -> api.requests::remove)
+          .add("GET /v1/jobs", OWNER_READ, RETRY, api -> api.jobs::list)
+          .add("POST /v1/jobs", OWNER_PIN, ONCE, api -> api.jobs::begin)
+          .add("GET /v1/jobs/{id}", OWNER_READ, RETRY, api -> api.jobs::get)
+          .add("POST /v1/jobs/{id}/stop", OWNER_PIN, RETRY, api -> api.jobs::stop)
+          .add("GET /v1/overview", READ, RETRY, api -> api.overview::counts)
+          .add("GET /v1/history", READ, RETRY, api -> api.overview::history)
+          .add("GET /v1/alerts", READ, RETRY, api -> api.alerts::list)
+          .add("POST /v1/owners/{owner}/bulk/pin", PIN, ONCE, api -> api.bulk::pin)
+          .add("POST /v1/owners/{owner}/bulk/unpin", PIN, ONCE, api -> api.bulk::unpin)
+          .add("POST /v1/owners/{owner}/bulk/status", READ, RETRY, api -> api.bulk::status)
+          .add("POST /v1/import", PIN, ONCE, api -> api.imports::run)
+          .add("GET /v1/export", READ, FOLLOWER, api -> api.exports::export)
+          .add("GET /v1/changes", READ, RETRY, api -> api.changes::changes)
+          .add("GET /v1/statistics", READ, RETRY, api -> api.changes::statistics)
+          .add("GET /v1/move", READ, RETRY, api -> api.move::status)
+          .add("POST /v1/move", ADMINISTER, ONCE, api -> api.move::begin)
+          .add("PATCH /v1/move", ADMINISTER, ONCE, api -> api.move::limit)
+          .add("POST /v1/move/pause", ADMINISTER, ONCE, api -> api.move::pause)
+          .add("POST /v1/move/resume", ADMINISTER, ONCE, api -> api.move::resume)
+          .add("POST /v1/move/switch", ADMINISTER, ONCE, api -> api.move::switchOver)
+          .add("POST /v1/move/back", ADMINISTER, ONCE, api -> api.move::back)
+          .add("POST /v1/move/finalise", ADMINISTER, ONCE, api -> api.move::finalise)
+          .add("POST /v1/move/abort", ADMINISTER, ONCE, api -> api.move::abort)
+          .add("GET /v1/state", ADMINISTER, FOLLOWER, api -> api.state::export)
+          .add("GET /v1/events", READ, FOLLOWER, api -> api.events::list);
+
+  private final Front front;
+  private final SessionResource session;
+  private final RequestsResource requests;
+  private final JobsResource jobs;
+  private final OverviewResource overview;
+  private final AlertsResource alerts;
+  private final OwnersResource owners;
+  private final TokensResource tokens;
+  private final PeersResource peers;
+  private final AgentResource agent;
+  private final PinsResource pins;
+  private final OwnedPinsResource owned;
+  private final BulkResource bulk;
+  private final ImportResource imports;
+  private final ExportResource exports;
+  private final ChangesResource changes;
+  private final StateResource state;
+  private final MoveResource move;
+  private final EventsResource events;
 
   /// The handlers that each process serves locally and without authentication.
   /// @param readiness serves `GET /health/ready`
   /// @param metrics serves `GET /metrics`
   /// @param console serves `/` to browsers, and `GET /console/{file...}`
-  public record Front(Readiness readiness, Metrics metrics, Handler console) {}
+  public record Front(Readiness readiness, Metrics metrics, Handler console) {
+
+    private HealthResource health() {
+      return new HealthResource(readiness, metrics);
+    }
+
+    private void home(Exchange exchange) {
+      (Greeting.isForBrowser(exchange) ? console : GREETING).handle(exchange);
+    }
+  }
 
   /// Creates the API.
+  /// @param alerts supplies the firing alerts of the optional parts
   /// @param importOwner the default owner for imports, created if necessary; null if each import
   ///     must name an owner
   /// @param highest the highest priority that owners may request
@@ -56,252 +164,34 @@ public final class AdminApi {
       Jobs jobs,
       Mover mover,
       Front front,
+      Supplier<List<Alert>> alerts,
       @Nullable String importOwner,
       Priority highest) {
     PinService service = services.pins();
     PinStore store = services.store();
-    Owners owners = services.owners();
-    Peers peers = services.peers();
+    Owners ownerList = services.owners();
     Clock clock = services.clock();
     Audit audit = new Audit(services.audit());
     EditJson edits = new EditJson(clock, highest);
-    this.routes = Router.builder(RouteRights.ADMIN);
-    front(routes, front);
-    session(new SessionResource(services.sessions()));
-    requests(new RequestsResource(services, edits));
-    jobs(new JobsResource(jobs, owners, edits, audit));
-    overview(
-        new OverviewResource(services),
-        new AlertsResource(
-            services,
-            front.readiness(),
-            mover,
-            () -> feeds,
-            () -> backups,
-            () -> membership,
-            () -> shards,
-            () -> volumes));
-    owners(
-        new OwnersResource(owners, services.departures(), store, audit),
-        new TokensResource(owners, clock, audit));
-    peers(
-        new PeersResource(peers, services.sweeps(), store, audit),
-        new AgentResource(services.work(), services.collections(), peers, store, clock));
-    pins(new PinsResource(services), new OwnedPinsResource(service, owners, clock));
-    bulk(new BulkResource(service, owners, clock));
-    whole(
-        new ImportResource(service, owners, importOwner, clock, audit),
-        new ExportResource(store),
-        new ChangesResource(store, owners));
-    routes.get("/v1/state", new StateResource(mover.serving(), clock)::export);
-    move(new MoveResource(mover, audit));
-    checkpoints(new CheckpointsResource(() -> checkpoints, audit));
-    backup(new BackupResource(() -> backups, services.work().restoreMark(), store, audit));
-    cluster(new ClusterResource(() -> membership, audit));
-    shards(new ShardsResource(() -> shards, audit));
-    feeds(new FeedsResource(() -> feeds, clock, audit));
-    routes.get("/v1/search", new SearchResource(services, () -> feeds)::search);
-    routes.get("/v1/events", new EventsResource(services.audit())::list);
-  }
-
-  private static void front(Router.Builder routes, Front front) {
-    HealthResource health = new HealthResource(front.readiness(), front.metrics());
-    routes
-        .openGet(
-            "/",
-            exchange ->
-                (Greeting.isForBrowser(exchange) ? front.console() : GREETING).handle(exchange))
-        .openGet("/console/{file...}", front.console())
-        .openGet("/health/live", health::live)
-        .openGet("/health/ready", health::ready)
-        .openGet("/metrics", health::metrics)
-        .openGet("/openapi.yaml", ApiDescription.of("admin"));
-  }
-
-  private void owners(OwnersResource owners, TokensResource tokens) {
-    routes
-        .get("/v1/owners", owners::list)
-        .post("/v1/owners", owners::create)
-        .get("/v1/owners/{name}", owners::get)
-        .patch("/v1/owners/{name}", owners::change)
-        .delete("/v1/owners/{name}", owners::remove)
-        .post("/v1/owners/{name}/hand-over", owners::handOver)
-        .get("/v1/owners/{name}/tokens", tokens::list)
-        .post("/v1/owners/{name}/tokens", tokens::issue)
-        .get("/v1/tokens", tokens::listOfServer)
-        .post("/v1/tokens", tokens::issueForServer)
-        .delete("/v1/tokens/{id}", tokens::revoke);
-  }
-
-  private void peers(PeersResource peers, AgentResource agent) {
-    routes
-        .get("/v1/peers", peers::list)
-        .get("/v1/peers/{peer}", peers::get)
-        .put("/v1/peers/{peer}", agent::heartbeat)
-        .delete("/v1/peers/{peer}", peers::remove)
-        .get("/v1/peers/{peer}/work", agent::work)
-        .post("/v1/peers/{peer}/acks", agent::acknowledge)
-        .get("/v1/peers/{peer}/placements", agent::placements)
-        .post("/v1/peers/{peer}/drift", agent::drift);
-  }
-
-  private void pins(PinsResource pins, OwnedPinsResource owned) {
-    routes
-        .get("/v1/pins", pins::list)
-        .get("/v1/placements", pins::unsettled)
-        .get("/v1/pins/count", pins::count)
-        .get("/v1/pins/{cid}", pins::get)
-        .get("/v1/pins/{cid}/events", pins::events)
-        .post("/v1/pins/{cid}/recover", pins::recover)
-        .get("/v1/owners/{owner}/pins/{cid}", owned::get)
-        .put("/v1/owners/{owner}/pins/{cid}", owned::put)
-        .delete("/v1/owners/{owner}/pins/{cid}", owned::delete);
-  }
-
-  private void session(SessionResource session) {
-    routes
-        .get("/v1/session", session::get)
-        .post("/v1/session", session::begin)
-        .delete("/v1/session", session::end);
-  }
-
-  private void requests(RequestsResource requests) {
-    routes
-        .post("/v1/requests", requests::add)
-        .patch("/v1/requests/{id}", requests::change)
-        .delete("/v1/requests/{id}", requests::remove);
-  }
-
-  private void jobs(JobsResource jobs) {
-    routes
-        .get("/v1/jobs", jobs::list)
-        .post("/v1/jobs", jobs::begin)
-        .get("/v1/jobs/{id}", jobs::get)
-        .post("/v1/jobs/{id}/stop", jobs::stop);
-  }
-
-  private void overview(OverviewResource overview, AlertsResource alerts) {
-    routes
-        .get("/v1/overview", overview::counts)
-        .get("/v1/history", overview::history)
-        .get("/v1/alerts", alerts::list)
-        .get("/v1/volumes", new VolumesResource(() -> volumes)::status);
-  }
-
-  private void bulk(BulkResource bulk) {
-    routes
-        .post("/v1/owners/{owner}/bulk/pin", bulk::pin)
-        .post("/v1/owners/{owner}/bulk/unpin", bulk::unpin)
-        .post("/v1/owners/{owner}/bulk/status", bulk::status);
-  }
-
-  private void whole(ImportResource imports, ExportResource exports, ChangesResource feed) {
-    routes
-        .post("/v1/import", imports::run)
-        .get("/v1/export", exports::export)
-        .get("/v1/changes", feed::changes)
-        .get("/v1/statistics", feed::statistics);
-  }
-
-  private void move(MoveResource move) {
-    routes
-        .get("/v1/move", move::status)
-        .post("/v1/move", move::begin)
-        .patch("/v1/move", move::limit)
-        .post("/v1/move/pause", move::pause)
-        .post("/v1/move/resume", move::resume)
-        .post("/v1/move/switch", move::switchOver)
-        .post("/v1/move/back", move::back)
-        .post("/v1/move/finalise", move::finalise)
-        .post("/v1/move/abort", move::abort);
-  }
-
-  private void checkpoints(CheckpointsResource resource) {
-    routes.get("/v1/checkpoints", resource::list).post("/v1/checkpoints", resource::make);
-  }
-
-  private void backup(BackupResource backup) {
-    routes
-        .get("/v1/backup", backup::status)
-        .post("/v1/backup/verify", backup::verify)
-        .post("/v1/backup/release-unpins", backup::releaseUnpins);
-  }
-
-  private void feeds(FeedsResource resource) {
-    routes
-        .get("/v1/feeds", resource::list)
-        .get("/v1/feeds/{name}", resource::get)
-        .get("/v1/feeds/{name}/refused", resource::refused)
-        .post("/v1/feeds/{name}/pause", resource::pause)
-        .post("/v1/feeds/{name}/resume", resource::resume)
-        .post("/v1/feeds/{name}/check", resource::check)
-        .post("/v1/feeds/{name}/rebuild", resource::rebuild);
-  }
-
-  private void cluster(ClusterResource cluster) {
-    routes
-        .get("/v1/cluster", cluster::status)
-        .put("/v1/cluster/members/{name}", cluster::add)
-        .delete("/v1/cluster/members/{name}", cluster::remove)
-        .post("/v1/cluster/transfer", cluster::transfer)
-        .post("/v1/cluster/compare", cluster::compare);
-  }
-
-  private void shards(ShardsResource resource) {
-    routes
-        .get("/v1/shards", resource::status)
-        .get("/v1/shards/plan", resource::plan)
-        .post("/v1/shards/plan", resource::apply)
-        .post("/v1/shards/{shard}/split", resource::split)
-        .put("/v1/shards/nodes/{name}/drain", resource::drain)
-        .delete("/v1/shards/nodes/{name}/drain", resource::keep);
-  }
-
-  /// Returns the routes that each cluster member serves locally, even without a leader.
-  public static Router ofMember(Front front, Membership membership) {
-    Router.Builder own = Router.builder(RouteRights.ADMIN);
-    front(own, front);
-    return own.get("/v1/cluster", exchange -> ClusterResource.status(exchange, membership)).build();
-  }
-
-  /// Enables the cluster membership routes. Otherwise they report that the store is not replicated.
-  public AdminApi withMembership(@Nullable Membership given) {
-    membership = given;
-    return this;
-  }
-
-  /// Enables the shard routes. Otherwise they report that sharding is not configured.
-  public AdminApi withShards(@Nullable Shards given) {
-    shards = given;
-    return this;
-  }
-
-  /// Enables the feed routes and index-backed search.
-  public AdminApi withFeeds(Feeds given) {
-    feeds = given;
-    return this;
-  }
-
-  /// Enables the backup routes. Otherwise they report that backups are not configured.
-  public AdminApi withBackups(@Nullable Backups given) {
-    backups = given;
-    return this;
-  }
-
-  /// Enables the volume routes. Otherwise they report that no volume is configured.
-  public AdminApi withVolumes(@Nullable Volumes given) {
-    volumes = given;
-    return this;
-  }
-
-  /// Enables the checkpoint routes. Otherwise they report that no volume is configured.
-  public AdminApi with(@Nullable Checkpoints given) {
-    checkpoints = given;
-    return this;
-  }
-
-  /// Returns the routes, for [dev.pinfold.http.Api.Builder#router].
-  public Router router() {
-    return routes.build();
+    this.front = front;
+    this.session = new SessionResource(services.sessions());
+    this.requests = new RequestsResource(services, edits);
+    this.jobs = new JobsResource(jobs, ownerList, edits, audit);
+    this.overview = new OverviewResource(services);
+    this.alerts = new AlertsResource(services, front.readiness(), mover, alerts);
+    this.owners = new OwnersResource(ownerList, services.departures(), store, audit);
+    this.tokens = new TokensResource(ownerList, clock, audit);
+    this.peers = new PeersResource(services.peers(), services.sweeps(), store, audit);
+    this.agent =
+        new AgentResource(services.work(), services.collections(), services.peers(), store, clock);
+    this.pins = new PinsResource(services);
+    this.owned = new OwnedPinsResource(service, ownerList, clock);
+    this.bulk = new BulkResource(service, ownerList, clock);
+    this.imports = new ImportResource(service, ownerList, importOwner, clock, audit);
+    this.exports = new ExportResource(store);
+    this.changes = new ChangesResource(store, ownerList);
+    this.state = new StateResource(mover.serving(), clock);
+    this.move = new MoveResource(mover, audit);
+    this.events = new EventsResource(services.audit());
   }
 }

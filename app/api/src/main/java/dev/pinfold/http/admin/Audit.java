@@ -6,7 +6,7 @@ import dev.pinfold.pins.service.AuditLog;
 import org.jspecify.annotations.Nullable;
 
 /// Writes audit events for the caller of a request.
-record Audit(AuditLog log) {
+public record Audit(AuditLog log) {
 
   /// @param owner the affected owner; null if no owner is affected
   /// @param details a description of the change, without secrets

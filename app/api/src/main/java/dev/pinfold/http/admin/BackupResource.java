@@ -1,8 +1,14 @@
 package dev.pinfold.http.admin;
 
+import static dev.pinfold.http.Access.ADMINISTER;
+import static dev.pinfold.http.Access.READ;
+import static dev.pinfold.http.ForwardingPolicy.ONCE;
+import static dev.pinfold.http.ForwardingPolicy.RETRY;
+
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Exchange;
+import dev.pinfold.http.Routes;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.PinIntent;
@@ -11,23 +17,28 @@ import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.service.AuditEvent;
 import dev.pinfold.pins.service.RestoreMark;
 import java.util.Map;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Serves the backup routes: status, verification, and resuming unpins after a restore.
-record BackupResource(
-    Supplier<@Nullable Backups> backups, RestoreMark mark, PinStore store, Audit audit) {
+/// @param backups null if backups are not configured
+public record BackupResource(
+    @Nullable Backups backups, RestoreMark mark, PinStore store, Audit audit) {
+
+  public static final Routes<BackupResource> ROUTES =
+      new Routes<BackupResource>()
+          .add("GET /v1/backup", READ, RETRY, api -> api::status)
+          .add("POST /v1/backup/verify", ADMINISTER, ONCE, api -> api::verify)
+          .add("POST /v1/backup/release-unpins", ADMINISTER, ONCE, api -> api::releaseUnpins);
 
   void status(Exchange exchange) {
     Parameters.of(exchange);
-    Backups there = backups.get();
     RestoreMark.Restore restore = mark.last();
     exchange.json(
         Json.document(
             json -> {
               json.beginObject();
-              if (there != null) {
-                print(there.status(), json.beginObject("backup")).endObject();
+              if (backups != null) {
+                print(backups.status(), json.beginObject("backup")).endObject();
               }
               if (restore != null) {
                 json.beginObject("restored")
@@ -69,13 +80,12 @@ record BackupResource(
 
   void verify(Exchange exchange) {
     Parameters.of(exchange);
-    Backups there = backups.get();
-    if (there == null) {
+    if (backups == null) {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.NOT_FOUND, "no_backup", "backups are not configured; set backup.to"));
     }
-    long number = there.verify();
+    long number = backups.verify();
     exchange.answer(
         202,
         "application/json",

@@ -1,22 +1,44 @@
 package dev.pinfold.http.admin;
 
+import static dev.pinfold.http.Access.ADMINISTER;
+import static dev.pinfold.http.Access.READ;
+import static dev.pinfold.http.ForwardingPolicy.RETRY;
+
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Exchange;
+import dev.pinfold.http.Routes;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.pins.service.AuditEvent;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Serves the routes that show and change the members of a replicated store.
-record ClusterResource(Supplier<@Nullable Membership> membership, Audit audit) {
+/// @param membership null unless the store is replicated
+public record ClusterResource(@Nullable Membership membership, Audit audit) {
+
+  /// The routes that each member serves locally, even without a leader.
+  public static final Routes<Supplier<Membership>> LOCAL =
+      new Routes<Supplier<Membership>>()
+          .add(
+              "GET /v1/cluster",
+              READ,
+              RETRY,
+              members -> exchange -> status(exchange, members.get()));
+
+  public static final Routes<ClusterResource> ROUTES =
+      LOCAL
+          .<ClusterResource>within(api -> api::require)
+          .add("PUT /v1/cluster/members/{name}", ADMINISTER, RETRY, api -> api::add)
+          .add("DELETE /v1/cluster/members/{name}", ADMINISTER, RETRY, api -> api::remove)
+          .add("POST /v1/cluster/transfer", ADMINISTER, RETRY, api -> api::transfer)
+          .add("POST /v1/cluster/compare", ADMINISTER, RETRY, api -> api::compare);
 
   private static final int BODY_BYTES_MAX = 4_096;
   private static final int ADDRESS_MAX = 300;
 
   private Membership require() {
-    Membership there = membership.get();
-    if (there == null) {
+    if (membership == null) {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.NOT_FOUND,
@@ -24,14 +46,10 @@ record ClusterResource(Supplier<@Nullable Membership> membership, Audit audit) {
               "this server's store is not replicated: see"
                   + " docs/operations/high-availability.md"));
     }
-    return there;
+    return membership;
   }
 
-  void status(Exchange exchange) {
-    status(exchange, require());
-  }
-
-  static void status(Exchange exchange, Membership membership) {
+  private static void status(Exchange exchange, Membership membership) {
     Parameters.of(exchange);
     exchange.json(Json.document(membership::status));
   }

@@ -1,23 +1,43 @@
 package dev.pinfold.http.admin;
 
+import static dev.pinfold.http.Access.ADMINISTER;
+import static dev.pinfold.http.Access.OWNER_READ;
+import static dev.pinfold.http.Access.READ;
+import static dev.pinfold.http.ForwardingPolicy.RETRY;
+
 import dev.pinfold.feeds.Row;
 import dev.pinfold.feeds.carrier.Feed;
 import dev.pinfold.feeds.carrier.FeedStatus;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.Failure;
+import dev.pinfold.http.Routes;
 import dev.pinfold.http.exchange.PinStreams;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.service.AuditEvent;
-import java.time.Clock;
+import dev.pinfold.pins.service.Services;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
-/// Serves the routes that show and control change feeds.
-record FeedsResource(Supplier<Feeds> feeds, Clock clock, Audit audit) {
+/// Serves the routes that show and control change feeds, and the search that one of them indexes.
+public record FeedsResource(Feeds feeds, Services services, Audit audit) {
+
+  public static final Routes<FeedsResource> ROUTES =
+      new Routes<FeedsResource>()
+          .add("GET /v1/feeds", READ, RETRY, api -> api::list)
+          .add("GET /v1/feeds/{name}", READ, RETRY, api -> api::get)
+          .add("GET /v1/feeds/{name}/refused", READ, RETRY, api -> api::refused)
+          .add("POST /v1/feeds/{name}/pause", ADMINISTER, RETRY, api -> api::pause)
+          .add("POST /v1/feeds/{name}/resume", ADMINISTER, RETRY, api -> api::resume)
+          .add("POST /v1/feeds/{name}/check", ADMINISTER, RETRY, api -> api::check)
+          .add("POST /v1/feeds/{name}/rebuild", ADMINISTER, RETRY, api -> api::rebuild)
+          .add(
+              "GET /v1/search",
+              OWNER_READ,
+              RETRY,
+              api -> new SearchResource(api.services, api.feeds)::search);
   private static final int REFUSED = 100;
   private static final int REFUSED_MAX = 1_000;
 
@@ -27,7 +47,7 @@ record FeedsResource(Supplier<Feeds> feeds, Clock clock, Audit audit) {
         Json.document(
             json -> {
               json.beginObject().beginArray("feeds");
-              feeds.get().all().forEach(feed -> print(feed, json));
+              feeds.all().forEach(feed -> print(feed, json));
               json.endArray().endObject();
             }));
   }
@@ -38,7 +58,7 @@ record FeedsResource(Supplier<Feeds> feeds, Clock clock, Audit audit) {
   }
 
   private Feed find(Exchange exchange) {
-    List<Feed> all = feeds.get().all();
+    List<Feed> all = feeds.all();
     return all.stream()
         .filter(feed -> feed.plan().name().equals(exchange.path("name")))
         .findAny()
@@ -56,13 +76,13 @@ record FeedsResource(Supplier<Feeds> feeds, Clock clock, Audit audit) {
         .text("to", feed.plan().to())
         .text("state", status.state().word())
         .number("position", status.position())
-        .number("lag_ms", status.lag(clock.millis()).toMillis())
+        .number("lag_ms", status.lag(services.clock().millis()).toMillis())
         .number("rows", feed.rows())
         .number("walked", status.walked())
         .number("carried", status.carried())
         .number("refused", status.refused())
         .number("differences", status.differences())
-        .texts("alerts", status.alerts(feed.plan(), clock.millis()));
+        .texts("alerts", status.alerts(feed.plan(), services.clock().millis()));
     if (status.checked() > 0) {
       json.text("checked", Rfc3339.format(Instant.ofEpochMilli(status.checked())));
     }

@@ -3,10 +3,13 @@ package dev.pinfold.http.admin;
 import dev.pinfold.base.Problem;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.Failure;
+import dev.pinfold.http.FailureException;
+import dev.pinfold.http.idempotency.IdempotencyKey;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.RequestId;
+import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Services;
@@ -15,6 +18,7 @@ import dev.pinfold.pins.service.Wish;
 import dev.pinfold.pins.service.Withdrawal;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Serves individual pin requests by ID, whichever API created them.
 record RequestsResource(Services services, EditJson edits) {
@@ -27,7 +31,8 @@ record RequestsResource(Services services, EditJson edits) {
     Members body = Members.body(exchange, BODY_BYTES_MAX).only("owner", "cid", "change");
     Owner owner = scope.owner(body.required("owner", OwnersResource.NAME_CHARS_MAX));
     PinSpec spec = edits.within(body, scope).apply(PinSpec.DEFAULT);
-    Wish wish = new Wish(PinSpecJson.cid(body, "cid"), spec, true, null, 0L);
+    Operation operation = IdempotencyKey.relayed(exchange, owner.number(), 0);
+    Wish wish = new Wish(PinSpecJson.cid(body, "cid"), spec, true, operation, 0L);
     Outcome outcome = services.pins().want(owner, List.of(wish)).getFirst();
     if (outcome instanceof Outcome.Refused(Problem problem)
         && problem.code().equals("version_conflict")) {
@@ -39,16 +44,20 @@ record RequestsResource(Services services, EditJson edits) {
   void change(Exchange exchange) {
     Scope scope = scope(exchange);
     SpecEdit edit = edits.read(Members.body(exchange, BODY_BYTES_MAX), scope);
-    PinRequest request = find(exchange, scope);
-    Owner owner = services.owners().require(request.owner());
-    answer(exchange, services.pins().change(owner, List.of(request), edit).getFirst());
+    applyOnce(
+        exchange,
+        scope,
+        (owner, request, operation) -> services.pins().change(owner, request, edit, operation));
   }
 
   void remove(Exchange exchange) {
-    PinRequest request = find(exchange, scope(exchange));
-    Owner owner = services.owners().require(request.owner());
-    Withdrawal withdrawal = Withdrawal.of(request.cid(), request.id());
-    answer(exchange, services.pins().release(owner, List.of(withdrawal)).getFirst());
+    applyOnce(
+        exchange,
+        scope(exchange),
+        (owner, request, operation) -> {
+          Withdrawal withdrawal = Withdrawal.of(request.cid(), request.id()).as(operation);
+          return services.pins().release(owner, List.of(withdrawal)).getFirst();
+        });
   }
 
   private Scope scope(Exchange exchange) {
@@ -56,11 +65,31 @@ record RequestsResource(Services services, EditJson edits) {
     return Scope.of(exchange, services.owners());
   }
 
-  private PinRequest find(Exchange exchange, Scope scope) {
-    return RequestId.parse(exchange.path("id"))
-        .filter(id -> scope.has(id.owner()))
-        .map(services.store()::request)
-        .orElseThrow(() -> Failure.of(404, "request_not_found", "Pin request not found.").raise());
+  private interface Change {
+    Outcome apply(Owner owner, PinRequest request, @Nullable Operation operation);
+  }
+
+  /// Changes the request in the path. A retry repeats the first outcome, even if the request is
+  /// gone.
+  private void applyOnce(Exchange exchange, Scope scope, Change change) {
+    RequestId id =
+        RequestId.parse(exchange.path("id"))
+            .filter(parsed -> scope.has(parsed.owner()))
+            .orElseThrow(RequestsResource::notFound);
+    Operation operation = IdempotencyKey.relayed(exchange, id.owner(), 0);
+    Outcome outcome = operation == null ? null : services.store().outcomeOf(operation);
+    if (outcome == null) {
+      PinRequest request = services.store().request(id);
+      if (request == null) {
+        throw notFound();
+      }
+      outcome = change.apply(services.owners().require(request.owner()), request, operation);
+    }
+    answer(exchange, outcome);
+  }
+
+  private static FailureException notFound() {
+    return Failure.of(404, "request_not_found", "Pin request not found.").raise();
   }
 
   private void answer(Exchange exchange, Outcome outcome) {

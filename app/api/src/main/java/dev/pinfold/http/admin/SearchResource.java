@@ -13,10 +13,9 @@ import dev.pinfold.pins.service.Services;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Supplier;
 
 /// Searches pin requests by the words in their names, across the owners that the caller may access.
-record SearchResource(Services services, Supplier<Feeds> feeds) {
+record SearchResource(Services services, Feeds feeds) {
   private static final int PAGE = 20;
   private static final int PAGE_MAX = 1_000;
   private static final int WORDS_MAX = 32;
@@ -38,7 +37,7 @@ record SearchResource(Services services, Supplier<Feeds> feeds) {
     int limit = (int) parameters.number("limit", PAGE, 1, PAGE_MAX);
     RequestId behind = RequestFilter.behind(parameters.text("cursor"));
     exchange.hold(PinStreams.HELD_BYTES);
-    RequestIndex.Found found = feeds.get().search().list(query, limit, behind);
+    RequestIndex.Found found = feeds.search().list(query, limit, behind);
     RequestSearch.Page page =
         found == null
             ? services.search().list(query, limit, behind)

@@ -1,31 +1,45 @@
 package dev.pinfold.http.admin;
 
+import static dev.pinfold.http.Access.ADMINISTER;
+import static dev.pinfold.http.Access.READ;
+import static dev.pinfold.http.ForwardingPolicy.ONCE;
+import static dev.pinfold.http.ForwardingPolicy.RETRY;
+
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Exchange;
+import dev.pinfold.http.Routes;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.pins.service.AuditEvent;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Serves the routes that show and rebalance shards.
-record ShardsResource(Supplier<@Nullable Shards> shards, Audit audit) {
+/// @param shards null unless this is a shard node
+public record ShardsResource(@Nullable Shards shards, Audit audit) {
+
+  public static final Routes<ShardsResource> ROUTES =
+      new Routes<ShardsResource>()
+          .add("GET /v1/shards", READ, RETRY, api -> api::status)
+          .add("GET /v1/shards/plan", READ, RETRY, api -> api::plan)
+          .add("POST /v1/shards/plan", ADMINISTER, ONCE, api -> api::apply)
+          .add("POST /v1/shards/{shard}/split", ADMINISTER, ONCE, api -> api::split)
+          .add("PUT /v1/shards/nodes/{name}/drain", ADMINISTER, ONCE, api -> api::drain)
+          .add("DELETE /v1/shards/nodes/{name}/drain", ADMINISTER, ONCE, api -> api::keep);
   private static final int PAGE = 100;
   private static final int PAGE_MAX = 10_000;
 
   private Shards require() {
-    Shards there = shards.get();
-    if (there == null) {
+    if (shards == null) {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.NOT_FOUND,
               "no_shards",
               "this server is not a shard node: see docs/operations/sharding.md"));
     }
-    return there;
+    return shards;
   }
 
   private static void answer(Exchange exchange, Consumer<JsonWriter> answer) {

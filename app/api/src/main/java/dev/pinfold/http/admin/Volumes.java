@@ -1,14 +1,10 @@
 package dev.pinfold.http.admin;
 
 import dev.pinfold.http.json.JsonWriter;
-import java.util.function.BiConsumer;
 
-/// The last measured state of the server's ZFS volumes. No method blocks.
+/// The last measured state of the server's ZFS volumes.
 public interface Volumes {
 
-  /// Writes pools, datasets and replicas.
+  /// Writes pools, datasets and replicas, without blocking.
   void status(JsonWriter json);
-
-  /// Passes the rule and subject of each firing alert to `each`.
-  void alerts(BiConsumer<String, String> each);
 }

@@ -1,5 +1,15 @@
 package dev.pinfold.http.cluster;
 
+import static dev.pinfold.http.Access.ADMINISTER;
+import static dev.pinfold.http.Access.OPEN;
+import static dev.pinfold.http.Access.PIN;
+import static dev.pinfold.http.Access.READ;
+import static dev.pinfold.http.ForwardingPolicy.FOLLOWER;
+import static dev.pinfold.http.ForwardingPolicy.ONCE;
+import static dev.pinfold.http.ForwardingPolicy.OPERATION;
+import static dev.pinfold.http.ForwardingPolicy.RETRY;
+import static dev.pinfold.http.cluster.ClusterFailures.translatingErrors;
+
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.ApiDescription;
@@ -8,14 +18,13 @@ import dev.pinfold.http.Failure;
 import dev.pinfold.http.Greeting;
 import dev.pinfold.http.Handler;
 import dev.pinfold.http.ItemSink;
-import dev.pinfold.http.Router;
+import dev.pinfold.http.Routes;
 import dev.pinfold.http.WhenEmpty;
 import dev.pinfold.http.exchange.PinStreams;
 import dev.pinfold.http.exchange.PinStreams.Line;
 import dev.pinfold.http.fields.ExtensionFilter;
 import dev.pinfold.http.idempotency.IdempotencyKey;
 import dev.pinfold.http.json.JsonWriter;
-import dev.pinfold.http.rights.RouteRights;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinSpec;
@@ -67,6 +76,58 @@ public final class ClusterApi {
               "/peers lists the IPFS peers",
               "/openapi.yaml describes the API"));
 
+  /// The routes. Users have all permissions, but a suspended user may only read.
+  public static final Routes<ClusterApi> ROUTES =
+      new Routes<ClusterApi>()
+          .add("GET /", OPEN, RETRY, api -> GREETING.linking(api.console))
+          .add("GET /health", OPEN, RETRY, _ -> exchange -> exchange.empty(204))
+          // Distinguishes Pinfold from IPFS Cluster.
+          .add("GET /health/live", OPEN, RETRY, _ -> exchange -> exchange.empty(204))
+          .add("GET /openapi.yaml", OPEN, RETRY, _ -> ApiDescription.of("cluster"))
+          .add("POST /token", READ, RETRY, api -> api.token)
+          .add("GET /id", READ, RETRY, api -> api.clusterPeers::id)
+          .add("GET /version", READ, RETRY, api -> api.clusterPeers::version)
+          .add("GET /peers", READ, RETRY, api -> api.clusterPeers::list)
+          .add("POST /peers", ADMINISTER, ONCE, api -> api.changing(api.clusterPeers::add))
+          .add(
+              "DELETE /peers/{peer}",
+              ADMINISTER,
+              ONCE,
+              api -> api.changing(api.clusterPeers::remove))
+          .add("GET /health/graph", READ, RETRY, api -> api.clusterPeers::graph)
+          .add("GET /health/alerts", READ, RETRY, api -> api.clusterPeers::alerts)
+          .add("GET /health/bandwidth", READ, RETRY, api -> api.clusterPeers::bandwidth)
+          .add("GET /monitor/metrics", READ, RETRY, api -> api.clusterPeers::metricNames)
+          .add("GET /monitor/metrics/{name}", READ, RETRY, api -> api.clusterPeers::metrics)
+          .add(
+              "POST /ipfs/gc",
+              ADMINISTER,
+              ONCE,
+              api -> api.changing(api.clusterPeers::collectGarbage))
+          .add(
+              "POST /add",
+              PIN,
+              ONCE,
+              api -> api.changing(e -> api.uploadHandler.add(e, () -> api.owner(e))))
+          .add("GET /allocations", READ, FOLLOWER, api -> translatingErrors(api::allocations))
+          .add("GET /allocations/{cid}", READ, FOLLOWER, api -> translatingErrors(api::allocation))
+          .add("GET /pins", READ, FOLLOWER, api -> translatingErrors(api::statuses))
+          .add("GET /pins/{cid}", READ, FOLLOWER, api -> translatingErrors(api::status))
+          .add("POST /pins/recover", PIN, ONCE, api -> api.changing(api::recoverAll))
+          .add("POST /pins/{cid}/recover", PIN, ONCE, api -> api.changing(api::recover))
+          .add("POST /pins/{cid}", PIN, OPERATION, api -> api.changing(e -> api.pin(e, cid(e))))
+          .add("DELETE /pins/{cid}", PIN, OPERATION, api -> api.changing(e -> api.unpin(e, cid(e))))
+          .add(
+              "POST /pins/{keyType:ipfs|ipns|ipld}/{path...}",
+              PIN,
+              OPERATION,
+              api -> api.changing(e -> api.pin(e, api.resolve(e))))
+          .add(
+              "DELETE /pins/{keyType:ipfs|ipns|ipld}/{path...}",
+              PIN,
+              OPERATION,
+              api -> api.changing(e -> api.unpin(e, api.resolve(e))));
+
   private final PinService service;
   private final PinStreams streams;
   private final Owners owners;
@@ -76,9 +137,13 @@ public final class ClusterApi {
   private final ClusterPeers clusterPeers;
   private final UploadHandler uploadHandler;
   private final PinRecovery recovery;
+  private final Handler token;
+  private final @Nullable URI console;
 
   /// Creates the API.
   /// @param uploads null without an IPFS daemon; routes that need one then return 501
+  /// @param token serves `POST /token`
+  /// @param console the console URL that `GET /` links to; null for no link
   public ClusterApi(
       PinService service,
       Owners owners,
@@ -87,7 +152,11 @@ public final class ClusterApi {
       ServerIdentity identity,
       @Nullable Uploads uploads,
       GarbageCollections collections,
+      Handler token,
+      @Nullable URI console,
       Clock clock) {
+    this.token = token;
+    this.console = console;
     this.service = service;
     this.streams = new PinStreams(service.store(), STREAMS_MAX);
     this.owners = owners;
@@ -100,43 +169,6 @@ public final class ClusterApi {
     this.uploadHandler = new UploadHandler(uploads, clock);
   }
 
-  /// Returns the routes, except `POST /token`, which the caller adds.
-  /// @param console the console URL that `GET /` links to; null for no link
-  public Router.Builder routes(@Nullable URI console) {
-    return Router.builder(RouteRights.CLUSTER)
-        .openGet("/", GREETING.linking(console))
-        .openGet("/health", exchange -> exchange.empty(204))
-        // Distinguishes Pinfold from IPFS Cluster.
-        .openGet("/health/live", exchange -> exchange.empty(204))
-        .openGet("/openapi.yaml", ApiDescription.of("cluster"))
-        .get("/id", clusterPeers::id)
-        .get("/version", clusterPeers::version)
-        .get("/peers", clusterPeers::list)
-        .post("/peers", changing(clusterPeers::add))
-        .delete("/peers/{peer}", changing(clusterPeers::remove))
-        .get("/health/graph", clusterPeers::graph)
-        .get("/health/alerts", clusterPeers::alerts)
-        .get("/health/bandwidth", clusterPeers::bandwidth)
-        .get("/monitor/metrics", clusterPeers::metricNames)
-        .get("/monitor/metrics/{name}", clusterPeers::metrics)
-        .post("/ipfs/gc", changing(clusterPeers::collectGarbage))
-        .post("/add", changing(exchange -> uploadHandler.add(exchange, () -> owner(exchange))))
-        .get("/allocations", translatingErrors(this::allocations))
-        .get("/allocations/{cid}", translatingErrors(this::allocation))
-        .get("/pins", translatingErrors(this::statuses))
-        .get("/pins/{cid}", translatingErrors(this::status))
-        .post("/pins/recover", changing(this::recoverAll))
-        .post("/pins/{cid}/recover", changing(this::recover))
-        .post("/pins/{cid}", changing(exchange -> pin(exchange, cid(exchange))))
-        .delete("/pins/{cid}", changing(exchange -> unpin(exchange, cid(exchange))))
-        .post(
-            "/pins/{keyType:ipfs|ipns|ipld}/{path...}",
-            changing(exchange -> pin(exchange, resolve(exchange))))
-        .delete(
-            "/pins/{keyType:ipfs|ipns|ipld}/{path...}",
-            changing(exchange -> unpin(exchange, resolve(exchange))));
-  }
-
   /// Wraps a handler that writes, so that suspended owners are rejected.
   private Handler changing(Handler handler) {
     return translatingErrors(
@@ -144,10 +176,6 @@ public final class ClusterApi {
           owner(exchange).checkMayWrite();
           handler.handle(exchange);
         });
-  }
-
-  private static Handler translatingErrors(Handler handler) {
-    return ClusterFailures.translatingErrors(handler);
   }
 
   private Owner owner(Exchange exchange) {

@@ -1,17 +1,24 @@
 package dev.pinfold.http.pinning;
 
+import static dev.pinfold.http.Access.OPEN;
+import static dev.pinfold.http.Access.PIN;
+import static dev.pinfold.http.Access.READ;
+import static dev.pinfold.http.ForwardingPolicy.FOLLOWER;
+import static dev.pinfold.http.ForwardingPolicy.ONCE;
+import static dev.pinfold.http.ForwardingPolicy.OPERATION;
+import static dev.pinfold.http.ForwardingPolicy.RETRY;
+import static dev.pinfold.http.pinning.Refusals.refusing;
+
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.ApiDescription;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.Greeting;
-import dev.pinfold.http.Handler;
-import dev.pinfold.http.Router;
+import dev.pinfold.http.Routes;
 import dev.pinfold.http.auth.Principal;
 import dev.pinfold.http.exchange.PinStreams;
 import dev.pinfold.http.idempotency.IdempotencyKey;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonLimits;
-import dev.pinfold.http.rights.RouteRights;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.Priority;
 import dev.pinfold.model.RequestId;
@@ -43,10 +50,29 @@ public final class PinningApi {
           "ipfs pin remote service add pinfold THIS-ADDRESS TOKEN",
           List.of("/openapi.yaml describes the API"));
 
-  /// A route.
-  ///
-  /// @param open whether it needs no credentials
-  record Route(String method, String pattern, boolean open, Handler handler) {}
+  /// The routes, for an API with [dev.pinfold.http.ErrorShape#pinningService].
+  public static final Routes<PinningApi> ROUTES =
+      new Routes<PinningApi>()
+          .add("GET /", OPEN, RETRY, api -> GREETING.linking(api.console))
+          .add("GET /health", OPEN, RETRY, _ -> exchange -> exchange.empty(204))
+          .add("GET /health/live", OPEN, RETRY, _ -> exchange -> exchange.empty(204))
+          .add("GET /openapi.yaml", OPEN, RETRY, _ -> ApiDescription.of("pinning"))
+          .add("GET /pins", READ, FOLLOWER, api -> refusing(api::list))
+          .add("POST /pins", PIN, OPERATION, api -> refusing(api::add))
+          .add("GET /pins/{requestid}", READ, FOLLOWER, api -> refusing(api::get))
+          .add("POST /pins/{requestid}", PIN, OPERATION, api -> refusing(api::replace))
+          .add("DELETE /pins/{requestid}", PIN, OPERATION, api -> refusing(api::delete))
+          .add("POST /bulk/pins", PIN, ONCE, api -> refusing(e -> api.bulk.pin(e, api.writing(e))))
+          .add(
+              "POST /bulk/unpins",
+              PIN,
+              ONCE,
+              api -> refusing(e -> api.bulk.unpin(e, api.writing(e))))
+          .add(
+              "POST /bulk/statuses",
+              READ,
+              RETRY,
+              api -> refusing(e -> api.bulk.tell(e, () -> api.owner(e.principalNow()))));
 
   private final PinService service;
   private final Owners owners;
@@ -55,10 +81,12 @@ public final class PinningApi {
   private final BulkPins bulk;
   private final PageCounts counts;
   private final Priority highest;
+  private final @Nullable URI console;
 
   /// @param delegates up to 20 multiaddresses that end in a peer ID; empty to use those of the live
   ///     peers
   /// @param highest the highest priority that owners may request
+  /// @param console the console URL that `GET /` links to; null for no link
   /// @throws IllegalArgumentException if there are too many delegates, or one lacks a peer ID
   /// @throws ProblemException `invalid_multiaddr`
   public PinningApi(
@@ -67,7 +95,9 @@ public final class PinningApi {
       Peers peers,
       List<String> delegates,
       Priority highest,
+      @Nullable URI console,
       Clock clock) {
+    this.console = console;
     this.service = service;
     this.owners = owners;
     this.json = new PinStatusJson(service, new Delegates(delegates, peers, clock));
@@ -75,46 +105,6 @@ public final class PinningApi {
     this.bulk = new BulkPins(service, requests, json, highest);
     this.counts = new PageCounts(service.store());
     this.highest = highest;
-  }
-
-  List<Route> routes(@Nullable URI console) {
-    return List.of(
-        new Route("GET", "/pins", false, this::list),
-        new Route("POST", "/pins", false, this::add),
-        new Route("GET", "/pins/{requestid}", false, this::get),
-        new Route("POST", "/pins/{requestid}", false, this::replace),
-        new Route("DELETE", "/pins/{requestid}", false, this::delete),
-        new Route("POST", "/bulk/pins", false, e -> bulk.pin(e, writing(e))),
-        new Route("POST", "/bulk/unpins", false, e -> bulk.unpin(e, writing(e))),
-        new Route(
-            "POST", "/bulk/statuses", false, e -> bulk.tell(e, () -> owner(e.principalNow()))),
-        new Route("GET", "/", true, GREETING.linking(console)),
-        new Route("GET", "/health", true, e -> e.empty(204)),
-        new Route("GET", "/health/live", true, e -> e.empty(204)),
-        new Route("GET", "/openapi.yaml", true, ApiDescription.of("pinning")));
-  }
-
-  /// Returns the routes, for an [dev.pinfold.http.Api] with
-  /// [dev.pinfold.http.ErrorShape#pinningService].
-  /// @param console the console URL that `GET /` links to; null for no link
-  public Router router(@Nullable URI console) {
-    Router.Builder router = Router.builder(RouteRights.PINNING);
-    for (Route route : routes(console)) {
-      Handler handler = Refusals.refusing(route.handler());
-      switch (route.method()) {
-        case "GET" -> {
-          if (route.open()) {
-            router.openGet(route.pattern(), handler);
-          } else {
-            router.get(route.pattern(), handler);
-          }
-        }
-        case "POST" -> router.post(route.pattern(), handler);
-        case "DELETE" -> router.delete(route.pattern(), handler);
-        default -> throw new IllegalArgumentException("Unsupported method: " + route.method());
-      }
-    }
-    return router.build();
   }
 
   // ---- one pin

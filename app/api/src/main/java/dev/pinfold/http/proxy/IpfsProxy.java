@@ -1,8 +1,16 @@
 package dev.pinfold.http.proxy;
 
+import static dev.pinfold.http.Access.ADMINISTER;
+import static dev.pinfold.http.Access.OPEN;
+import static dev.pinfold.http.ForwardingPolicy.ONCE;
+import static dev.pinfold.http.ForwardingPolicy.OPERATION;
+import static dev.pinfold.http.ForwardingPolicy.RETRY;
+
 import dev.pinfold.http.Exchange;
+import dev.pinfold.http.ForwardingPolicy;
 import dev.pinfold.http.Handler;
-import dev.pinfold.http.Router;
+import dev.pinfold.http.Route;
+import dev.pinfold.http.Routes;
 import dev.pinfold.http.cluster.Collecting;
 import dev.pinfold.http.cluster.UploadHandler;
 import dev.pinfold.model.Cid;
@@ -21,7 +29,8 @@ import java.util.function.Function;
 /// preflight requests, is forwarded to the daemon unchanged.
 public final class IpfsProxy {
 
-  private static final String API = "/api/v0/";
+  /// The routes.
+  public static final Routes<IpfsProxy> ROUTES = routes();
 
   private final Forwarder forwarder;
   private final Owners owners;
@@ -49,28 +58,34 @@ public final class IpfsProxy {
     this.repo = new RepoCommands(forwarder, peers, collecting);
   }
 
-  private Owner owner(Exchange exchange) {
-    return owners.ensure(exchange.principal().owner());
-  }
-
-  /// Returns the proxy's routes.
-  public Router router() {
-    Router.Builder routes = Router.builder();
-    pins(routes, "pin/add", pins::add);
-    pins(routes, "pin/rm", pins::remove);
-    pins(routes, "pin/ls", pins::list);
-    pins(routes, "pin/update", pins::update);
+  private static Routes<IpfsProxy> routes() {
+    Routes<IpfsProxy> routes = new Routes<>();
+    routes = withPinCommand(routes, "POST /api/v0/pin/add", OPERATION, PinCommands::add);
+    routes = withPinCommand(routes, "POST /api/v0/pin/rm", OPERATION, PinCommands::remove);
+    routes = withPinCommand(routes, "POST /api/v0/pin/ls", RETRY, PinCommands::list);
+    routes = withPinCommand(routes, "POST /api/v0/pin/update", ONCE, PinCommands::update);
     return routes
         // Served on every API, so that probes can recognize Pinfold.
-        .openGet("/health/live", exchange -> exchange.empty(204))
-        .post(API + "add", changing(content::add))
-        .post(API + "block/put", changing(content::putBlock))
-        .post(API + "dag/put", changing(content::putNode))
-        .post(API + "dag/import", changing(content::importCar))
-        .post(API + "repo/stat", repo::stat)
-        .post(API + "repo/gc", changing(forwarder.guarded(repo::collect)))
-        .otherwise(this::pass)
-        .build();
+        .add("GET /health/live", OPEN, ONCE, _ -> exchange -> exchange.empty(204))
+        .add("POST /api/v0/add", ADMINISTER, ONCE, api -> api.changing(api.content::add))
+        .add("POST /api/v0/block/put", ADMINISTER, ONCE, api -> api.changing(api.content::putBlock))
+        .add("POST /api/v0/dag/put", ADMINISTER, ONCE, api -> api.changing(api.content::putNode))
+        .add(
+            "POST /api/v0/dag/import",
+            ADMINISTER,
+            ONCE,
+            api -> api.changing(api.content::importCar))
+        .add("POST /api/v0/repo/stat", ADMINISTER, ONCE, api -> api.repo::stat)
+        .add(
+            "POST /api/v0/repo/gc",
+            ADMINISTER,
+            ONCE,
+            api -> api.changing(api.forwarder.guarded(api.repo::collect)))
+        .add(Route.ANY, ADMINISTER, ONCE, api -> api::pass);
+  }
+
+  private Owner owner(Exchange exchange) {
+    return owners.ensure(exchange.principal().owner());
   }
 
   /// Rejects suspended owners, even if the command changes only the daemon.
@@ -82,18 +97,20 @@ public final class IpfsProxy {
   }
 
   private interface PinCommand {
-    void run(Exchange exchange, List<String> paths);
+    void run(PinCommands pins, Exchange exchange, List<String> paths);
   }
 
-  /// The first argument may be part of the URL path.
-  private void pins(Router.Builder routes, String name, PinCommand command) {
-    routes
-        .post(
-            API + name,
-            forwarder.guarded(exchange -> command.run(exchange, Arguments.paths(exchange, false))))
-        .post(
-            API + name + "/{arg...}",
-            forwarder.guarded(exchange -> command.run(exchange, Arguments.paths(exchange, true))));
+  /// Declares a pin command, whose first argument may be part of the URL path.
+  private static Routes<IpfsProxy> withPinCommand(
+      Routes<IpfsProxy> routes, String name, ForwardingPolicy forwarding, PinCommand command) {
+    return routes
+        .add(name, ADMINISTER, forwarding, api -> api.pinCommand(command, false))
+        .add(name + "/{arg...}", ADMINISTER, forwarding, api -> api.pinCommand(command, true));
+  }
+
+  private Handler pinCommand(PinCommand command, boolean inPath) {
+    return forwarder.guarded(
+        exchange -> command.run(pins, exchange, Arguments.paths(exchange, inPath)));
   }
 
   /// Treats every forwarded command as a write, because the proxy cannot tell which are read-only.

@@ -46,7 +46,7 @@ class CheckpointsTest {
   @Test
   void theyAreMadeAndListed() {
     try (TestServer server = new TestServer(directory)) {
-      server.admin.with(new Volume());
+      server.serve(new Volume());
       Answer made = server.post("/v1/checkpoints", "");
       assertEquals(201, made.status(), made.body());
       assertEquals(
@@ -61,7 +61,7 @@ class CheckpointsTest {
   @Test
   void whyThereIsNoneIsSaid() {
     try (TestServer server = new TestServer(directory)) {
-      server.admin.with(new Volume());
+      server.serve(new Volume());
       for (int i = 0; i < 3; i++) {
         server.post("/v1/checkpoints", "");
       }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.pinfold.http.Api;
 import dev.pinfold.http.ErrorShape;
 import dev.pinfold.http.MemoryTransport;
+import dev.pinfold.http.Route;
 import dev.pinfold.http.auth.Authentication;
 import dev.pinfold.http.auth.Authenticator;
 import java.nio.file.Path;
@@ -71,7 +72,7 @@ class HealthTest {
         };
     Api api =
         Api.named("admin")
-            .router(server.admin.router())
+            .router(server.router())
             .errors(ErrorShape.problemDetails())
             .authenticator(nobody)
             .build();
@@ -80,7 +81,7 @@ class HealthTest {
       api.handle(transport);
       assertEquals(200, Answer.of(transport).status(), path);
     }
-    for (String name : server.admin.router().routes().keySet()) {
+    for (String name : server.router().routes().stream().map(Route::name).toList()) {
       String[] route = name.split(" ", -1);
       if (route[1].startsWith("/v1/")) {
         MemoryTransport transport = new MemoryTransport(route[0], route[1]).finish();

@@ -14,7 +14,7 @@ class OpenApiTest {
   void describesTheApi() {
     try (TestServer server = new TestServer(directory)) {
       OpenApiText description = new OpenApiText(server.get("/openapi.yaml").body());
-      description.checkDescribes(server.admin.router().routes());
+      description.checkDescribes(server.router().routes());
       description.checkNames();
       description.checkReferences();
     }

@@ -8,9 +8,9 @@ import dev.pinfold.documents.transaction.Durability;
 import dev.pinfold.http.Api;
 import dev.pinfold.http.ErrorShape;
 import dev.pinfold.http.MemoryTransport;
+import dev.pinfold.http.Router;
 import dev.pinfold.http.auth.OpenAccess;
 import dev.pinfold.http.auth.Principal;
-import dev.pinfold.http.rights.RouteRights;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
 import dev.pinfold.model.Priority;
@@ -59,7 +59,8 @@ final class TestServer implements AutoCloseable {
   final Departures departures;
   final Peers peers;
   final GarbageCollections collections;
-  final AdminApi admin;
+  private final AdminApi admin;
+  private @Nullable Checkpoints checkpoints;
   Api api;
 
   List<String> notReady = List.of();
@@ -96,7 +97,26 @@ final class TestServer implements AutoCloseable {
                 new Metrics.Scrape(
                     ("accept " + accept).getBytes(StandardCharsets.UTF_8), "text/plain"),
             exchange -> exchange.empty(204));
-    this.admin = new AdminApi(services, jobs, mover, front, "cluster", Priority.NORMAL);
+    this.admin = new AdminApi(services, jobs, mover, front, List::of, "cluster", Priority.NORMAL);
+    askAs(new Principal("admin"));
+  }
+
+  /// Returns all routes of the admin API, on a server without optional parts.
+  Router router() {
+    Audit audit = new Audit(services.audit());
+    return AdminApi.ROUTES
+        .bind(admin)
+        .and(VolumesResource.ROUTES.bind(new VolumesResource(null, checkpoints, audit)))
+        .and(ClusterResource.ROUTES.bind(new ClusterResource(null, audit)))
+        .and(ShardsResource.ROUTES.bind(new ShardsResource(null, audit)))
+        .and(
+            BackupResource.ROUTES.bind(
+                new BackupResource(null, services.work().restoreMark(), services.store(), audit)))
+        .and(FeedsResource.ROUTES.bind(new FeedsResource(List::of, services, audit)));
+  }
+
+  void serve(Checkpoints given) {
+    checkpoints = given;
     askAs(new Principal("admin"));
   }
 
@@ -104,10 +124,9 @@ final class TestServer implements AutoCloseable {
   void askAs(Principal principal) {
     api =
         Api.named("admin")
-            .router(admin.router())
+            .router(router())
             .errors(ErrorShape.problemDetails())
             .authenticator(new OpenAccess(principal))
-            .ofConfined(RouteRights.OF_OWNERS)
             .build();
   }
 

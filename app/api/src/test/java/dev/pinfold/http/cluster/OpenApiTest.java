@@ -7,7 +7,6 @@ import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseOptions;
 import dev.pinfold.documents.transaction.Durability;
 import dev.pinfold.http.OpenApiText;
-import dev.pinfold.http.TokenHandler;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.model.Cid;
@@ -19,12 +18,10 @@ import dev.pinfold.pins.documents.DocumentPinStore;
 import dev.pinfold.pins.documents.DocumentRegistry;
 import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.RetryPolicy;
-import dev.pinfold.pins.service.GarbageCollections;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.ServiceSettings;
-import dev.pinfold.pins.service.Sweeps;
 import dev.pinfold.pins.service.Wish;
 import java.io.IOException;
 import java.io.InputStream;
@@ -49,7 +46,6 @@ class OpenApiTest {
   private PinService service;
   private Owners owners;
   private Peers peers;
-  private ClusterApi api;
   private OpenApiText description;
 
   @BeforeEach
@@ -66,10 +62,6 @@ class OpenApiTest {
             CLOCK,
             random);
     owners = new Owners(registry, CLOCK, random);
-    Sweeps sweeps = new Sweeps(service, peers, registry);
-    ServerIdentity identity = new ServerIdentity("id", "name", List.of());
-    GarbageCollections collections = new GarbageCollections(registry, CLOCK);
-    api = new ClusterApi(service, owners, peers, sweeps, identity, null, collections, CLOCK);
     try (InputStream in =
         OpenApiTest.class.getResourceAsStream("/dev/pinfold/http/cluster-openapi.yaml")) {
       description = new OpenApiText(new String(Objects.requireNonNull(in).readAllBytes(), UTF_8));
@@ -83,8 +75,7 @@ class OpenApiTest {
 
   @Test
   void describesTheApi() {
-    description.checkDescribes(
-        api.routes(null).post("/token", new TokenHandler(null)).build().routes());
+    description.checkDescribes(ClusterApi.ROUTES.declared());
     description.checkNames();
     description.checkReferences();
   }

@@ -8,6 +8,7 @@ import dev.pinfold.documents.transaction.Durability;
 import dev.pinfold.http.Api;
 import dev.pinfold.http.ErrorShape;
 import dev.pinfold.http.MemoryTransport;
+import dev.pinfold.http.TokenHandler;
 import dev.pinfold.http.auth.OpenAccess;
 import dev.pinfold.http.auth.Principal;
 import dev.pinfold.http.json.Json;
@@ -89,10 +90,12 @@ public final class TestCluster implements AutoCloseable {
             new ServerIdentity("id", "name", List.of()),
             uploads,
             collections,
+            new TokenHandler(null),
+            null,
             clock);
     api =
         Api.named("cluster")
-            .router(cluster.routes(null).build())
+            .router(ClusterApi.ROUTES.bind(cluster))
             .errors(ErrorShape.cluster())
             .authenticator(new OpenAccess(new Principal("cluster")))
             .build();

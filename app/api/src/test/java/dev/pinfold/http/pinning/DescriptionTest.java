@@ -2,29 +2,23 @@ package dev.pinfold.http.pinning;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.pinfold.http.Access;
 import dev.pinfold.http.idempotency.IdempotencyKey;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// The description says what there is. That answers are as it says is checked by every other test.
 final class DescriptionTest {
 
-  @TempDir Path directory;
-
   @Test
   void everyRouteIsDescribedAndNoOther() {
-    try (TestPinning pinning = new TestPinning(directory)) {
-      Map<String, Boolean> routes = new TreeMap<>();
-      pinning
-          .pinning
-          .routes(null)
-          .forEach(route -> routes.put(route.method() + " " + route.pattern(), route.open()));
-      assertEquals(routes, new TreeMap<>(Description.read().operations()));
-    }
+    Map<String, Boolean> routes = new TreeMap<>();
+    PinningApi.ROUTES
+        .declared()
+        .forEach(route -> routes.put(route.name(), route.access() == Access.OPEN));
+    assertEquals(routes, new TreeMap<>(Description.read().operations()));
   }
 
   @Test

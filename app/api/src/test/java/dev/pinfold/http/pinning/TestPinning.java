@@ -124,10 +124,10 @@ final class TestPinning implements AutoCloseable {
     owners = new Owners(registry, clock, random);
     peers = new Peers(registry, ServiceSettings.DEFAULT, clock);
     service = new PinService(store, peers, ServiceSettings.DEFAULT, clock, random);
-    pinning = new PinningApi(service, owners, peers, delegates, Priority.HIGH, clock);
+    pinning = new PinningApi(service, owners, peers, delegates, Priority.HIGH, null, clock);
     api =
         Api.named("pinning")
-            .router(pinning.router(null))
+            .router(PinningApi.ROUTES.bind(pinning))
             .errors(ErrorShape.pinningService())
             .authenticator(new NameAuthenticator())
             .observer(handled::add)

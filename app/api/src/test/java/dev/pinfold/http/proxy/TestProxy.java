@@ -59,7 +59,7 @@ final class TestProxy implements AutoCloseable {
             authorizing);
     api =
         Api.named("ipfs-proxy")
-            .router(proxy.router())
+            .router(IpfsProxy.ROUTES.bind(proxy))
             .errors(ErrorShape.kubo())
             .authenticator(new OpenAccess(new Principal("cluster")))
             .build();

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.http.Lines;
-import dev.pinfold.http.Router;
+import dev.pinfold.http.TestRoutes;
 import java.io.IOException;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -23,7 +23,7 @@ class BodyTest {
     return config.with(new ListenerConfig.Limits(1024, 1000, 100));
   }
 
-  private static void bodies(Router.Builder routes) {
+  private static void bodies(TestRoutes routes) {
     routes
         .post("/whole", e -> e.json((e.bytes().length + "\n").getBytes(UTF_8)))
         .post("/ignored", e -> e.empty(204))

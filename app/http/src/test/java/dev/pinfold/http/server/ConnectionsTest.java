@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.pinfold.http.Router;
+import dev.pinfold.http.TestRoutes;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +30,7 @@ class ConnectionsTest {
     return client;
   }
 
-  private void routes(Router.Builder routes) {
+  private void routes(TestRoutes routes) {
     routes
         .get("/", exchange -> exchange.empty(204))
         .get(

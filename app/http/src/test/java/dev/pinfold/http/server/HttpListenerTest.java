@@ -16,7 +16,7 @@ import dev.pinfold.http.ErrorShape;
 import dev.pinfold.http.Failure;
 import dev.pinfold.http.Handled;
 import dev.pinfold.http.OwnerRateLimit;
-import dev.pinfold.http.Router;
+import dev.pinfold.http.TestRoutes;
 import dev.pinfold.http.TokenHandler;
 import dev.pinfold.http.auth.PasswordAuthenticator;
 import dev.pinfold.http.auth.Passwords;
@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// What a client sees of an API on a listener.
 class HttpListenerTest {
 
-  private static void pins(Router.Builder routes) {
+  private static void pins(TestRoutes routes) {
     routes
         .get("/pins", exchange -> exchange.json("[]\n".getBytes(UTF_8)))
         .get("/pins/{cid}", exchange -> exchange.json(exchange.path("cid").getBytes(UTF_8)))
@@ -284,7 +284,7 @@ class HttpListenerTest {
   private static Api.Builder closed() {
     Passwords passwords = new Passwords(Map.of("alice", "secret", "bob", "hidden"));
     SignedTokens tokens = new SignedTokens(passwords, InstantSource.system());
-    Router.Builder routes = Router.builder();
+    TestRoutes routes = new TestRoutes();
     pins(routes);
     routes.post("/token", new TokenHandler(tokens));
     return Api.named("test")
@@ -376,7 +376,7 @@ class HttpListenerTest {
 
   @Test
   void anObserverThatFailsDisturbsNobody() throws Exception {
-    Router.Builder routes = Router.builder();
+    TestRoutes routes = new TestRoutes();
     pins(routes);
     Api api =
         Served.open(HttpListenerTest::pins)

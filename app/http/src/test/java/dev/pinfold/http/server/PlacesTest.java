@@ -6,6 +6,7 @@ import dev.pinfold.http.Api;
 import dev.pinfold.http.ErrorShape;
 import dev.pinfold.http.RequestsInFlight;
 import dev.pinfold.http.Router;
+import dev.pinfold.http.TestRoutes;
 import dev.pinfold.http.auth.Authentication;
 import dev.pinfold.http.auth.Authenticator;
 import dev.pinfold.http.auth.Principal;
@@ -49,7 +50,7 @@ class PlacesTest {
   }
 
   private Router routes() {
-    return Router.builder()
+    return new TestRoutes()
         .get(
             "/work",
             exchange -> {

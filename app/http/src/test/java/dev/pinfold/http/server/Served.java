@@ -3,7 +3,7 @@ package dev.pinfold.http.server;
 import dev.pinfold.http.Api;
 import dev.pinfold.http.ErrorShape;
 import dev.pinfold.http.Handled;
-import dev.pinfold.http.Router;
+import dev.pinfold.http.TestRoutes;
 import dev.pinfold.http.auth.OpenAccess;
 import dev.pinfold.http.auth.Principal;
 import java.time.Duration;
@@ -33,18 +33,17 @@ public final class Served implements AutoCloseable {
     return api(UnaryOperator.identity(), api);
   }
 
-  public static Served routes(Consumer<Router.Builder> routes) {
+  public static Served routes(Consumer<TestRoutes> routes) {
     return api(open(routes));
   }
 
-  public static Served routes(
-      UnaryOperator<ListenerConfig> config, Consumer<Router.Builder> routes) {
+  public static Served routes(UnaryOperator<ListenerConfig> config, Consumer<TestRoutes> routes) {
     return api(config, open(routes));
   }
 
   /// An API for everybody, with the errors of IPFS Cluster.
-  public static Api.Builder open(Consumer<Router.Builder> routes) {
-    Router.Builder router = Router.builder();
+  public static Api.Builder open(Consumer<TestRoutes> routes) {
+    TestRoutes router = new TestRoutes();
     routes.accept(router);
     return Api.named("test")
         .router(router.build())

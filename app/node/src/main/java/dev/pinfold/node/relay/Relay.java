@@ -3,6 +3,7 @@ package dev.pinfold.node.relay;
 import dev.pinfold.http.Api;
 import dev.pinfold.http.Failure;
 import dev.pinfold.http.FailureException;
+import dev.pinfold.http.ForwardingPolicy;
 import dev.pinfold.http.Transport;
 import dev.pinfold.node.config.DurationText;
 import dev.pinfold.pins.Operation;
@@ -69,8 +70,7 @@ public final class Relay {
   /// Serves or forwards a request that this member received.
   /// @throws FailureException 503 with `no_leader` if the request had no effect, or with
   ///     `outcome_unknown` if it may have had one
-  public void relay(Api api, Transport client) {
-    ForwardingPolicy policy = ForwardingPolicy.of(api.name(), client.method(), client.rawPath());
+  public void relay(Api api, Transport client, ForwardingPolicy policy) {
     String operation =
         policy == ForwardingPolicy.OPERATION
             ? operationPrefix + Long.toString(operations.incrementAndGet(), 36)

@@ -1,13 +1,14 @@
 package dev.pinfold.node.volume;
 
+import dev.pinfold.http.admin.Alert;
 import dev.pinfold.http.admin.Volumes;
 import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.volumes.replica.ReplicaStatus;
 import dev.pinfold.volumes.watch.Watcher;
-import dev.pinfold.volumes.watch.alert.Alert;
+import dev.pinfold.volumes.watch.alert.Alert.Phase;
 import dev.pinfold.volumes.watch.measure.Measurement;
-import java.util.function.BiConsumer;
+import java.util.List;
 
 /// Adapts [VolumeWork] to the admin API's [Volumes] interface.
 public record VolumesPort(VolumeWork work) implements Volumes {
@@ -53,13 +54,14 @@ public record VolumesPort(VolumeWork work) implements Volumes {
     json.endArray().endObject();
   }
 
-  @Override
-  public void alerts(BiConsumer<String, String> each) {
+  /// Returns the firing alerts.
+  public List<Alert> alerts() {
     Watcher.Found found = work.watched();
-    if (found != null) {
-      found.alerts().stream()
-          .filter(alert -> alert.phase() == Alert.Phase.FIRING)
-          .forEach(alert -> each.accept(alert.rule(), alert.subject()));
-    }
+    return found == null
+        ? List.of()
+        : found.alerts().stream()
+            .filter(alert -> alert.phase() == Phase.FIRING)
+            .map(alert -> new Alert("volumes", alert.rule(), alert.subject(), ""))
+            .toList();
   }
 }

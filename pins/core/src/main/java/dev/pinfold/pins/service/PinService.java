@@ -394,6 +394,17 @@ public final class PinService {
   /// @return an outcome for each, in their order; refused as `version_conflict` if it has changed
   ///     or gone since
   public List<Outcome> change(Owner owner, List<PinRequest> requests, SpecEdit edit) {
+    return changeAll(owner, requests, edit, null);
+  }
+
+  /// Changes one request, at most once per operation.
+  public Outcome change(
+      Owner owner, PinRequest request, SpecEdit edit, @Nullable Operation operation) {
+    return changeAll(owner, List.of(request), edit, operation).getFirst();
+  }
+
+  private List<Outcome> changeAll(
+      Owner owner, List<PinRequest> requests, SpecEdit edit, @Nullable Operation operation) {
     owner.checkMayWrite();
     Instant now = clock.instant();
     // Peers that are too few today are no reason to refuse another name.
@@ -401,7 +412,7 @@ public final class PinService {
     return submit(
         requests,
         request ->
-            Submission.of(
+            new Submission(
                 new Command.Want(
                     request.cid(),
                     request.id(),
@@ -409,7 +420,9 @@ public final class PinService {
                     specs.complete(edit.apply(request.spec()), now),
                     request.created(),
                     allocator,
-                    request.version())),
+                    request.version()),
+                operation,
+                true),
         this::apply);
   }
 

@@ -1,0 +1,19 @@
+package dev.pinfold.http.admin;
+
+import java.util.List;
+import java.util.Map;
+
+/// A firing alert, as `GET /v1/alerts` lists it.
+/// @param source the component that raised it
+/// @param name its stable name
+/// @param subject the affected feed, peer or dataset; may be empty
+/// @param message a description for operators; may be empty
+public record Alert(String source, String name, String subject, String message) {
+
+  /// Converts a map from names to messages.
+  public static List<Alert> all(String source, String subject, Map<String, String> messages) {
+    return messages.entrySet().stream()
+        .map(each -> new Alert(source, each.getKey(), subject, each.getValue()))
+        .toList();
+  }
+}

@@ -1,0 +1,57 @@
+package dev.pinfold.http;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/// An immutable table that declares each route once, with its access level, forwarding policy and
+/// handler.
+///
+/// ```java
+/// static final Routes<PinApi> ROUTES =
+///     new Routes<PinApi>()
+///         .add("GET /pins", READ, FOLLOWER, api -> api::list)
+///         .add("POST /pins/{cid}", PIN, OPERATION, api -> api::pin);
+/// ```
+///
+/// A table is a constant, because a cluster member must forward requests even while it has no
+/// store to build handlers on.
+/// @param <T> the object that provides the handlers
+public final class Routes<T> {
+
+  private final Map<Route, Function<T, Handler>> table = new LinkedHashMap<>();
+
+  /// Returns this table with one more route. A GET route also serves HEAD.
+  /// @param name see [Route#name]
+  public Routes<T> add(
+      String name, Access access, ForwardingPolicy forwarding, Function<T, Handler> handler) {
+    Routes<T> longer = new Routes<>();
+    longer.table.putAll(table);
+    if (longer.table.put(new Route(name, access, forwarding), handler) != null) {
+      throw new IllegalArgumentException("Duplicate route: " + name);
+    }
+    return longer;
+  }
+
+  /// Returns the same routes for an object that contains a `T`.
+  public <U> Routes<U> within(Function<U, T> component) {
+    Routes<U> outer = new Routes<>();
+    table.forEach((route, handler) -> outer.table.put(route, handler.compose(component)));
+    return outer;
+  }
+
+  /// Returns the routes in the order of their declaration.
+  public List<Route> declared() {
+    return List.copyOf(table.keySet());
+  }
+
+  /// Returns a router that serves these routes with the handlers of `target`.
+  /// @throws IllegalArgumentException if a pattern is malformed or a route is declared twice
+  public Router bind(T target) {
+    return new Router(
+        table.entrySet().stream()
+            .map(entry -> new Router.Target(entry.getKey(), entry.getValue().apply(target)))
+            .toList());
+  }
+}

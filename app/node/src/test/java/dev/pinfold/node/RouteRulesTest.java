@@ -1,0 +1,146 @@
+package dev.pinfold.node;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.pinfold.http.Access;
+import dev.pinfold.http.ForwardingPolicy;
+import dev.pinfold.http.Route;
+import dev.pinfold.http.auth.Right;
+import java.util.List;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+
+/// Checks the route declarations of all APIs against the rules for permissions and failover. A
+/// route that is an exception to a safe default must be listed here.
+class RouteRulesTest {
+
+  /// Returns the routes that an API declares.
+  static List<Route> declared(String api) {
+    return ApiListeners.declared(api);
+  }
+
+  /// Returns the matching routes of all APIs, sorted, as in `admin GET /v1/pins`.
+  private static List<String> routes(Predicate<Route> condition) {
+    return List.of("admin", "cluster", "ipfs-proxy", "pinning").stream()
+        .flatMap(
+            api -> declared(api).stream().filter(condition).map(route -> api + " " + route.name()))
+        .sorted()
+        .toList();
+  }
+
+  private static void assertRoutes(String expected, Predicate<Route> condition) {
+    assertEquals(expected.lines().toList(), routes(condition));
+  }
+
+  private static boolean isGet(Route route) {
+    return route.name().startsWith("GET ");
+  }
+
+  @Test
+  void onlyGreetingsHealthChecksAndDescriptionsNeedNoCredentials() {
+    String harmless = "GET /(health(/live|/ready)?|metrics|openapi.yaml|console/.*)?";
+    assertRoutes("", route -> (route.access() == Access.OPEN) != route.name().matches(harmless));
+  }
+
+  @Test
+  void theReadPermissionChangesNoData() {
+    assertRoutes(
+        """
+        admin DELETE /v1/session
+        admin POST /v1/owners/{owner}/bulk/status
+        admin POST /v1/session
+        cluster POST /token
+        pinning POST /bulk/statuses
+        """,
+        route -> !isGet(route) && route.access().needs() == Right.READ);
+  }
+
+  @Test
+  void theseRoutesAcceptAnOwnersToken() {
+    assertRoutes(
+        """
+        admin DELETE /v1/requests/{id}
+        admin DELETE /v1/session
+        admin GET /v1/jobs
+        admin GET /v1/jobs/{id}
+        admin GET /v1/owners/{name}
+        admin GET /v1/pins
+        admin GET /v1/pins/count
+        admin GET /v1/pins/{cid}
+        admin GET /v1/pins/{cid}/events
+        admin GET /v1/search
+        admin GET /v1/session
+        admin PATCH /v1/requests/{id}
+        admin POST /v1/jobs
+        admin POST /v1/jobs/{id}/stop
+        admin POST /v1/pins/{cid}/recover
+        admin POST /v1/requests
+        admin POST /v1/session
+        """,
+        route -> route.access().admitsOwners());
+  }
+
+  @Test
+  void followersServeOnlyReads() {
+    assertRoutes("", route -> route.forwarding() == ForwardingPolicy.FOLLOWER && !isGet(route));
+  }
+
+  @Test
+  void everyReadOfTheThreeApisIsRetried() {
+    assertRoutes(
+        "ipfs-proxy GET /health/live",
+        route -> route.forwarding() == ForwardingPolicy.ONCE && isGet(route));
+  }
+
+  @Test
+  void theseWritesAreIdempotent() {
+    assertRoutes(
+        """
+        admin DELETE /v1/cluster/members/{name}
+        admin DELETE /v1/session
+        admin POST /v1/cluster/compare
+        admin POST /v1/cluster/transfer
+        admin POST /v1/feeds/{name}/check
+        admin POST /v1/feeds/{name}/pause
+        admin POST /v1/feeds/{name}/rebuild
+        admin POST /v1/feeds/{name}/resume
+        admin POST /v1/jobs/{id}/stop
+        admin POST /v1/owners/{owner}/bulk/status
+        admin POST /v1/peers/{peer}/acks
+        admin POST /v1/peers/{peer}/drift
+        admin POST /v1/session
+        admin PUT /v1/cluster/members/{name}
+        admin PUT /v1/peers/{peer}
+        cluster POST /token
+        ipfs-proxy POST /api/v0/pin/ls
+        ipfs-proxy POST /api/v0/pin/ls/{arg...}
+        pinning POST /bulk/statuses
+        """,
+        route -> route.forwarding() == ForwardingPolicy.RETRY && !isGet(route));
+  }
+
+  /// `RelayedOperationsTest` checks that these apply an operation once.
+  @Test
+  void everyChangeOfOnePinIsRetriedAsAnOperation() {
+    assertRoutes(
+        """
+        admin DELETE /v1/owners/{owner}/pins/{cid}
+        admin DELETE /v1/requests/{id}
+        admin PATCH /v1/requests/{id}
+        admin POST /v1/requests
+        admin PUT /v1/owners/{owner}/pins/{cid}
+        cluster DELETE /pins/{cid}
+        cluster DELETE /pins/{keyType:ipfs|ipns|ipld}/{path...}
+        cluster POST /pins/{cid}
+        cluster POST /pins/{keyType:ipfs|ipns|ipld}/{path...}
+        ipfs-proxy POST /api/v0/pin/add
+        ipfs-proxy POST /api/v0/pin/add/{arg...}
+        ipfs-proxy POST /api/v0/pin/rm
+        ipfs-proxy POST /api/v0/pin/rm/{arg...}
+        pinning DELETE /pins/{requestid}
+        pinning POST /pins
+        pinning POST /pins/{requestid}
+        """,
+        route -> route.forwarding() == ForwardingPolicy.OPERATION);
+  }
+}
