@@ -4,7 +4,6 @@ import dev.pinfold.volumes.spec.Grid;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -19,16 +18,9 @@ final class BackupSettings {
 
   private static final Pattern SCHEME = Pattern.compile("[A-Za-z][A-Za-z0-9+]+:.*");
   private static final Duration YEAR = Duration.ofDays(366);
-  private static final List<Setting<?>> DEFINED = new ArrayList<>();
+  private static final SettingGroup KEYS = new SettingGroup("backup.");
 
   private BackupSettings() {}
-
-  private static <T extends @Nullable Object> Setting<T> define(
-      String name, ValueType<T> type, String fallback, String about) {
-    Setting<T> setting = new Setting<>("backup." + name, type, fallback, about);
-    DEFINED.add(setting);
-    return setting;
-  }
 
   /// Returns a bucket URL unchanged, or a directory as an absolute path.
   static @Nullable String place(String text, Path base) {
@@ -45,7 +37,7 @@ final class BackupSettings {
   }
 
   static final Setting<@Nullable String> TO =
-      define(
+      KEYS.define(
           "to",
           ValueTypes.protecting(
               ValueTypes.scalar(
@@ -57,7 +49,7 @@ final class BackupSettings {
               + " object store. It must not be shared with another server. null disables"
               + " backups.");
   static final Setting<@Nullable Path> KEY_FILE =
-      define(
+      KEYS.define(
           "key-file",
           ValueTypes.protecting(ValueTypes.file()),
           "null",
@@ -65,40 +57,40 @@ final class BackupSettings {
               + " hexadecimal digits. Keep a copy elsewhere, because the backup cannot be"
               + " restored without it.");
   static final Setting<List<String>> KEY_COMMAND =
-      define(
+      KEYS.define(
           "key-command",
           ValueTypes.list(ValueTypes.matching(Pattern.compile(".+"), "an argument", "any string")),
           "[]",
           "Command and arguments that print the encryption key. An alternative to"
               + " backup.key-file.");
   static final Setting<Boolean> RESTORE_IF_EMPTY =
-      define(
+      KEYS.define(
           "restore-if-empty",
           ValueTypes.flag(),
           "false",
           "Restore the latest backup at startup if the server has no database.");
   static final Setting<Duration> EVERY =
-      define(
+      KEYS.define(
           "every",
           ValueTypes.duration(Duration.ofMillis(100), Duration.ofHours(1)),
           "1s",
           "Interval for archiving changes. This is roughly how much data is lost if the disk"
               + " fails (the recovery point objective).");
   static final Setting<Duration> BASE_EVERY =
-      define(
+      KEYS.define(
           "base-every",
           ValueTypes.duration(Duration.ofSeconds(1), YEAR),
           "1d",
           "Interval between base backups, which copy only the table files that the archive"
               + " lacks. Heavy write traffic triggers one sooner.");
   static final Setting<Duration> KEEP_MOMENTS =
-      define(
+      KEYS.define(
           "keep-moments",
           ValueTypes.duration(Duration.ofSeconds(1), YEAR.multipliedBy(10)),
           "7d",
           "Point-in-time recovery window: how far back any point in time can be restored.");
   static final Setting<Grid> KEEP_BASES =
-      define(
+      KEYS.define(
           "keep-bases",
           ValueTypes.problematic(
               "a retention grid",
@@ -108,21 +100,21 @@ final class BackupSettings {
           "Retention of older base backups. Each COUNTxSPAN term keeps one base backup per"
               + " SPAN, COUNT times.");
   static final Setting<Duration> VERIFY_EVERY =
-      define(
+      KEYS.define(
           "verify-every",
           ValueTypes.duration(Duration.ZERO, YEAR),
           "1d",
           "Interval between automatic test restores, which are compared with the live"
               + " database. 0s disables them.");
   static final Setting<@Nullable Path> VERIFY_IN =
-      define(
+      KEYS.define(
           "verify-in",
           ValueTypes.optional(ValueTypes.path()),
           "null",
           "Directory for test restores. It needs free space of twice the database size. null"
               + " uses the data directory.");
   static final Setting<Long> JOURNAL_MAX =
-      define(
+      KEYS.define(
           "journal-max",
           ValueTypes.size(1 << 20, 1L << 42),
           "4GiB",
@@ -130,26 +122,26 @@ final class BackupSettings {
               + " unavailable. Beyond this size the backup has a gap and needs a new base"
               + " backup.");
   static final Setting<Duration> LEASE =
-      define(
+      KEYS.define(
           "lease",
           ValueTypes.duration(Duration.ofSeconds(1), Duration.ofHours(1)),
           "30s",
           "How long the archive stays locked to a server that has stopped renewing its lease.");
   static final Setting<@Nullable URI> S3_ENDPOINT =
-      define(
+      KEYS.define(
           "s3.endpoint",
           ValueTypes.protecting(ValueTypes.httpUri()),
           "null",
           "URL of the S3-compatible object store. null uses Amazon S3.");
   static final Setting<String> S3_REGION =
-      define(
+      KEYS.define(
           "s3.region",
           ValueTypes.matching(
               Pattern.compile("[A-Za-z0-9-]{1,64}"), "a region", "a name such as eu-central-1"),
           "us-east-1",
           "Region of the bucket.");
   static final Setting<@Nullable Path> S3_CREDENTIALS_FILE =
-      define(
+      KEYS.define(
           "s3.credentials-file",
           ValueTypes.protecting(ValueTypes.file()),
           "null",
@@ -157,12 +149,12 @@ final class BackupSettings {
               + " used. null uses the environment variables AWS_ACCESS_KEY_ID and"
               + " AWS_SECRET_ACCESS_KEY.");
   static final Setting<@Nullable Path> S3_CA_FILE =
-      define(
+      KEYS.define(
           "s3.ca-file",
           ValueTypes.protecting(ValueTypes.file()),
           "null",
           "PEM file with the CA certificates for verifying the object store. null uses the"
               + " JVM's trust store.");
 
-  static final List<Setting<?>> ALL = List.copyOf(DEFINED);
+  static final List<Setting<?>> ALL = List.copyOf(KEYS.all());
 }

@@ -9,7 +9,6 @@ import dev.pinfold.cql.session.Patience;
 import dev.pinfold.cql.session.SerialConsistency;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,24 +20,17 @@ final class CqlSettings {
 
   private static final Duration HOUR = Duration.ofHours(1);
 
-  private static final List<Setting<?>> DEFINED = new ArrayList<>();
+  private static final SettingGroup KEYS = new SettingGroup(PREFIX);
 
   private CqlSettings() {}
 
-  private static <T extends @Nullable Object> Setting<T> define(
-      String name, ValueType<T> type, String fallback, String about) {
-    Setting<T> setting = new Setting<>(PREFIX + name, type, fallback, about);
-    DEFINED.add(setting);
-    return setting;
-  }
-
   private static Setting<Duration> wait(
       String name, Duration shortest, String fallback, String about) {
-    return define(name, ValueTypes.duration(shortest, Patience.LONGEST), fallback, about);
+    return KEYS.define(name, ValueTypes.duration(shortest, Patience.LONGEST), fallback, about);
   }
 
   static final Setting<List<Contact>> HOSTS =
-      define(
+      KEYS.define(
           "hosts",
           ValueTypes.list(
               ValueTypes.problematic(
@@ -47,21 +39,21 @@ final class CqlSettings {
           "Contact points, each with a port if it is not 9042. The other nodes are discovered"
               + " from them.");
   static final Setting<String> KEYSPACE =
-      define(
+      KEYS.define(
           "keyspace",
           ValueTypes.matching(
               CqlConfig.KEYSPACE, "a keyspace name", "a letter, then up to 47 of a-z, 0-9 and _"),
           "pinfold",
           "Keyspace that contains the tables. \"pinfold cql apply\" creates it.");
   static final Setting<@Nullable String> LOCAL_DC =
-      define(
+      KEYS.define(
           "local-dc",
           ValueTypes.optional(ValueTypes.tag()),
           "null",
           "Local data centre, whose nodes receive the statements. null if the cluster has"
               + " only one.");
   static final Setting<@Nullable Replication> REPLICATION =
-      define(
+      KEYS.define(
           "replication",
           ValueTypes.optional(
               ValueTypes.problematic(
@@ -70,21 +62,21 @@ final class CqlSettings {
           "Replication factor per data centre, used by \"pinfold cql apply\". null keeps the"
               + " current factors.");
   static final Setting<Boolean> DEVELOPMENT =
-      define(
+      KEYS.define(
           "development",
           ValueTypes.flag(),
           "false",
           "Development mode: a single replica is accepted, and the server creates the"
               + " keyspace and its tables automatically.");
   static final Setting<Consistency> CONSISTENCY =
-      define(
+      KEYS.define(
           "consistency",
           new ConsistencyType(),
           "local_quorum",
           "Consistency level for reads and writes. With each_quorum, writes need a quorum in"
               + " every data centre and reads use the local quorum.");
   static final Setting<SerialConsistency> SERIAL =
-      define(
+      KEYS.define(
           "serial-consistency",
           ValueTypes.choice(SerialConsistency.class),
           "local_serial",
@@ -115,7 +107,7 @@ final class CqlSettings {
           "Delay before a read is also sent to a second node (speculative execution). 0s"
               + " disables this.");
   static final Setting<Long> RETRY_ATTEMPTS =
-      define(
+      KEYS.define(
           "retry.attempts",
           ValueTypes.number(0, Patience.RETRIES_MAX),
           "5",
@@ -131,40 +123,40 @@ final class CqlSettings {
       wait("retry.longest", Patience.SHORTEST, "1s", "Maximum backoff between two attempts.");
 
   static final Setting<Long> CONNECTIONS =
-      define(
+      KEYS.define(
           "connections",
           ValueTypes.number(1, Load.CONNECTIONS_MAX),
           "2",
           "Number of connections per node. On ScyllaDB, at least one connection is opened per"
               + " shard.");
   static final Setting<Long> IN_FLIGHT =
-      define(
+      KEYS.define(
           "in-flight",
           ValueTypes.number(1, Load.IN_FLIGHT_MAX),
           "1024",
           "Maximum number of statements in flight.");
   static final Setting<Long> WAITING =
-      define(
+      KEYS.define(
           "waiting",
           ValueTypes.number(0, Load.WAITING_MAX),
           "8192",
           "Maximum number of statements queued behind the in-flight limit. Further statements"
               + " are rejected.");
   static final Setting<Long> FAN_OUT =
-      define(
+      KEYS.define(
           "fan-out",
           ValueTypes.number(1, Load.IN_FLIGHT_MAX),
           "128",
           "Maximum number of statements in flight for a single request.");
   static final Setting<Long> PAGE_SIZE =
-      define(
+      KEYS.define(
           "page-size",
           ValueTypes.number(1, Load.PAGE_SIZE_MAX),
           "5000",
           "Maximum number of rows per result page.");
 
   static final Setting<Long> BREAKER_FAILURES =
-      define(
+      KEYS.define(
           "breaker.failures",
           ValueTypes.number(1, 1_000_000),
           "32",
@@ -190,69 +182,69 @@ final class CqlSettings {
           "Maximum time that the circuit breaker stays open.");
 
   static final Setting<@Nullable String> USER =
-      define(
+      KEYS.define(
           "user",
           ValueTypes.optional(ValueTypes.tag()),
           "null",
           "User name for authentication. null connects without authentication.");
   static final Setting<@Nullable Path> PASSWORD_FILE =
-      define(
+      KEYS.define(
           "password-file",
           ValueTypes.protecting(ValueTypes.file()),
           "null",
           "File with the password for cql.user.");
   static final Setting<Boolean> TLS_ENABLED =
-      define("tls.enabled", ValueTypes.flag(), "false", "Encrypt connections with TLS.");
+      KEYS.define("tls.enabled", ValueTypes.flag(), "false", "Encrypt connections with TLS.");
   static final Setting<@Nullable Path> TLS_AUTHORITIES =
-      define(
+      KEYS.define(
           "tls.authorities-file",
           ValueTypes.protecting(ValueTypes.file()),
           "null",
           "PEM file with the CA certificates for verifying the nodes. null uses the JVM's"
               + " trust store.");
   static final Setting<@Nullable Path> TLS_CERTIFICATE =
-      define(
+      KEYS.define(
           "tls.certificate-file",
           ValueTypes.protecting(ValueTypes.file()),
           "null",
           "PEM file with the client certificate and its chain. null sends no client"
               + " certificate.");
   static final Setting<@Nullable Path> TLS_KEY =
-      define(
+      KEYS.define(
           "tls.key-file",
           ValueTypes.protecting(ValueTypes.file()),
           "null",
           "PEM file with the unencrypted private key of the client certificate.");
   static final Setting<Boolean> TLS_HOSTNAMES =
-      define(
+      KEYS.define(
           "tls.verify-hostnames",
           ValueTypes.flag(),
           "true",
           "Require each node's certificate to match its address.");
 
   static final Setting<Duration> SLOW_THRESHOLD =
-      define(
+      KEYS.define(
           "slow-threshold",
           ValueTypes.duration(Duration.ZERO, HOUR),
           "1s",
           "Latency at which a statement is logged as slow. Bound values are not logged. 0s"
               + " disables this log.");
   static final Setting<Double> TRACING =
-      define(
+      KEYS.define(
           "tracing",
           ValueTypes.share(),
           "0",
           "Fraction of statements that the cluster traces. The trace of a slow statement is"
               + " logged with it. Tracing causes extra writes on the cluster.");
   static final Setting<LogLevel> DRIVER_LOG =
-      define(
+      KEYS.define(
           "driver-log",
           ValueTypes.choice(LogLevel.class),
           "warn",
           "Log level of the CQL driver. It is never more verbose than log.level.");
 
   /// All keys, in the order of the reference.
-  static final List<Setting<?>> ALL = List.copyOf(DEFINED);
+  static final List<Setting<?>> ALL = List.copyOf(KEYS.all());
 
   /// Returns the key for a field name that a record's validation error reports.
   static Setting<?> named(String field) {

@@ -5,7 +5,6 @@ import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -30,8 +29,9 @@ final class FeedSettings {
       new FeedSettings("")
           .all.stream().map(key -> key.path().substring(PREFIX.length() + 1)).toList();
 
+  private final SettingGroup keys;
   final String feed;
-  final List<Setting<?>> all = new ArrayList<>();
+  final List<Setting<?>> all;
   final Setting<@Nullable SinkKind> to;
   final Setting<@Nullable String> url;
   final Setting<@Nullable String> name;
@@ -47,6 +47,8 @@ final class FeedSettings {
   final Setting<Duration> alertAfter;
 
   FeedSettings(String feed) {
+    keys = new SettingGroup(PREFIX + feed + ".");
+    all = keys.all();
     this.feed = feed;
     to =
         unset("to", ValueTypes.choice(SinkKind.class), "Type of the sink that the feed writes to.");
@@ -63,7 +65,7 @@ final class FeedSettings {
             "Name of the target index, table, schema, collection or folder. For Neo4j, the"
                 + " database name.");
     what =
-        define(
+        keys.define(
             "what",
             text("pins|documents/.+", "pins, or documents/COLLECTION"),
             "pins",
@@ -97,7 +99,7 @@ final class FeedSettings {
                 + " trust store.");
     endpoint = unset("s3-endpoint", ValueTypes.httpUri(), BackupSettings.S3_ENDPOINT.about());
     region =
-        define(
+        keys.define(
             "s3-region",
             BackupSettings.S3_REGION.type(),
             "us-east-1",
@@ -109,13 +111,13 @@ final class FeedSettings {
             "Interval for saving the feed position and, for Parquet, for writing a file. null"
                 + " uses the sink's default.");
     checkEvery =
-        define(
+        keys.define(
             "check-every",
             ValueTypes.duration(Duration.ZERO, Duration.ofDays(366)),
             "1d",
             "Interval between full comparisons of the sink with the source. 0s disables them.");
     alertAfter =
-        define(
+        keys.define(
             "alert-after",
             ValueTypes.duration(Duration.ofSeconds(2), Duration.ofDays(7)),
             "5m",
@@ -123,14 +125,7 @@ final class FeedSettings {
   }
 
   private <T> Setting<@Nullable T> unset(String key, ValueType<T> type, String about) {
-    return define(key, ValueTypes.protecting(type), "null", about);
-  }
-
-  private <T extends @Nullable Object> Setting<T> define(
-      String key, ValueType<T> type, String fallback, String about) {
-    Setting<T> setting = new Setting<>(PREFIX + feed + "." + key, type, fallback, about);
-    all.add(setting);
-    return setting;
+    return keys.define(key, ValueTypes.protecting(type), "null", about);
   }
 
   private static ValueType<String> text(String pattern, String what) {

@@ -3,7 +3,6 @@ package dev.pinfold.node.config;
 import dev.pinfold.replication.MemberOptions;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -12,19 +11,12 @@ final class ReplicatedSettings {
 
   static final String SECTION = "replicated.";
 
-  private static final List<Setting<?>> DEFINED = new ArrayList<>();
+  private static final SettingGroup KEYS = new SettingGroup(SECTION);
 
   private ReplicatedSettings() {}
 
-  private static <T extends @Nullable Object> Setting<T> define(
-      String name, ValueType<T> type, String fallback, String about) {
-    Setting<T> setting = new Setting<>(SECTION + name, type, fallback, about);
-    DEFINED.add(setting);
-    return setting;
-  }
-
   static final Setting<List<MemberAddress>> MEMBERS =
-      define(
+      KEYS.define(
           "members",
           ValueTypes.list(
               ValueTypes.scalar(
@@ -34,7 +26,7 @@ final class ReplicatedSettings {
               + " it joins. Afterwards, change the membership with \"pinfold cluster add\""
               + " and \"remove\".");
   static final Setting<@Nullable String> NAME =
-      define(
+      KEYS.define(
           "name",
           ValueTypes.optional(
               ValueTypes.matching(MemberOptions.NAME, "a name", "letters, digits, '_' and '-'")),
@@ -42,14 +34,14 @@ final class ReplicatedSettings {
           "Name of this member. null selects the member whose address belongs to this"
               + " machine.");
   static final Setting<@Nullable ListenAddress> LISTEN =
-      define(
+      KEYS.define(
           "listen",
           ValueTypes.optional(ValueTypes.address()),
           "null",
           "Address to listen on for other members. null uses this member's address in"
               + " replicated.members.");
   static final Setting<@Nullable Path> TLS =
-      define(
+      KEYS.define(
           "tls",
           ValueTypes.protecting(ValueTypes.path()),
           "null",
@@ -57,52 +49,52 @@ final class ReplicatedSettings {
               + " cluster certify\". Anyone with a certificate from that CA is trusted as a"
               + " member.");
   static final Setting<Boolean> PLAINTEXT =
-      define(
+      KEYS.define(
           "plaintext",
           ValueTypes.flag(),
           "false",
           "Allow members on different machines to communicate without TLS. Anyone who can"
               + " reach a member can then read and change all data.");
   static final Setting<Duration> ELECTION =
-      define(
+      KEYS.define(
           "election-timeout",
           ValueTypes.duration(Duration.ofMillis(100), Duration.ofSeconds(3)),
           "600ms",
           "Minimum time without contact from the leader before an election starts (failover)."
               + " Use at least ten times the round-trip time between members.");
   static final Setting<Long> LOG_MAX =
-      define(
+      KEYS.define(
           "log-max",
           ValueTypes.size(64L << 10, 16L << 30),
           "256MiB",
           "Size limit of the Raft log. A member that has missed less than half of it catches"
               + " up without a checkpoint transfer.");
   static final Setting<Duration> LOG_KEPT =
-      define(
+      KEYS.define(
           "log-kept",
           ValueTypes.duration(Duration.ofSeconds(1), Duration.ofDays(30)),
           "6h",
           "Age limit of the entries in the Raft log.");
   static final Setting<Long> CHECKPOINT_RATE =
-      define(
+      KEYS.define(
           "checkpoint-rate",
           ValueTypes.size(16L << 10, 16L << 30),
           "64MiB",
           "Rate limit for sending checkpoints to other members, in bytes per second.");
   static final Setting<Duration> COMPARE_EVERY =
-      define(
+      KEYS.define(
           "compare-every",
           ValueTypes.duration(Duration.ofMinutes(1), Duration.ofDays(366)),
           "1d",
           "Interval between consistency checks, in which all members read their entire"
               + " databases and compare them.");
   static final Setting<Long> UNDER_WAY =
-      define(
+      KEYS.define(
           "groups-under-way",
           ValueTypes.number(1, 64),
           "1",
           "Maximum number of commit groups awaiting a quorum at once (pipelining). Higher"
               + " values help when latency between members is high.");
 
-  static final List<Setting<?>> ALL = List.copyOf(DEFINED);
+  static final List<Setting<?>> ALL = List.copyOf(KEYS.all());
 }

@@ -4,7 +4,6 @@ import dev.pinfold.model.Priority;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -22,16 +21,9 @@ final class Settings {
   private static final Duration DAY = Duration.ofDays(1);
   private static final long REPLICATION_MAX = 10_000;
 
-  private static final List<Setting<?>> DEFINED = new ArrayList<>();
+  private static final SettingGroup KEYS = new SettingGroup("");
 
   private Settings() {}
-
-  private static <T extends @Nullable Object> Setting<T> define(
-      String path, ValueType<T> type, String fallback, String about) {
-    Setting<T> setting = new Setting<>(path, type, fallback, about);
-    DEFINED.add(setting);
-    return setting;
-  }
 
   private static EndpointSettings endpoint(String api, String listen) {
     return endpoint(api, "true", listen);
@@ -40,18 +32,18 @@ final class Settings {
   private static EndpointSettings endpoint(String api, String enabled, String listen) {
     return new EndpointSettings(
         api,
-        define(api + ".enabled", ValueTypes.flag(), enabled, "Enable this listener."),
-        define(
+        KEYS.define(api + ".enabled", ValueTypes.flag(), enabled, "Enable this listener."),
+        KEYS.define(
             api + ".listen",
             ValueTypes.address(),
             listen,
             "Address to listen on. Port 0 selects any free port."),
-        define(
+        KEYS.define(
             api + ".tls.certificate-file",
             ValueTypes.protecting(ValueTypes.file()),
             "null",
             "PEM file with the TLS certificate and its chain. null disables TLS."),
-        define(
+        KEYS.define(
             api + ".tls.key-file",
             ValueTypes.protecting(ValueTypes.file()),
             "null",
@@ -59,14 +51,14 @@ final class Settings {
   }
 
   static final Setting<Path> DATA =
-      define(
+      KEYS.define(
           "data",
           ValueTypes.path(),
           "./pinfold-data",
           "Data directory. It is created if it does not exist.");
 
   static final Setting<StoreKind> STORE =
-      define(
+      KEYS.define(
           "store",
           ValueTypes.choice(StoreKind.class),
           "embedded",
@@ -75,14 +67,14 @@ final class Settings {
               + " of each cluster member, for high availability.");
 
   static final Setting<@Nullable Path> VOLUMES_FILE =
-      define(
+      KEYS.define(
           "volumes.file",
           ValueTypes.optional(ValueTypes.file()),
           "null",
           "Volumes file, if the data directory is the mount point of a ZFS dataset. null"
               + " treats it as a plain directory.");
   static final Setting<@Nullable String> VOLUMES_SHARD =
-      define(
+      KEYS.define(
           "volumes.shard",
           ValueTypes.optional(ValueTypes.shard()),
           "null",
@@ -92,26 +84,26 @@ final class Settings {
 
   static final EndpointSettings CLUSTER = endpoint("cluster", "127.0.0.1:9094");
   static final Setting<@Nullable Map<String, Secret>> CLUSTER_CREDENTIALS =
-      define(
+      KEYS.define(
           "cluster.credentials",
           ValueTypes.protecting(new CredentialsType()),
           "null",
           "Users and passwords for basic authentication. Each user acts as the owner with the"
               + " same name. null disables authentication.");
   static final Setting<@Nullable Path> CLUSTER_CREDENTIALS_FILE =
-      define(
+      KEYS.define(
           "cluster.credentials-file",
           ValueTypes.protecting(ValueTypes.file()),
           "null",
           "YAML or JSON file with users and passwords. An alternative to cluster.credentials.");
   static final Setting<String> CLUSTER_OWNER =
-      define(
+      KEYS.define(
           "cluster.owner",
           ValueTypes.owner(),
           "cluster",
           "Owner of the pins that are created without credentials.");
   static final Setting<List<String>> CLUSTER_CORS_ORIGINS =
-      define(
+      KEYS.define(
           "cluster.cors-origins",
           ValueTypes.list(ValueTypes.origin()),
           "[\"*\"]",
@@ -121,21 +113,21 @@ final class Settings {
 
   static final EndpointSettings PINNING = endpoint("pinning", "127.0.0.1:9097");
   static final Setting<List<String>> PINNING_DELEGATES =
-      define(
+      KEYS.define(
           "pinning.delegates",
           ValueTypes.list(ValueTypes.peerAddress()),
           "[]",
           "IPFS peers that clients should connect to so that content transfers sooner. If"
               + " empty, the peers allocated to the pin are returned.");
   static final Setting<List<String>> PINNING_CORS_ORIGINS =
-      define(
+      KEYS.define(
           "pinning.cors-origins",
           ValueTypes.list(ValueTypes.origin()),
           "[]",
           "Origins that may call this API from a browser (CORS). They still need a token."
               + " \"*\" allows all origins.");
   static final Setting<Priority> PINNING_HIGHEST_PRIORITY =
-      define(
+      KEYS.define(
           "pinning.highest-priority",
           ValueTypes.choice(Priority.class),
           "normal",
@@ -146,14 +138,14 @@ final class Settings {
 
   static final EndpointSettings ADMIN = endpoint("admin", "127.0.0.1:9096");
   static final Setting<@Nullable Path> ADMIN_TOKEN_FILE =
-      define(
+      KEYS.define(
           "admin.token-file",
           ValueTypes.protecting(ValueTypes.file()),
           "null",
           "File with the bearer token for the admin API. null disables authentication.");
 
   static final Setting<@Nullable URI> ADMIN_URL =
-      define(
+      KEYS.define(
           "admin.url",
           ValueTypes.optional(ValueTypes.httpUri()),
           "null",
@@ -161,7 +153,7 @@ final class Settings {
               + " to the console.");
 
   static final Setting<Duration> ADMIN_EVENTS_KEPT =
-      define(
+      KEYS.define(
           "admin.events-kept",
           ValueTypes.duration(HOUR, DAY.multipliedBy(3_650)),
           "90d",
@@ -175,7 +167,7 @@ final class Settings {
   static final EndpointSettings MONGODB = endpoint("mongodb", "false", "127.0.0.1:27017");
 
   static final Setting<Boolean> OPEN_TO_NETWORK =
-      define(
+      KEYS.define(
           "open-to-network",
           ValueTypes.flag(),
           "false",
@@ -183,7 +175,7 @@ final class Settings {
               + " can reach.");
 
   static final Setting<List<String>> HOST_NAMES =
-      define(
+      KEYS.define(
           "host-names",
           ValueTypes.list(ValueTypes.hostName()),
           "[]",
@@ -194,48 +186,48 @@ final class Settings {
   // ---- behaviour
 
   static final Setting<Long> REPLICATION_MIN =
-      define(
+      KEYS.define(
           "replication.min",
           ValueTypes.number(-1, REPLICATION_MAX),
           "-1",
           "Minimum replication factor: the number of peers that must store a pin. -1 means"
               + " all peers and must then be set in both keys.");
   static final Setting<Long> REPLICATION_MAX_PEERS =
-      define(
+      KEYS.define(
           "replication.max",
           ValueTypes.number(-1, REPLICATION_MAX),
           "-1",
           "Maximum replication factor: the number of peers that should store a pin.");
   static final Setting<List<String>> ALLOCATE_BY =
-      define(
+      KEYS.define(
           "allocate-by",
           ValueTypes.list(ValueTypes.tag()),
           "[]",
           "Peer tags across which the replicas of a pin are spread, most important first."
               + " Within a tag value, peers with the most free space are preferred.");
   static final Setting<Duration> HEARTBEAT =
-      define(
+      KEYS.define(
           "heartbeat",
           ValueTypes.duration(SECOND, HOUR),
           "10s",
           "Interval between peer heartbeats. A peer is considered down after three missed"
               + " heartbeats.");
   static final Setting<Duration> REALLOCATE_AFTER =
-      define(
+      KEYS.define(
           "reallocate-after",
           ValueTypes.duration(Duration.ZERO, DAY.multipliedBy(365)),
           "0s",
           "How long a peer may be down before its pins are reallocated to other peers. 0s"
               + " disables reallocation.");
   static final Setting<Duration> LEASE =
-      define(
+      KEYS.define(
           "lease",
           ValueTypes.duration(SECOND, DAY),
           "5m",
           "How long a peer may report nothing about an assigned pin before the work is handed"
               + " out again.");
   static final Setting<Duration> OPERATIONS_KEPT =
-      define(
+      KEYS.define(
           "operations-kept",
           ValueTypes.duration(Duration.ofMinutes(1), DAY.multipliedBy(365)),
           "7d",
@@ -243,19 +235,19 @@ final class Settings {
               + " only once.");
 
   static final Setting<Duration> RETRY_FIRST =
-      define(
+      KEYS.define(
           "retry.first",
           ValueTypes.duration(SECOND, DAY),
           "10s",
           "Backoff after the first failure. It doubles with each further failure.");
   static final Setting<Duration> RETRY_LONGEST =
-      define(
+      KEYS.define(
           "retry.longest",
           ValueTypes.duration(SECOND, DAY.multipliedBy(30)),
           "1h",
           "Maximum backoff between two attempts.");
   static final Setting<Long> RETRY_ATTEMPTS =
-      define(
+      KEYS.define(
           "retry.attempts",
           ValueTypes.number(1, 1_000_000),
           "20",
@@ -265,53 +257,53 @@ final class Settings {
   // ---- limits
 
   static final Setting<Long> LIMITS_BODY_BYTES =
-      define(
+      KEYS.define(
           "limits.body-bytes",
           ValueTypes.size(1_024, 1 << 30),
           "1MiB",
           "Maximum size of a request body. It does not limit the total size of bodies that"
               + " are streamed line by line.");
   static final Setting<Long> LIMITS_HEADER_BYTES =
-      define(
+      KEYS.define(
           "limits.header-bytes",
           ValueTypes.size(1_024, 1 << 20),
           "4KiB",
           "Maximum size of the request line and headers. As in IPFS Cluster, 4 KiB more are"
               + " tolerated.");
   static final Setting<Long> LIMITS_REQUESTS_IN_FLIGHT =
-      define(
+      KEYS.define(
           "limits.requests-in-flight",
           ValueTypes.number(1, 1_000_000),
           "1024",
           "Maximum number of concurrent requests per API. One owner may use half of them."
               + " Further requests receive status 503.");
   static final Setting<Long> LIMITS_CONNECTIONS =
-      define(
+      KEYS.define(
           "limits.connections",
           ValueTypes.number(1, 1_000_000),
           "4096",
           "Maximum number of connections per API. At the limit, idle and slow connections are"
               + " closed to admit new ones.");
   static final Setting<Duration> LIMITS_HEAD_TIMEOUT =
-      define(
+      KEYS.define(
           "limits.head-timeout",
           ValueTypes.duration(Duration.ofMillis(100), HOUR),
           "5s",
           "Timeout for receiving the request headers.");
   static final Setting<Duration> LIMITS_READ_TIMEOUT =
-      define(
+      KEYS.define(
           "limits.read-timeout",
           ValueTypes.duration(Duration.ofMillis(100), DAY),
           "1m",
           "Timeout for receiving a request body, or one line of a streamed body.");
   static final Setting<Duration> LIMITS_WRITE_TIMEOUT =
-      define(
+      KEYS.define(
           "limits.write-timeout",
           ValueTypes.duration(Duration.ofMillis(100), DAY),
           "1m",
           "How long a client may read nothing of a response before it is disconnected.");
   static final Setting<Duration> LIMITS_IDLE_TIMEOUT =
-      define(
+      KEYS.define(
           "limits.idle-timeout",
           ValueTypes.duration(Duration.ofMillis(100), DAY),
           "2m",
@@ -320,7 +312,7 @@ final class Settings {
   // ---- IPFS, memory, logging and search
 
   static final Setting<@Nullable URI> IPFS_ADD_API =
-      define(
+      KEYS.define(
           "ipfs.add-api",
           ValueTypes.optional(ValueTypes.httpUriOrSocket()),
           "null",
@@ -328,7 +320,7 @@ final class Settings {
               + " The cluster API uses it to add content, resolve paths and collect garbage. With null, those calls"
               + " are rejected.");
   static final Setting<@Nullable Path> IPFS_ADD_AUTHORIZATION_FILE =
-      define(
+      KEYS.define(
           "ipfs.add-authorization-file",
           ValueTypes.protecting(ValueTypes.file()),
           "null",
@@ -337,35 +329,35 @@ final class Settings {
               + " authentication.");
 
   static final Setting<Long> MEMORY_BLOCK_CACHE =
-      define(
+      KEYS.define(
           "memory.block-cache",
           ValueTypes.size(8L << 20, 1L << 44),
           "256MiB",
           "Size of the block cache. A larger cache speeds up reads.");
   static final Setting<Long> MEMORY_WRITE_BUFFER =
-      define(
+      KEYS.define(
           "memory.write-buffer",
           ValueTypes.size(1L << 20, 4L << 30),
           "64MiB",
           "Size of one write buffer (memtable). Each large table uses up to four.");
   static final Setting<Long> CHANGES_KEPT =
-      define(
+      KEYS.define(
           "changes-kept",
           ValueTypes.number(10_000, 1_000_000_000),
           "100000",
           "Number of recent changes retained for change feed consumers.");
 
   static final Setting<LogLevel> LOG_LEVEL =
-      define("log.level", ValueTypes.choice(LogLevel.class), "info", "Log level.");
+      KEYS.define("log.level", ValueTypes.choice(LogLevel.class), "info", "Log level.");
   static final Setting<LogFormat> LOG_FORMAT =
-      define(
+      KEYS.define(
           "log.format",
           ValueTypes.choice(LogFormat.class),
           "text",
           "Log format: human-readable text or JSON lines. Both are written to standard error.");
 
   static final Setting<@Nullable Path> LOG_ACCESS =
-      define(
+      KEYS.define(
           "log.access",
           ValueTypes.optional(ValueTypes.path()),
           "null",
@@ -374,7 +366,7 @@ final class Settings {
               + " works.");
 
   static final Setting<Duration> LOG_SLOW =
-      define(
+      KEYS.define(
           "log.slow-operations",
           ValueTypes.duration(Duration.ZERO, Duration.ofHours(1)),
           "1s",
@@ -382,7 +374,7 @@ final class Settings {
               + " operation type is written every ten seconds. 0s disables this log.");
 
   static final Setting<FeedsConfig.Index> SEARCH_INDEX =
-      define(
+      KEYS.define(
           "search.index",
           ValueTypes.choice(FeedsConfig.Index.class),
           "auto",
@@ -391,7 +383,7 @@ final class Settings {
               + " store has more than 100 million. never deletes it.");
 
   static final Setting<@Nullable String> SEARCH_FEED =
-      define(
+      KEYS.define(
           "search.feed",
           ValueTypes.optional(FeedSettings.NAME),
           "null",
@@ -402,15 +394,15 @@ final class Settings {
   static final List<EndpointSettings> ENDPOINTS = List.of(CLUSTER, PINNING, ADMIN, IPFS_PROXY);
 
   static {
-    DEFINED.addAll(CachesConfig.ALL);
-    DEFINED.addAll(BackupSettings.ALL);
-    DEFINED.addAll(ReplicatedSettings.ALL);
-    DEFINED.addAll(ShardsSettings.ALL);
-    DEFINED.addAll(CqlSettings.ALL);
+    KEYS.all().addAll(CachesConfig.ALL);
+    KEYS.all().addAll(BackupSettings.ALL);
+    KEYS.all().addAll(ReplicatedSettings.ALL);
+    KEYS.all().addAll(ShardsSettings.ALL);
+    KEYS.all().addAll(CqlSettings.ALL);
   }
 
   /// All keys.
-  static final List<Setting<?>> ALL = List.copyOf(DEFINED);
+  static final List<Setting<?>> ALL = List.copyOf(KEYS.all());
 
   /// The names of all keys.
   static final Set<String> PATHS =

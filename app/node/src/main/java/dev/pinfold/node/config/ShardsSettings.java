@@ -3,7 +3,6 @@ package dev.pinfold.node.config;
 import dev.pinfold.replication.MemberOptions;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -12,16 +11,9 @@ import org.jspecify.annotations.Nullable;
 final class ShardsSettings {
   static final String SECTION = "shards.";
 
-  private static final List<Setting<?>> DEFINED = new ArrayList<>();
+  private static final SettingGroup KEYS = new SettingGroup(SECTION);
 
   private ShardsSettings() {}
-
-  private static <T extends @Nullable Object> Setting<T> define(
-      String name, ValueType<T> type, String fallback, String about) {
-    Setting<T> setting = new Setting<>(SECTION + name, type, fallback, about);
-    DEFINED.add(setting);
-    return setting;
-  }
 
   private static ValueType<@Nullable String> name() {
     return ValueTypes.optional(
@@ -29,7 +21,7 @@ final class ShardsSettings {
   }
 
   static final Setting<List<MemberAddress>> NODES =
-      define(
+      KEYS.define(
           "nodes",
           ValueTypes.list(
               ValueTypes.scalar(
@@ -39,14 +31,14 @@ final class ShardsSettings {
               + " existing cluster. Empty disables sharding.");
 
   static final Setting<@Nullable String> NAME =
-      define(
+      KEYS.define(
           "name",
           name(),
           "null",
           "Name of this node. null selects the node whose address belongs to this machine.");
 
   static final Setting<@Nullable String> LISTEN =
-      define(
+      KEYS.define(
           "listen-host",
           ValueTypes.optional(
               ValueTypes.matching(
@@ -57,7 +49,7 @@ final class ShardsSettings {
           "Host to listen on. null uses this node's host in shards.nodes.");
 
   static final Setting<@Nullable Path> TLS =
-      define(
+      KEYS.define(
           "tls",
           ValueTypes.protecting(ValueTypes.path()),
           "null",
@@ -65,7 +57,7 @@ final class ShardsSettings {
               + " certificate from that CA can read and change all documents.");
 
   static final Setting<Boolean> PLAINTEXT =
-      define(
+      KEYS.define(
           "plaintext",
           ValueTypes.flag(),
           "false",
@@ -73,14 +65,14 @@ final class ShardsSettings {
               + " a node can then read and change all documents.");
 
   static final Setting<@Nullable String> REGION =
-      define(
+      KEYS.define(
           "region",
           name(),
           "null",
           "Region of this node. All replicas of a shard stay in one region.");
 
   static final Setting<@Nullable String> ZONE =
-      define(
+      KEYS.define(
           "zone",
           name(),
           "null",
@@ -88,7 +80,7 @@ final class ShardsSettings {
               + " null uses this node's host.");
 
   static final Setting<@Nullable Long> CAPACITY =
-      define(
+      KEYS.define(
           "capacity",
           ValueTypes.optional(ValueTypes.size(256L << 20, 1L << 60)),
           "null",
@@ -96,7 +88,7 @@ final class ShardsSettings {
               + " data directory's file system.");
 
   static final Setting<Long> COPIES_MAX =
-      define(
+      KEYS.define(
           "copies-max",
           ValueTypes.number(4, 1_000),
           "64",
@@ -104,14 +96,14 @@ final class ShardsSettings {
               + " ports after the node's own port are reserved.");
 
   static final Setting<Long> COPY_MEMORY =
-      define(
+      KEYS.define(
           "copy-memory",
           ValueTypes.size(8L << 20, 64L << 30),
           "64MiB",
           "Memory per shard replica, for its block cache and write buffers.");
 
   static final Setting<List<String>> DATASETS =
-      define(
+      KEYS.define(
           "datasets",
           ValueTypes.list(
               ValueTypes.matching(
@@ -124,7 +116,7 @@ final class ShardsSettings {
               + " directory.");
 
   static final Setting<Duration> ELECTION =
-      define(
+      KEYS.define(
           "election-timeout",
           ValueTypes.duration(Duration.ofMillis(100), Duration.ofSeconds(3)),
           "1s",
@@ -132,14 +124,14 @@ final class ShardsSettings {
               + " (failover).");
 
   static final Setting<Long> MOVE_RATE =
-      define(
+      KEYS.define(
           "move-rate",
           ValueTypes.size(16L << 10, 16L << 30),
           "64MiB",
           "Rate limit for moving one shard replica, in bytes per second.");
 
   static final Setting<Long> COPIES =
-      define(
+      KEYS.define(
           "copies",
           ValueTypes.number(1, 7),
           "3",
@@ -147,14 +139,14 @@ final class ShardsSettings {
               + " that leads the directory, so set the same values on all nodes.");
 
   static final Setting<@Nullable Long> INITIAL =
-      define(
+      KEYS.define(
           "initial",
           ValueTypes.optional(ValueTypes.number(1, 10_000)),
           "null",
           "Initial number of shards. null creates two per node.");
 
   static final Setting<Boolean> BALANCE =
-      define(
+      KEYS.define(
           "balance",
           ValueTypes.flag(),
           "false",
@@ -163,7 +155,7 @@ final class ShardsSettings {
               + " apply\".");
 
   static final Setting<Long> SPLIT_SIZE =
-      define(
+      KEYS.define(
           "split-size",
           ValueTypes.size(64L << 10, 1L << 44),
           "32GiB",
@@ -171,7 +163,7 @@ final class ShardsSettings {
               + " this size are merged after a day.");
 
   static final Setting<Long> SPLIT_RATE =
-      define(
+      KEYS.define(
           "split-rate",
           ValueTypes.number(10, 10_000_000),
           "5000",
@@ -179,14 +171,14 @@ final class ShardsSettings {
               + " below an eighth of this rate.");
 
   static final Setting<Long> MOVES =
-      define(
+      KEYS.define(
           "moves-per-node",
           ValueTypes.number(1, 64),
           "2",
           "Maximum number of concurrent replica moves to one node.");
 
   static final Setting<Duration> PAUSE =
-      define(
+      KEYS.define(
           "pause",
           ValueTypes.duration(Duration.ZERO, Duration.ofDays(30)),
           "10m",
@@ -194,11 +186,11 @@ final class ShardsSettings {
               + " rebalancing.");
 
   static final Setting<Duration> LOST_AFTER =
-      define(
+      KEYS.define(
           "lost-after",
           ValueTypes.duration(Duration.ofSeconds(10), Duration.ofDays(30)),
           "10m",
           "How long a node may be unresponsive before its replicas are considered lost.");
 
-  static final List<Setting<?>> ALL = List.copyOf(DEFINED);
+  static final List<Setting<?>> ALL = List.copyOf(KEYS.all());
 }
