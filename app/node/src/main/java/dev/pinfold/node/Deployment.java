@@ -2,24 +2,24 @@ package dev.pinfold.node;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.node.config.NodeConfig;
-import java.net.InetSocketAddress;
-import java.util.Map;
+import dev.pinfold.node.lifecycle.Readiness;
+import dev.pinfold.node.listen.Listener;
+import dev.pinfold.node.role.Leader;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The running form of a server: a standalone node, or a cluster member that starts a node for each
-/// role it assumes.
-sealed interface Deployment permits SingleNode, ReplicatedNode {
+/// The running form of a server: standalone, or a member of a cluster.
+interface Deployment {
 
-  /// Returns the components of the writable node.
+  /// Returns the leader role of this process.
   /// @throws dev.pinfold.base.ProblemException `not_leader`
-  NodeParts parts();
+  Leader leader();
 
   Readiness readiness();
 
-  /// Returns the bound address of each listener, by name.
-  Map<String, InetSocketAddress> addresses();
+  List<Listener> listeners();
 
-  /// Applies the credentials of a reloaded configuration and reloads TLS certificates.
+  /// Applies the credentials of a reloaded configuration.
   void take(NodeConfig changed);
 
   /// Returns the failure that requires a restart, or null.

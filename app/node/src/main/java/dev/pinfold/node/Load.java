@@ -2,9 +2,7 @@ package dev.pinfold.node;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.documents.Database;
 import dev.pinfold.documents.Loader;
-import dev.pinfold.documents.storage.LoadDirectory;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.StoreKind;
 import dev.pinfold.pins.ReadCache;
@@ -14,8 +12,6 @@ import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.service.Services;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 
@@ -30,21 +26,6 @@ public final class Load {
 
     /// Applies the pins through `services` and finishes the load.
     void run(Services services, PinLoad load) throws IOException;
-  }
-
-  /// Prevents a server from creating an empty store while a bulk load is unfinished.
-  /// @throws ProblemException `load_unfinished`
-  static void requireFinished(NodeConfig config) {
-    Path work = LoadDirectory.of(config.databaseDirectory());
-    if (Files.exists(work) && !Database.isIn(config.databaseDirectory())) {
-      throw new ProblemException(
-          Problem.of(
-              Problem.Kind.CONFLICT,
-              "load_unfinished",
-              "\"pinfold load\" has not finished in this data directory: wait for it, run it"
-                  + " again to resume, or delete "
-                  + work));
-    }
   }
 
   /// Starts or resumes a bulk load.

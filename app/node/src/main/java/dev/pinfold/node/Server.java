@@ -9,15 +9,18 @@ import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.PrivateFiles;
 import dev.pinfold.node.config.Secret;
 import dev.pinfold.node.config.TlsConfig;
-import dev.pinfold.node.log.LineFile;
+import dev.pinfold.node.lifecycle.Closing;
+import dev.pinfold.node.listen.Listener;
 import dev.pinfold.node.log.Logs;
+import dev.pinfold.node.role.Identity;
+import dev.pinfold.node.role.ServerProcess;
+import dev.pinfold.node.role.SettingsWatch;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.PinService;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -30,7 +33,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A running Pinfold server: a node, its APIs and optional agents or simulated peers.
+/// A running Pinfold server. Its components have three lifetimes: the process, a follower and a
+/// leader. Each start method lists its components in start order and registers them with a
+/// [Closing], which stops them in reverse order, also after a failed start.
 /// Thread-safe.
 public final class Server implements AutoCloseable {
 
@@ -55,6 +60,7 @@ public final class Server implements AutoCloseable {
   private final Closing closing;
   private final List<EmbeddedAgent> agents = new CopyOnWriteArrayList<>();
   private volatile @Nullable Secret adminToken;
+  private boolean closed;
 
   private Server(NodeConfig config, Deployment node, LostThreads threads, Closing closing) {
     this.config = config;
@@ -81,15 +87,11 @@ public final class Server implements AutoCloseable {
     }
     LostThreads threads = LostThreads.watch();
     closing.add("thread watcher", threads::close);
-    Path accessFile = config.log().access();
-    LineFile access = accessFile == null ? null : LineFile.open(accessFile);
-    if (access != null) {
-      closing.add("access log", access::close);
-    }
+    ServerProcess process = ServerProcess.start(config, closing);
     Deployment node =
         config.replicated() == null
-            ? SingleNode.start(config, access, closing)
-            : ReplicatedNode.start(config, access, closing);
+            ? Standalone.start(process, Standalone::sockets, closing)
+            : ClusterMember.start(process, closing);
     node.readiness()
         .check(
             "background work",
@@ -139,7 +141,7 @@ public final class Server implements AutoCloseable {
   /// Returns the address at which this process reaches its own admin API.
   private URI localAdminUri() {
     Endpoint endpoint = config.admin().endpoint();
-    InetSocketAddress address = node.addresses().get(endpoint.api());
+    InetSocketAddress address = address(endpoint);
     if (address == null) {
       throw new ProblemException(
           Problem.of(
@@ -179,6 +181,7 @@ public final class Server implements AutoCloseable {
   /// changed keys that do need one.
   void take(NodeConfig changed) {
     node.take(changed);
+    node.listeners().forEach(Listener::renew);
     if (!Objects.equals(adminToken, changed.admin().token())) {
       adminToken = changed.admin().token();
       agents.forEach(EmbeddedAgent::reconnect);
@@ -192,7 +195,7 @@ public final class Server implements AutoCloseable {
         waiting.isEmpty() ? "" : "; these keys take effect after a restart: " + waiting);
   }
 
-  /// Returns the failure that requires a restart (a dead background thread or [Node#failure]), or
+  /// Returns the failure that requires a restart (a dead background thread or a failed store), or
   /// null.
   public @Nullable Problem failure() {
     Problem lost = threads.failure();
@@ -223,13 +226,21 @@ public final class Server implements AutoCloseable {
 
   /// Returns the MongoDB connection string, or null if that listener is disabled.
   public @Nullable String documentsUri() {
-    return node instanceof SingleNode single && single.documents() != null
+    return node instanceof Standalone single && single.documents() != null
         ? single.documents().uri()
         : null;
   }
 
+  private @Nullable InetSocketAddress address(Endpoint endpoint) {
+    return node.listeners().stream()
+        .filter(listener -> listener.name().equals(endpoint.api()))
+        .map(Listener::address)
+        .findAny()
+        .orElse(null);
+  }
+
   private URI uri(Endpoint endpoint) {
-    InetSocketAddress address = node.addresses().get(endpoint.api());
+    InetSocketAddress address = address(endpoint);
     String scheme = endpoint.tls() == null ? "http" : "https";
     return address == null
         ? URI.create(scheme + ":disabled")
@@ -238,25 +249,31 @@ public final class Server implements AutoCloseable {
 
   /// Returns this member's name, or null unless the store is replicated.
   public @Nullable String member() {
-    return config.replicated() == null ? null : config.replicated().name();
+    return config.member();
   }
 
   // ---- components; on a cluster member, available only while it is the leader
 
   public PinService service() {
-    return node.parts().services().pins();
+    return node.leader().services().pins();
   }
 
   public Owners owners() {
-    return node.parts().services().owners();
+    return node.leader().services().owners();
   }
 
   public Peers peers() {
-    return node.parts().services().peers();
+    return node.leader().services().peers();
   }
 
   @Override
   public synchronized void close() {
-    closing.run();
+    if (!closed) {
+      closed = true;
+      closing.run();
+      if (node instanceof Standalone) {
+        LOG.info("node has stopped");
+      }
+    }
   }
 }

@@ -70,20 +70,20 @@ class NodeOnCqlTest {
   @Test
   void keepsPinsFromOneStartToTheNext() {
     NodeConfig config = development("node_pins");
-    try (Node node = Node.start(config, Listeners.none())) {
-      Owner owner = node.parts().services().owners().require("cluster");
-      node.parts().services().pins().want(owner, Wish.of(CID, PinSpec.DEFAULT, true));
-      assertEquals(Map.of(), node.parts().readiness().reasons());
+    try (TestNode node = TestNode.start(config)) {
+      Owner owner = node.leader().services().owners().require("cluster");
+      node.leader().services().pins().want(owner, Wish.of(CID, PinSpec.DEFAULT, true));
+      assertEquals(Map.of(), node.leader().readiness().reasons());
     }
-    try (Node node = Node.start(config, Listeners.none())) {
-      assertNotNull(node.parts().services().store().pin(CID));
+    try (TestNode node = TestNode.start(config)) {
+      assertNotNull(node.leader().services().store().pin(CID));
     }
   }
 
   @Test
   void hasSessionsAndJobsOverAllOwners() throws InterruptedException {
-    try (Node node = Node.start(development("node_pins"), Listeners.none())) {
-      Services services = node.parts().services();
+    try (TestNode node = TestNode.start(development("node_pins"))) {
+      Services services = node.leader().services();
       byte[] token = TokenAuthenticator.sha256("a token");
       assertArrayEquals(token, services.sessions().token(services.sessions().begin(token)));
       Wish draft = Wish.of(CID, new PinSpec.Builder().tags(List.of("draft")).build(), false);
@@ -91,7 +91,7 @@ class NodeOnCqlTest {
           .forEach(name -> services.pins().want(services.owners().ensure(name), draft));
       RequestQuery drafts = RequestQuery.of(RequestSearch.EVERYBODY).withTags(Set.of("draft"));
 
-      Jobs jobs = node.parts().jobs();
+      Jobs jobs = node.leader().jobs();
       jobs.begin(
           new Order(Action.REMOVE, new Order.Matching(drafts, Instant.now()), SpecEdit.NONE),
           new Job.Origin("operator", 0, ""));
@@ -107,17 +107,17 @@ class NodeOnCqlTest {
   void withoutItsKeyspaceItNamesTheCommandThatMakesIt() {
     NodeConfig config = config("node_missing", Map.of());
     ProblemException missing =
-        assertThrows(ProblemException.class, () -> Node.start(config, Listeners.none()).close());
+        assertThrows(ProblemException.class, () -> TestNode.start(config).close());
     assertEquals("store_keyspace_missing", missing.problem().code());
     assertTrue(missing.problem().message().contains("pinfold cql apply"));
   }
 
   @Test
   void aKeyspaceForDevelopmentIsRefusedInEarnest() {
-    Node.start(development("node_single"), Listeners.none()).close();
+    TestNode.start(development("node_single")).close();
     NodeConfig config = config("node_single", Map.of());
     ProblemException refused =
-        assertThrows(ProblemException.class, () -> Node.start(config, Listeners.none()).close());
+        assertThrows(ProblemException.class, () -> TestNode.start(config).close());
     assertEquals("store_unsuitable", refused.problem().code());
     assertEquals(Set.of("replicas"), refused.problem().details().keySet());
   }
@@ -140,11 +140,11 @@ class NodeOnCqlTest {
   void eachQueryOfTheDashboardAsksForAFigureThatThereIs() throws IOException {
     Set<String> asked = asked();
     assertFalse(asked.isEmpty());
-    try (Node node = Node.start(development("node_dashboard"), Listeners.none())) {
-      Owner owner = node.parts().services().owners().require("cluster");
-      node.parts().services().pins().want(owner, Wish.of(CID, PinSpec.DEFAULT, true));
+    try (TestNode node = TestNode.start(development("node_dashboard"))) {
+      Owner owner = node.leader().services().owners().require("cluster");
+      node.leader().services().pins().want(owner, Wish.of(CID, PinSpec.DEFAULT, true));
       String scrape =
-          new String(node.parts().metrics().scrape(null).bytes(), StandardCharsets.UTF_8);
+          new String(node.process().metrics().scrape(null).bytes(), StandardCharsets.UTF_8);
       List<String> lines = scrape.lines().toList();
       for (String name : asked) {
         // A counter that is still at nothing has only its type.

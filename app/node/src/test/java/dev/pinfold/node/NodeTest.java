@@ -12,6 +12,8 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.listen.Listener;
+import dev.pinfold.node.role.Leader;
 import dev.pinfold.pins.service.AuditEvent;
 import dev.pinfold.pins.service.AuditLog;
 import dev.pinfold.pins.service.Owner;
@@ -24,6 +26,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,11 +51,11 @@ class NodeTest {
   private class NotingListener implements Listener {
 
     private final String name;
-    private final NodeParts parts;
+    private final Leader leader;
 
-    NotingListener(String name, NodeParts parts) {
+    NotingListener(String name, Leader leader) {
       this.name = name;
-      this.parts = parts;
+      this.leader = leader;
     }
 
     @Override
@@ -62,7 +65,7 @@ class NodeTest {
 
     @Override
     public void start() {
-      seen.add("start " + name + ", ready " + parts.readiness().reasons().isEmpty());
+      seen.add("start " + name + ", ready " + leader.readiness().reasons().isEmpty());
       if (name.equals("broken")) {
         throw new ProblemException(
             Problem.of(Problem.Kind.BUSY, "address_in_use", "the address is in use"));
@@ -81,17 +84,17 @@ class NodeTest {
           "close "
               + name
               + ", "
-              + parts.readiness().reasons()
+              + leader.readiness().reasons()
               + ", pins "
-              + parts.services().store().pinCount());
+              + leader.services().store().pinCount());
     }
   }
 
-  private Listeners named(String... names) {
-    return parts -> {
+  private Function<Leader, List<Listener>> named(String... names) {
+    return leader -> {
       List<Listener> listeners = new ArrayList<>();
       for (String name : names) {
-        listeners.add(new NotingListener(name, parts));
+        listeners.add(new NotingListener(name, leader));
       }
       return listeners;
     };
@@ -103,9 +106,9 @@ class NodeTest {
   }
 
   private List<String> changedSettings(Map<String, String> environment) {
-    try (Node node = Node.start(config(environment), Listeners.none())) {
+    try (TestNode node = TestNode.start(config(environment))) {
       return node
-          .parts()
+          .leader()
           .services()
           .audit()
           .list(new AuditLog.Query(null, null, null, List.of("settings_changed"), null), 10, null)
@@ -129,40 +132,39 @@ class NodeTest {
 
   @Test
   void keepsPinsFromOneStartToTheNext() throws Exception {
-    try (Node node = Node.start(config(), Listeners.none())) {
-      NodeParts parts = node.parts();
-      parts.services().work().heartbeat(peer("p1"), "s1");
-      Owner owner = parts.services().owners().require("cluster");
-      parts.services().pins().want(owner, Wish.of(CID, PinSpec.DEFAULT, true));
-      assertEquals(1, parts.services().work().work("p1", 10, Duration.ZERO).size());
+    try (TestNode node = TestNode.start(config())) {
+      Leader leader = node.leader();
+      leader.services().work().heartbeat(peer("p1"), "s1");
+      Owner owner = leader.services().owners().require("cluster");
+      leader.services().pins().want(owner, Wish.of(CID, PinSpec.DEFAULT, true));
+      assertEquals(1, leader.services().work().work("p1", 10, Duration.ZERO).size());
     }
-    try (Node node = Node.start(config(), Listeners.none())) {
-      assertNotNull(node.parts().services().store().pin(CID));
-      assertNotNull(node.parts().services().peers().find("p1"));
+    try (TestNode node = TestNode.start(config())) {
+      assertNotNull(node.leader().services().store().pin(CID));
+      assertNotNull(node.leader().services().peers().find("p1"));
     }
   }
 
   @Test
   void makesTheOwnersThatTheConfigurationNames() {
-    try (Node node = Node.start(config(), Listeners.none())) {
-      assertNotNull(node.parts().services().owners().find("cluster"));
+    try (TestNode node = TestNode.start(config())) {
+      assertNotNull(node.leader().services().owners().find("cluster"));
     }
     NodeConfig closed = config(Map.of("PINFOLD_CLUSTER_CREDENTIALS", "{ada: x, bob: y}"));
-    try (Node node = Node.start(closed, Listeners.none())) {
-      assertNotNull(node.parts().services().owners().find("ada"));
-      assertNotNull(node.parts().services().owners().find("bob"));
-      assertNull(node.parts().services().owners().find("eve"));
+    try (TestNode node = TestNode.start(closed)) {
+      assertNotNull(node.leader().services().owners().find("ada"));
+      assertNotNull(node.leader().services().owners().find("bob"));
+      assertNull(node.leader().services().owners().find("eve"));
     }
   }
 
   @Test
   void opensFromBelowAndClosesFromAbove() {
-    Node node = Node.start(config(), named("one", "two"));
-    assertTrue(node.parts().readiness().reasons().isEmpty());
-    assertEquals(List.of("one", "two"), List.copyOf(node.addresses().keySet()));
+    TestNode node = TestNode.start(config(), named("one", "two"));
+    assertTrue(node.leader().readiness().reasons().isEmpty());
     node.close();
     node.close();
-    assertFalse(node.parts().readiness().reasons().isEmpty());
+    assertFalse(node.leader().readiness().reasons().isEmpty());
     assertEquals(
         List.of(
             "start one, ready false",
@@ -176,7 +178,7 @@ class NodeTest {
   void closesWhatItOpenedIfAListenerCannotStart() {
     ProblemException e =
         assertThrows(
-            ProblemException.class, () -> Node.start(config(), named("one", "broken", "two")));
+            ProblemException.class, () -> TestNode.start(config(), named("one", "broken", "two")));
     assertEquals("address_in_use", e.problem().code());
     assertEquals(
         List.of(
@@ -185,31 +187,30 @@ class NodeTest {
             "close broken, {node=starting}, pins 0",
             "close one, {node=starting}, pins 0"),
         seen);
-    Node.start(config(), Listeners.none()).close();
+    TestNode.start(config()).close();
   }
 
   @Test
   void closesTheRestIfAListenerDoesNotClose() {
-    Listeners listeners =
-        parts ->
+    Function<Leader, List<Listener>> listeners =
+        leader ->
             List.of(
-                new NotingListener("stuck", parts) {
+                new NotingListener("stuck", leader) {
                   @Override
                   public void close() {
                     throw new IllegalStateException("stuck");
                   }
                 });
-    Node node = Node.start(config(), listeners);
+    TestNode node = TestNode.start(config(), listeners);
     assertEquals("stuck", assertThrows(IllegalStateException.class, node::close).getMessage());
-    Node.start(config(), Listeners.none()).close();
+    TestNode.start(config()).close();
   }
 
   @Test
   void refusesADirectoryThatIsInUse() {
-    try (Node _ = Node.start(config(), Listeners.none())) {
+    try (TestNode _ = TestNode.start(config())) {
       ProblemException e =
-          assertThrows(
-              ProblemException.class, () -> Node.start(config(), Listeners.none()).close());
+          assertThrows(ProblemException.class, () -> TestNode.start(config()).close());
       assertEquals("directory_in_use", e.problem().code());
     }
   }

@@ -32,13 +32,12 @@ class RelayedOperationsTest {
 
   private static final String CID = "QmP63DkAFEnDYNjDYBpyNDfttu1fvUw99x1brscPzpqmmq";
 
-  private Node node;
+  private TestNode node;
   private Map<String, Api> apis;
   private String token;
 
   @Test
   void onEveryApi(@TempDir Path directory) throws Exception {
-    Closing closing = new Closing();
     // No command here asks the daemon.
     Map<String, String> keys =
         Map.of(
@@ -48,10 +47,10 @@ class RelayedOperationsTest {
             "true",
             "ipfs.add-api",
             "http://127.0.0.1:1");
-    try (Node started = Node.start(NodeConfig.read(null, Map.of(), keys), Listeners.none())) {
+    try (TestNode started = TestNode.start(NodeConfig.read(null, Map.of(), keys))) {
       node = started;
-      apis = new ApiListeners(null, new Apis.Budgets(), closing).apis(node.parts(), null);
-      token = node.parts().services().owners().tokens().issue("cluster", "", null, null).text();
+      apis = node.leader().apis().byName();
+      token = node.leader().services().owners().tokens().issue("cluster", "", null, null).text();
       twice("cluster", "POST", "/pins/" + CID, "");
       twice("cluster", "DELETE", "/pins/" + CID, "");
       twice("admin", "PUT", "/v1/owners/cluster/pins/" + CID, "{}");
@@ -66,8 +65,6 @@ class RelayedOperationsTest {
       String pin = "{\"cid\":\"" + CID + "\"}";
       String made = twice("pinning", "POST", "/pins", pin);
       twice("pinning", "DELETE", pathOf(twice("pinning", "POST", pathOf(made), pin)), "");
-    } finally {
-      closing.run();
     }
   }
 
@@ -95,7 +92,7 @@ class RelayedOperationsTest {
               .build();
       HttpResponse<String> first = client.send(request, HttpResponse.BodyHandlers.ofString());
       assertEquals(2, first.statusCode() / 100, first.body());
-      PinStore store = node.parts().services().store();
+      PinStore store = node.leader().services().store();
       long last = store.lastChange();
       assertEquals(
           first.body(), client.send(request, HttpResponse.BodyHandlers.ofString()).body(), path);

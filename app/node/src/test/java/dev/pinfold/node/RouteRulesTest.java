@@ -6,6 +6,7 @@ import dev.pinfold.http.Access;
 import dev.pinfold.http.ForwardingPolicy;
 import dev.pinfold.http.Route;
 import dev.pinfold.http.auth.Right;
+import dev.pinfold.node.role.RoleApis;
 import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
@@ -16,7 +17,7 @@ class RouteRulesTest {
 
   /// Returns the routes that an API declares.
   static List<Route> declared(String api) {
-    return ApiListeners.declared(api);
+    return RoleApis.declared(api, Parts.ALL);
   }
 
   /// Returns the matching routes of all APIs, sorted, as in `admin GET /v1/pins`.
@@ -83,6 +84,14 @@ class RouteRulesTest {
   @Test
   void followersServeOnlyReads() {
     assertRoutes("", route -> route.forwarding() == ForwardingPolicy.FOLLOWER && !isGet(route));
+  }
+
+  @Test
+  void followersServeNoRouteOfAnOptionalPart() {
+    List<Route> ofParts =
+        Parts.ALL.stream().flatMap(part -> part.routes().declared().stream()).toList();
+    assertRoutes(
+        "", route -> route.forwarding() == ForwardingPolicy.FOLLOWER && ofParts.contains(route));
   }
 
   @Test

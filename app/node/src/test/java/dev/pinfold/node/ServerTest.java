@@ -175,14 +175,6 @@ class ServerTest {
     }
   }
 
-  @Test
-  void connectionsLeaveDescriptorsToTheStore() {
-    assertEquals(4096, Descriptors.share(4096, 4, 1 << 20));
-    assertEquals(100, Descriptors.share(4096, 4, 800));
-    assertEquals(1, Descriptors.share(4096, 4, -5));
-    assertEquals(10, Descriptors.share(10, 4, 800));
-  }
-
   /// An IPFS daemon that answers everything with the credentials that it was given.
   private static HttpServer daemon() throws IOException {
     HttpServer daemon =

@@ -1,7 +1,6 @@
 package dev.pinfold.http.admin;
 
 import static dev.pinfold.http.Access.ADMINISTER;
-import static dev.pinfold.http.Access.OPEN;
 import static dev.pinfold.http.Access.OWNER_PIN;
 import static dev.pinfold.http.Access.OWNER_READ;
 import static dev.pinfold.http.Access.PIN;
@@ -11,10 +10,6 @@ import static dev.pinfold.http.ForwardingPolicy.ONCE;
 import static dev.pinfold.http.ForwardingPolicy.OPERATION;
 import static dev.pinfold.http.ForwardingPolicy.RETRY;
 
-import dev.pinfold.http.ApiDescription;
-import dev.pinfold.http.Exchange;
-import dev.pinfold.http.Greeting;
-import dev.pinfold.http.Handler;
 import dev.pinfold.http.Routes;
 import dev.pinfold.model.Priority;
 import dev.pinfold.pins.PinStore;
@@ -33,31 +28,10 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 public final class AdminApi {
 
-  private static final Greeting GREETING =
-      new Greeting(
-          "Pinfold's admin API",
-          "Agents and the pinfold command connect to this address.",
-          "pinfold doctor",
-          List.of(
-              "/ serves the web console to browsers",
-              "/health/ready reports readiness",
-              "/metrics serves Prometheus metrics",
-              "/openapi.yaml describes the API"));
-
-  /// The routes that each process serves locally, even without a leader.
-  public static final Routes<Front> FRONT =
-      new Routes<Front>()
-          .add("GET /", OPEN, RETRY, front -> front::home)
-          .add("GET /console/{file...}", OPEN, RETRY, Front::console)
-          .add("GET /health/live", OPEN, RETRY, front -> front.health()::live)
-          .add("GET /health/ready", OPEN, RETRY, front -> front.health()::ready)
-          .add("GET /metrics", OPEN, RETRY, front -> front.health()::metrics)
-          .add("GET /openapi.yaml", OPEN, RETRY, _ -> ApiDescription.of("admin"));
-
   /// All routes except those of optional parts, whose resources declare their own. The handlers of
   /// `OWNER_` routes restrict an owner through [Scope].
   public static final Routes<AdminApi> ROUTES =
-      FRONT
+      LocalResource.ROUTES
           .<AdminApi>within(api -> api.front)
           .add("GET /v1/owners", READ, RETRY, api -> api.owners::list)
           .add("POST /v1/owners", ADMINISTER, ONCE, api -> api.owners::create)
@@ -119,7 +93,7 @@ public final class AdminApi {
           .add("GET /v1/state", ADMINISTER, FOLLOWER, api -> api.state::export)
           .add("GET /v1/events", READ, FOLLOWER, api -> api.events::list);
 
-  private final Front front;
+  private final LocalResource front;
   private final SessionResource session;
   private final RequestsResource requests;
   private final JobsResource jobs;
@@ -139,21 +113,6 @@ public final class AdminApi {
   private final MoveResource move;
   private final EventsResource events;
 
-  /// The handlers that each process serves locally and without authentication.
-  /// @param readiness serves `GET /health/ready`
-  /// @param metrics serves `GET /metrics`
-  /// @param console serves `/` to browsers, and `GET /console/{file...}`
-  public record Front(Readiness readiness, Metrics metrics, Handler console) {
-
-    private HealthResource health() {
-      return new HealthResource(readiness, metrics);
-    }
-
-    private void home(Exchange exchange) {
-      (Greeting.isForBrowser(exchange) ? console : GREETING).handle(exchange);
-    }
-  }
-
   /// Creates the API.
   /// @param alerts supplies the firing alerts of the optional parts
   /// @param importOwner the default owner for imports, created if necessary; null if each import
@@ -163,7 +122,7 @@ public final class AdminApi {
       Services services,
       Jobs jobs,
       Mover mover,
-      Front front,
+      LocalResource front,
       Supplier<List<Alert>> alerts,
       @Nullable String importOwner,
       Priority highest) {

@@ -13,7 +13,10 @@ import java.util.function.Supplier;
 
 /// Serves `GET /v1/alerts`, which lists the firing alerts of all server components.
 record AlertsResource(
-    Services services, Readiness readiness, Mover mover, Supplier<List<Alert>> ofParts) {
+    Services services,
+    Supplier<List<String>> readiness,
+    Mover mover,
+    Supplier<List<Alert>> ofParts) {
 
   private static final int TOLD_MAX = 50;
 
@@ -23,7 +26,7 @@ record AlertsResource(
   void list(Exchange exchange) {
     Parameters.of(exchange);
     List<Alert> alerts = new ArrayList<>();
-    readiness.reasons().forEach(reason -> alerts.add(new Alert("server", "not_ready", "", reason)));
+    readiness.get().forEach(reason -> alerts.add(new Alert("server", "not_ready", "", reason)));
     alerts.addAll(ofParts.get());
     ofMove(alerts);
     ofPeers(alerts);

@@ -1,11 +1,10 @@
 package dev.pinfold.http.admin;
 
 import dev.pinfold.http.json.JsonWriter;
-import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// The sharded document cluster that this server belongs to. All methods except [#alerts] call the
+/// The sharded document cluster that this server belongs to. All methods call the
 /// directory and may throw problems. The returned consumers write the response.
 public interface Shards {
   /// Returns all nodes and a page of shards, starting at an ID.
@@ -20,7 +19,4 @@ public interface Shards {
   Consumer<JsonWriter> split(int shard, @Nullable String tier);
 
   void drain(String node, boolean draining);
-
-  /// Returns the messages of firing alerts, by stable name.
-  Map<String, String> alerts();
 }

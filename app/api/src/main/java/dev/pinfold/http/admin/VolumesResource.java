@@ -14,12 +14,13 @@ import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.service.AuditEvent;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Serves the status of the ZFS volumes, and the routes that create and list checkpoints. Both are
 /// null unless the data directory is on a managed volume.
 public record VolumesResource(
-    @Nullable Volumes volumes, @Nullable Checkpoints checkpoints, Audit audit) {
+    @Nullable Consumer<JsonWriter> volumes, @Nullable Checkpoints checkpoints, Audit audit) {
 
   public static final Routes<VolumesResource> ROUTES =
       new Routes<VolumesResource>()
@@ -29,7 +30,7 @@ public record VolumesResource(
 
   void status(Exchange exchange) {
     Parameters.of(exchange);
-    exchange.json(Json.document(require(volumes)::status));
+    exchange.json(Json.document(require(volumes)));
   }
 
   void make(Exchange exchange) {

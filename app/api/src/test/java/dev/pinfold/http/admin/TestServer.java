@@ -90,8 +90,8 @@ final class TestServer implements AutoCloseable {
     this.departures = services.departures();
     this.collections = services.collections();
     this.jobs = new Jobs(services);
-    AdminApi.Front front =
-        new AdminApi.Front(
+    LocalResource front =
+        new LocalResource(
             () -> notReady,
             accept ->
                 new Metrics.Scrape(

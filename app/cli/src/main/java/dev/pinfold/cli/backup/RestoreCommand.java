@@ -18,6 +18,7 @@ import dev.pinfold.cli.command.Progress;
 import dev.pinfold.documents.Database;
 import dev.pinfold.node.Restore;
 import dev.pinfold.node.backup.Archives;
+import dev.pinfold.node.backup.BackupRestore;
 import dev.pinfold.node.backup.PastRequests;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.pins.state.StateImport;
@@ -114,7 +115,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
   private ExitCode restoreAll(NodeConfig config, Archive opened, Moment moment) throws IOException {
     Output output = common.output();
-    Restore.Restored restored;
+    BackupRestore.Restored restored;
     try (Progress progress = output.progress("MiB", 0)) {
       restored =
           Restore.run(

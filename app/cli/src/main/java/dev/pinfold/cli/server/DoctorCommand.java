@@ -3,6 +3,7 @@ package dev.pinfold.cli.server;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Output;
+import dev.pinfold.node.Parts;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.doctor.Doctor;
 import dev.pinfold.node.doctor.Finding;
@@ -53,7 +54,8 @@ public final class DoctorCommand implements Callable<Integer> {
       return ExitCode.DONE.number();
     }
     boolean failed = false;
-    for (Finding finding : new Doctor(Clock.systemUTC()).examine(node.file(), node.overrides())) {
+    for (Finding finding :
+        new Doctor(Clock.systemUTC(), Parts.ALL).examine(node.file(), node.overrides())) {
       failed |= finding.status() == Finding.Status.FAILED;
       if (output.isJson()) {
         output.json(finding);

@@ -15,10 +15,10 @@ import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Generates the metrics reference from the declarations in the server's `metrics` package.
+/// Generates the metrics reference from the declarations in the server's packages.
 final class MetricsPage {
 
-  private static final String PACKAGE = "dev.pinfold.node.metrics";
+  private static final String PACKAGE = "dev.pinfold.node";
 
   /// The methods that add a metric to a scrape, with the type that each one exposes.
   private static final Map<String, String> COLLECTING =
@@ -75,7 +75,7 @@ final class MetricsPage {
 
   private static Stream<TreePath> calls(Sources sources, String method) {
     return sources.calls(method).stream()
-        .filter(at -> Sources.packageOf(at).equals(PACKAGE))
+        .filter(at -> Sources.packageOf(at).startsWith(PACKAGE))
         .filter(at -> Sources.receiver((MethodInvocationTree) at.getLeaf()) != null);
   }
 

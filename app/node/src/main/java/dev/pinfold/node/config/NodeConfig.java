@@ -246,6 +246,11 @@ public record NodeConfig(
     return Reference.print();
   }
 
+  /// Returns this member's name, or null unless the store is replicated.
+  public @Nullable String member() {
+    return replicated == null ? null : replicated.name();
+  }
+
   /// Returns the database directory, a subdirectory of the data directory.
   public Path databaseDirectory() {
     return databaseIn(data);

@@ -1,10 +1,14 @@
 package dev.pinfold.node.doctor;
 
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.tls.PemContext;
 import dev.pinfold.node.config.TlsConfig;
+import dev.pinfold.replication.link.MutualTls;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
@@ -12,11 +16,13 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import javax.net.ssl.X509TrustManager;
 
 /// Checks that a certificate is readable, valid and not about to expire.
-final class CertificateCheck {
+public final class CertificateCheck {
 
   private static final Duration SOON = Duration.ofDays(14);
+  private static final Duration SOON_IN_CLUSTER = Duration.ofDays(30);
 
   private CertificateCheck() {}
 
@@ -46,6 +52,37 @@ final class CertificateCheck {
           subject,
           file + " cannot be read as a certificate (" + e.getMessage() + ")",
           "configure a PEM certificate file");
+    }
+  }
+
+  /// Checks the certificate with which a server authenticates to the others of its cluster.
+  /// @param server the word for such a server: `member` or `node`
+  public static Finding examine(String subject, String server, MutualTls tls, Instant now) {
+    String certify =
+        "issue a new certificate with `pinfold cluster certify` and restart this " + server;
+    try {
+      tls.read();
+      X509Certificate[] chain =
+          PemContext.certificates(tls.certificate()).stream()
+              .map(X509Certificate.class::cast)
+              .toArray(X509Certificate[]::new);
+      ((X509TrustManager) PemContext.trusted(tls.authority())[0])
+          .checkClientTrusted(chain, "UNKNOWN");
+      Instant end = chain[0].getNotAfter().toInstant();
+      String found = "this " + server + "'s certificate is valid until " + end;
+      return end.isBefore(now.plus(SOON_IN_CLUSTER))
+          ? Finding.warning(subject, found, certify)
+          : Finding.ok(subject, found);
+    } catch (ProblemException e) {
+      return Finding.failed(
+          subject,
+          e.problem().details().get("file") + ": " + e.problem().details().get("reason"),
+          certify);
+    } catch (GeneralSecurityException e) {
+      return Finding.failed(
+          subject,
+          "other " + server + "s will reject " + tls.certificate() + ": " + e.getMessage(),
+          certify);
     }
   }
 }

@@ -20,8 +20,10 @@ public final class Doctor {
 
   private final HttpProbe probe = new HttpProbe(TIMEOUT_MILLIS);
   private final Clock clock;
+  private final List<? extends PartCheck> parts;
 
-  public Doctor(Clock clock) {
+  public Doctor(Clock clock, List<? extends PartCheck> parts) {
+    this.parts = parts;
     this.clock = clock;
   }
 
@@ -99,16 +101,13 @@ public final class Doctor {
       findings.add(
           Finding.warning("file permissions", open.file() + " is world-readable", open.advice()));
     }
-    if (listeners.served().contains(config.admin().endpoint())) {
-      findings.addAll(
-          new RunningServer(probe, config.admin()).examine(config.replicated() != null));
-    }
-    if (config.replicated() != null) {
-      findings.addAll(MemberCheck.examine(config.replicated(), clock.instant()));
-    }
-    if (config.backup() != null) {
-      findings.add(BackupCheck.examine(config.backup()));
-    }
+    RunningServer running =
+        new RunningServer(
+            probe,
+            config.admin(),
+            listeners.served().contains(config.admin().endpoint()),
+            findings);
+    parts.forEach(part -> findings.addAll(part.examine(config, running, clock.instant())));
     IpfsCheck.Result ipfs = new IpfsCheck(probe).examine(config.ipfs());
     ClockCheck.OtherClock daemon =
         new ClockCheck.OtherClock("the IPFS daemon", ipfs.date(), clock.instant());

@@ -16,15 +16,15 @@ public record Finding(Status status, String subject, String found, String advice
     FAILED
   }
 
-  static Finding ok(String subject, String found) {
+  public static Finding ok(String subject, String found) {
     return new Finding(Status.OK, subject, found, "");
   }
 
-  static Finding warning(String subject, String found, String advice) {
+  public static Finding warning(String subject, String found, String advice) {
     return new Finding(Status.WARNING, subject, found, advice);
   }
 
-  static Finding failed(String subject, String found, String advice) {
+  public static Finding failed(String subject, String found, String advice) {
     return new Finding(Status.FAILED, subject, found, advice);
   }
 }

@@ -11,34 +11,49 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/// Checks a running server through its admin API.
-/// @param admin the configuration of that API
-record RunningServer(HttpProbe probe, AdminConfig admin) {
+/// Queries a running server through its admin API.
+public final class RunningServer {
 
   /// Large enough for the maximum number of peers.
   private static final JsonLimits LIMITS = new JsonLimits(64 << 20, 32, 1 << 18);
 
-  /// Checks the server's cluster, peers, backup and feeds.
-  List<Finding> examine(boolean replicated) {
+  private final HttpProbe probe;
+  private final AdminConfig admin;
+  private final boolean listens;
+  private final boolean serves;
+
+  /// Checks the server's peers, which also shows whether the server can serve requests.
+  /// @param listens whether a server is listening on the admin address
+  /// @param findings receives the results
+  RunningServer(HttpProbe probe, AdminConfig admin, boolean listens, List<Finding> findings) {
+    this.probe = probe;
+    this.admin = admin;
+    this.listens = listens;
+    this.serves =
+        listens
+            && request(
+                "/v1/peers", PeerCheck.SUBJECT, "pinfold peer ls", PeerCheck::judge, findings);
+  }
+
+  /// Judges the response to a GET request. Returns nothing unless the server can serve requests.
+  /// @param command the equivalent command, for the advice if the request fails
+  public List<Finding> ask(
+      String path, String subject, String command, Function<JsonValue, List<Finding>> judge) {
+    return serves ? askLocally(path, subject, command, judge) : List.of();
+  }
+
+  /// Like [#ask], for a route that a server serves even without a leader.
+  public List<Finding> askLocally(
+      String path, String subject, String command, Function<JsonValue, List<Finding>> judge) {
     List<Finding> findings = new ArrayList<>();
-    if (replicated) {
-      ask(
-          "/v1/cluster",
-          MemberCheck.SUBJECT,
-          "pinfold cluster status",
-          MemberCheck::judge,
-          findings);
-    }
-    if (ask("/v1/peers", PeerCheck.SUBJECT, "pinfold peer ls", PeerCheck::judge, findings)) {
-      ask("/v1/backup", BackupCheck.SUBJECT, "pinfold backup status", BackupCheck::judge, findings);
-      ask("/v1/feeds", FeedCheck.SUBJECT, "pinfold feed ls", FeedCheck::judge, findings);
+    if (listens) {
+      request(path, subject, command, judge, findings);
     }
     return findings;
   }
 
   /// Requests `path` and adds the findings. Returns whether the request succeeded.
-  /// @param command the equivalent command, for the advice
-  private boolean ask(
+  private boolean request(
       String path,
       String subject,
       String command,

@@ -14,6 +14,7 @@ import dev.pinfold.pins.service.Token;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,8 +28,9 @@ public final class DocumentsListener implements AutoCloseable {
   private final Database database;
   private final MongoServer server;
 
-  /// @param shards the shard node that stores the documents; null to use the data directory
-  public DocumentsListener(NodeConfig config, Services services, @Nullable ShardsPort shards) {
+  /// @param shards supplies the sharded database; null to use the data directory
+  public DocumentsListener(
+      NodeConfig config, Services services, @Nullable Supplier<Database> shards) {
     Path directory = config.data().resolve("documents");
     if (shards != null && Database.isIn(directory)) {
       LOG.warn(
@@ -49,10 +51,7 @@ public final class DocumentsListener implements AutoCloseable {
             text -> account(services.owners().tokens().authenticate(text)),
             Map.of(PinsCollection.NAME, new PinsCollection(services)),
             services.clock());
-    this.database =
-        shards == null
-            ? Database.open(directory, config.database())
-            : shards.node().cluster().database();
+    this.database = shards == null ? Database.open(directory, config.database()) : shards.get();
     try {
       this.server = MongoServer.start(database, options);
     } catch (RuntimeException e) {

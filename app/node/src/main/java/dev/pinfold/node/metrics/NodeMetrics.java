@@ -1,21 +1,11 @@
 package dev.pinfold.node.metrics;
 
-import dev.pinfold.backup.Archive;
 import dev.pinfold.cql.session.Health;
-import dev.pinfold.feeds.caches.Channel;
-import dev.pinfold.feeds.caches.Purger;
-import dev.pinfold.feeds.caches.SharedCache;
-import dev.pinfold.http.admin.Feeds;
-import dev.pinfold.node.backup.BackupWork;
+import dev.pinfold.http.admin.Metrics;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.move.Mover;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.Peers;
-import dev.pinfold.pins.service.RestoreMark;
-import dev.pinfold.replication.ClusterStatus;
-import dev.pinfold.shards.ShardNode;
-import dev.pinfold.volumes.replica.ReplicaStatus;
-import dev.pinfold.volumes.watch.Watcher;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.expositionformats.ExpositionFormatWriter;
@@ -27,10 +17,7 @@ import io.prometheus.metrics.model.snapshots.Unit;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Clock;
-import java.time.InstantSource;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -53,7 +40,7 @@ public final class NodeMetrics {
   private final StoreMetrics store = new StoreMetrics(registry);
   private final Histogram requests;
   private final Counter bytesSent;
-  private final Map<String, MultiCollector> offered = new HashMap<>();
+  private final Map<Class<?>, MultiCollector> offered = new HashMap<>();
 
   public NodeMetrics() {
     requests =
@@ -90,111 +77,21 @@ public final class NodeMetrics {
     return new CqlMetrics(registry, health);
   }
 
-  /// Registers the checkpoint metrics.
-  public CheckpointMetrics checkpoints() {
-    return new CheckpointMetrics(registry);
-  }
-
-  /// Registers the metrics of ZFS volumes and their replicas.
-  /// @param found called on each scrape; returns null before the first measurement
-  /// @param replicas called on each scrape
-  public VolumeMetrics volumes(
-      Supplier<Watcher.@Nullable Found> found,
-      Supplier<List<ReplicaStatus>> replicas,
-      InstantSource clock) {
-    return new VolumeMetrics(registry, found, replicas, clock);
-  }
-
-  /// Registers the backup metrics.
-  /// @return an action that unregisters them
-  public Runnable backup(BackupWork work, Archive archive) {
-    return offer("backup", new BackupMetrics(work, archive));
-  }
-
-  /// Registers the cache metrics.
-  /// @return an action that unregisters them
-  public Runnable caches(Channel channel, SharedCache owners, SharedCache pins) {
-    return offer(
-        "caches",
-        () -> {
-          ScrapeBuilder figures = new ScrapeBuilder();
-          figures.gauge(
-              "pinfold_cache_usable",
-              "1 while cache invalidations from all servers arrive through Redis, otherwise"
-                  + " 0.",
-              channel.isWhole() ? 1 : 0);
-          figures.counters(
-              "pinfold_cache_owner_reads",
-              "Reads of owners and tokens, by the cache level that served them.",
-              "level",
-              owners.reads());
-          figures.counters(
-              "pinfold_cache_pin_reads",
-              "Reads of pins and pin requests, by the cache level that served them.",
-              "level",
-              pins.reads());
-          return figures.build();
-        });
-  }
-
-  /// Registers the HTTP cache purge metrics.
-  /// @return an action that unregisters them
-  public Runnable purges(Purger purger) {
-    return offer(
-        "purges",
-        () -> {
-          ScrapeBuilder figures = new ScrapeBuilder();
-          figures.counter(
-              "pinfold_cache_purge_failures",
-              "Failed purge requests to the HTTP cache.",
-              purger.failures());
-          return figures.build();
-        });
-  }
-
-  /// Registers the feed metrics.
-  /// @return an action that unregisters them
-  public Runnable feeds(Feeds feeds, Clock clock) {
-    return offer("feeds", new FeedMetrics(feeds, clock));
-  }
-
-  /// Registers the gauge that shows whether unpinning is suspended.
+  /// Registers a collector. It replaces one of the same class from an earlier leader term, which
+  /// may still be shutting down.
   /// @return an action that unregisters it
-  public Runnable restores(RestoreMark mark) {
-    return offer(
-        "restores",
-        () -> {
-          ScrapeBuilder figures = new ScrapeBuilder();
-          figures.gauge(
-              "pinfold_unpins_held",
-              "1 while unpinning is suspended after a restore, otherwise 0.",
-              mark.holdsUnpins() ? 1 : 0);
-          return figures.build();
-        });
+  public synchronized Runnable offer(MultiCollector collector) {
+    MultiCollector earlier = offered.put(collector.getClass(), collector);
+    if (earlier != null) {
+      registry.unregister(earlier);
+    }
+    registry.register(collector);
+    return () -> withdraw(collector);
   }
 
-  /// Registers the shard metrics.
-  public void shards(Supplier<ShardNode.Status> status) {
-    registry.register(new ShardMetrics(status));
-  }
-
-  /// Registers the cluster member metrics.
-  public void members(Supplier<ClusterStatus> status) {
-    registry.register(new MemberMetrics(status));
-  }
-
-  /// Registers a collector and replaces that of an earlier leader term, which may still be shutting
-  /// down.
-  private synchronized Runnable offer(String subject, MultiCollector figures) {
-    withdraw(subject, offered.get(subject));
-    offered.put(subject, figures);
-    registry.register(figures);
-    return () -> withdraw(subject, figures);
-  }
-
-  private synchronized void withdraw(String subject, @Nullable MultiCollector figures) {
-    if (figures != null && offered.remove(subject, figures)) {
-      registry.unregister(figures);
+  private synchronized void withdraw(MultiCollector collector) {
+    if (offered.remove(collector.getClass(), collector)) {
+      registry.unregister(collector);
     }
   }
 
@@ -209,12 +106,12 @@ public final class NodeMetrics {
   /// Registers the metrics of pins, peers, owners and store migration.
   /// @return an action that unregisters them; run it before closing the arguments
   public Runnable watch(PinStore pins, Peers peers, Owners owners, Mover mover) {
-    return offer("pins", new PinMetrics(pins, peers, owners, mover, store));
+    return offer(new PinMetrics(pins, peers, owners, mover, store));
   }
 
   /// Collects and encodes all metrics.
   /// @param accept the value of the `Accept` header; null if absent
-  public synchronized Exposition scrape(@Nullable String accept) {
+  public synchronized Metrics.Scrape scrape(@Nullable String accept) {
     ExpositionFormatWriter writer = formats.findWriter(accept);
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try {
@@ -222,6 +119,6 @@ public final class NodeMetrics {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return new Exposition(writer.getContentType(), bytes.toByteArray());
+    return new Metrics.Scrape(bytes.toByteArray(), writer.getContentType());
   }
 }

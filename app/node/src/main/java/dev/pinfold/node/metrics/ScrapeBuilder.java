@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Map;
 
 /// Builds the metric snapshots of one scrape. Not thread-safe.
-final class ScrapeBuilder {
+public final class ScrapeBuilder {
 
   private final MetricSnapshots.Builder snapshots = MetricSnapshots.builder();
 
   /// Adds a gauge.
-  void gauge(String name, String help, Number value) {
+  public void gauge(String name, String help, Number value) {
     snapshots.metricSnapshot(
         GaugeSnapshot.builder()
             .name(name)
@@ -28,7 +28,7 @@ final class ScrapeBuilder {
   }
 
   /// Adds a gauge with one series per label value. Adds nothing if `values` is empty.
-  void gauges(String name, String help, String label, Map<String, ? extends Number> values) {
+  public void gauges(String name, String help, String label, Map<String, ? extends Number> values) {
     Map<List<String>, Number> labelled = new HashMap<>();
     values.forEach((value, figure) -> labelled.put(List.of(value), figure));
     gauges(name, help, List.of(label), labelled);
@@ -36,7 +36,7 @@ final class ScrapeBuilder {
 
   /// Adds a gauge with several labels.
   /// @param values the series, keyed by their label values
-  void gauges(
+  public void gauges(
       String name, String help, List<String> labels, Map<List<String>, ? extends Number> values) {
     if (values.isEmpty()) {
       return;
@@ -53,7 +53,7 @@ final class ScrapeBuilder {
   }
 
   /// Adds an untyped metric. Unlike a counter, it keeps its exact name, without `_total`.
-  void untyped(String name, String help, Number value) {
+  public void untyped(String name, String help, Number value) {
     snapshots.metricSnapshot(
         UnknownSnapshot.builder()
             .name(name)
@@ -63,7 +63,7 @@ final class ScrapeBuilder {
   }
 
   /// Adds an untyped metric with one series per label value.
-  void untyped(String name, String help, String label, Map<String, Long> values) {
+  public void untyped(String name, String help, String label, Map<String, Long> values) {
     UnknownSnapshot.Builder figure = UnknownSnapshot.builder().name(name).help(help);
     values.forEach(
         (labelled, value) ->
@@ -76,7 +76,7 @@ final class ScrapeBuilder {
   }
 
   /// Adds a counter. Its name gets the suffix `_total`.
-  void counter(String name, String help, long value) {
+  public void counter(String name, String help, long value) {
     snapshots.metricSnapshot(
         CounterSnapshot.builder()
             .name(name)
@@ -86,7 +86,7 @@ final class ScrapeBuilder {
   }
 
   /// Adds a counter with one series per label value.
-  void counters(String name, String help, String label, Map<String, Long> values) {
+  public void counters(String name, String help, String label, Map<String, Long> values) {
     CounterSnapshot.Builder counter = CounterSnapshot.builder().name(name).help(help);
     values.forEach(
         (labelled, value) ->
@@ -98,7 +98,7 @@ final class ScrapeBuilder {
     snapshots.metricSnapshot(counter.build());
   }
 
-  MetricSnapshots build() {
+  public MetricSnapshots build() {
     return snapshots.build();
   }
 }

@@ -5,7 +5,6 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
 import dev.pinfold.http.admin.Checkpoints;
-import dev.pinfold.node.metrics.CheckpointMetrics;
 import dev.pinfold.volumes.checkpoint.Catalogue;
 import dev.pinfold.volumes.checkpoint.Checkpoint;
 import dev.pinfold.volumes.checkpoint.Pruning;

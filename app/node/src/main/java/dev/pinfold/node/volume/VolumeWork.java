@@ -1,154 +1,122 @@
 package dev.pinfold.node.volume;
 
-import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
-import dev.pinfold.node.metrics.CheckpointMetrics;
-import dev.pinfold.volumes.keys.Keys;
+import dev.pinfold.http.admin.Alert;
+import dev.pinfold.http.json.JsonWriter;
+import dev.pinfold.model.Rfc3339;
+import dev.pinfold.node.lifecycle.Closing;
+import dev.pinfold.node.store.Store;
 import dev.pinfold.volumes.replica.PausedSnapshots;
-import dev.pinfold.volumes.replica.Promotion;
 import dev.pinfold.volumes.replica.ReplicaStatus;
 import dev.pinfold.volumes.replica.Replicator;
-import dev.pinfold.volumes.replica.Side;
 import dev.pinfold.volumes.replica.TargetRetention;
 import dev.pinfold.volumes.spec.Grid;
-import dev.pinfold.volumes.tool.DatasetName;
-import dev.pinfold.volumes.tool.ZfsCommand;
 import dev.pinfold.volumes.watch.Watcher;
-import java.nio.file.Path;
+import dev.pinfold.volumes.watch.alert.Alert.Phase;
+import dev.pinfold.volumes.watch.measure.Measurement;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/// Manages the server's ZFS dataset. It loads the encryption key before the database opens and
-/// unloads it after the database closes. In between it runs checkpoints, ZFS replication and volume
-/// monitoring.
-/// Thread-safe once started.
-public final class VolumeWork implements AutoCloseable {
+/// The background work on the server's ZFS dataset: checkpoints, replication and monitoring.
+/// @param replicator null without replicas
+/// @param monitor null if this server does not monitor
+record VolumeWork(
+    CheckpointScheduler checkpoints,
+    @Nullable Replicator replicator,
+    @Nullable VolumeMonitor monitor) {
 
-  private static final Logger LOG = LoggerFactory.getLogger(VolumeWork.class);
-
-  private final Volume volume;
-  private final Path data;
-  private final boolean loadedKey;
-  private @Nullable CheckpointScheduler checkpointing;
-  private @Nullable Replicator replicator;
-  private volatile @Nullable VolumeMonitor watching;
-
-  private VolumeWork(Volume volume, Path data, boolean loadedKey) {
-    this.volume = volume;
-    this.data = data;
-    this.loadedKey = loadedKey;
-  }
-
-  /// Prepares a dataset for writing.
-  /// @param data the server's data directory
-  /// @throws ProblemException `dataset_fenced` if a replica was promoted, or if the dataset is
-  ///     missing or unmounted, or its key is unusable
-  public static VolumeWork prepare(Volume volume, Path data) {
-    DatasetName dataset = volume.place().dataset();
-    Promotion.verifyWritable(new Side(volume.zfs(), dataset));
-    VolumeWork work = new VolumeWork(volume, data, loadKey(volume, dataset));
-    try {
-      volume.verifyMounted(data);
-    } catch (RuntimeException e) {
-      work.release();
-      throw e;
-    }
-    return work;
-  }
-
-  private static boolean loadKey(Volume volume, DatasetName dataset) {
-    Keys keys = new Keys(volume.zfs());
-    if (volume.shard().key() == null || keys.isLoaded(dataset)) {
-      return false;
-    }
-    keys.load(dataset, volume.shard().key());
-    LOG.atInfo().addKeyValue("dataset", dataset).log("encryption key loaded");
-    volume.zfs().tool().run(ZfsCommand.zfs(dataset, "mount", dataset));
-    return true;
-  }
-
-  /// Starts checkpoints, replication and monitoring.
-  /// @param database supplies the database on the dataset, or null while no store uses it
-  public void start(Supplier<@Nullable Database> database, CheckpointMetrics metrics, Clock clock) {
-    CheckpointScheduler checkpoints = new CheckpointScheduler(volume, database, metrics, clock);
-    checkpointing = checkpoints;
+  /// Starts the work. At shutdown, monitoring stops first, so that it does not report or repair the
+  /// shutdown's effects. A running checkpoint completes, and a running send resumes after the next
+  /// startup.
+  static VolumeWork start(Volume volume, Store store, CheckpointMetrics metrics, Closing closing) {
+    Clock clock = store.services().clock();
+    CheckpointScheduler checkpoints =
+        new CheckpointScheduler(volume, store.backends()::database, metrics, clock);
+    closing.add("checkpoints", checkpoints::close);
     checkpoints.start();
-    Database open = database.get();
+    Database open = store.backends().database();
+    Replicator replicator = null;
     if (open != null && !volume.spec().replicas().isEmpty()) {
-      replicate(open, clock);
+      // The other shards in the file are replicated by their own servers.
+      replicator =
+          new Replicator(
+              volume.spec().only(volume.shard()),
+              new PausedSnapshots(
+                  volume.spec(), volume.zfs().tool(), Map.of(volume.shard().name(), open), clock),
+              new TargetRetention(Grid.parse(volume.spec().checkpoints().keep())),
+              clock);
+      closing.add("volume replication", replicator::close);
+      replicator.start();
     }
-    watching = VolumeMonitor.start(volume, data, replicator, checkpoints, clock);
-  }
-
-  private void replicate(Database open, Clock clock) {
-    String shard = volume.shard().name();
-    // The other shards in the file are replicated by their own servers.
-    Replicator started =
-        new Replicator(
-            volume.spec().only(volume.shard()),
-            new PausedSnapshots(volume.spec(), volume.zfs().tool(), Map.of(shard, open), clock),
-            new TargetRetention(Grid.parse(volume.spec().checkpoints().keep())),
-            clock);
-    replicator = started;
-    started.start();
-  }
-
-  /// Returns the checkpoint scheduler.
-  public @Nullable CheckpointScheduler checkpointing() {
-    return checkpointing;
+    VolumeMonitor monitor =
+        VolumeMonitor.start(volume, store.config().data(), replicator, checkpoints, clock);
+    if (monitor != null) {
+      closing.add("volume monitor", monitor::close);
+    }
+    return new VolumeWork(checkpoints, replicator, monitor);
   }
 
   /// Returns the status of each ZFS replica.
-  public List<ReplicaStatus> replicas() {
-    Replicator running = replicator;
-    return running == null ? List.of() : running.statuses();
+  List<ReplicaStatus> replicas() {
+    return replicator == null ? List.of() : replicator.statuses();
   }
 
-  /// Returns the last monitoring result. Null before the first one, or if this server does not
-  /// monitor.
-  public Watcher.@Nullable Found watched() {
-    VolumeMonitor running = watching;
-    return running == null ? null : running.last();
+  /// Returns the last monitoring result. Null before the first one, or without monitoring.
+  Watcher.@Nullable Found watched() {
+    return monitor == null ? null : monitor.last();
   }
 
-  /// Stops monitoring, checkpoints and replication. A running checkpoint completes, and a running
-  /// send resumes after the next startup. The database must still be open.
-  @Override
-  public void close() {
-    VolumeMonitor running = watching;
-    if (running != null) {
-      // Stop monitoring first, or it would report and repair the effects of the shutdown.
-      running.close();
+  /// Writes pools, datasets and replicas as they were last measured.
+  void status(JsonWriter json) {
+    json.beginObject();
+    Watcher.Found found = watched();
+    if (found != null) {
+      Measurement measured = found.measurement();
+      json.text("measured", Rfc3339.format(measured.at())).beginArray("pools");
+      measured
+          .pools()
+          .forEach(
+              (name, pool) -> {
+                json.beginObject().text("name", name).text("health", pool.status().health());
+                if (pool.space() != null) {
+                  json.number("used_bytes", pool.space().used())
+                      .number("free_bytes", pool.space().available());
+                }
+                json.endObject();
+              });
+      json.endArray().beginArray("datasets");
+      measured
+          .datasets()
+          .forEach(
+              (name, dataset) ->
+                  json.beginObject()
+                      .text("name", name.toString())
+                      .number("used_bytes", dataset.used())
+                      .number("free_bytes", dataset.available())
+                      .endObject());
+      json.endArray();
     }
-    if (replicator != null) {
-      replicator.close();
+    json.beginArray("replicas");
+    for (ReplicaStatus replica : replicas()) {
+      json.beginObject()
+          .text("name", replica.replica())
+          .text("as_of", replica.asOf() == null ? null : Rfc3339.format(replica.asOf()))
+          .text("failure", replica.problem() == null ? null : replica.problem().message())
+          .endObject();
     }
-    if (checkpointing != null) {
-      checkpointing.close();
-    }
+    json.endArray().endObject();
   }
 
-  /// Unloads the key if this instance loaded it. The database must be closed.
-  public void release() {
-    if (!loadedKey) {
-      return;
-    }
-    DatasetName dataset = volume.place().dataset();
-    try {
-      volume.zfs().tool().run(ZfsCommand.zfs(dataset, "unmount", dataset));
-      new Keys(volume.zfs()).unload(dataset);
-      LOG.atInfo().addKeyValue("dataset", dataset).log("encryption key unloaded");
-    } catch (ProblemException e) {
-      // Another process is using the dataset. This must not prevent shutdown.
-      LOG.atWarn()
-          .setCause(e)
-          .addKeyValue("dataset", dataset)
-          .log("cannot unload the encryption key; run `pinfold zfs key unload`");
-    }
+  /// Returns the firing alerts.
+  List<Alert> alerts() {
+    Watcher.Found found = watched();
+    return found == null
+        ? List.of()
+        : found.alerts().stream()
+            .filter(alert -> alert.phase() == Phase.FIRING)
+            .map(alert -> new Alert("volumes", alert.rule(), alert.subject(), ""))
+            .toList();
   }
 }

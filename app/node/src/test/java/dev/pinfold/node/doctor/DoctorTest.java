@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
-import dev.pinfold.node.Listeners;
-import dev.pinfold.node.Node;
+import dev.pinfold.node.Parts;
+import dev.pinfold.node.TestNode;
 import dev.pinfold.node.config.MemoryConfig;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.doctor.Finding.Status;
@@ -36,7 +36,7 @@ class DoctorTest {
 
   @TempDir Path directory;
 
-  private final Doctor doctor = new Doctor(Clock.systemUTC());
+  private final Doctor doctor = new Doctor(Clock.systemUTC(), Parts.ALL);
   private HttpServer server;
 
   @BeforeEach
@@ -197,7 +197,7 @@ class DoctorTest {
   @Test
   void findsADatabaseThatIsOpenElsewhere() throws Exception {
     NodeConfig config = config(Map.of());
-    Node.start(config, Listeners.none()).close();
+    TestNode.start(config).close();
     Path lock = config.databaseDirectory().resolve("LOCK");
     assertFound(
         Status.OK, "data directory", "no process has the database open", doctor.examine(config));
@@ -263,10 +263,13 @@ class DoctorTest {
         Status.WARNING,
         "certificate admin",
         "expires soon",
-        new Doctor(later).examine(config(tls)));
+        new Doctor(later, Parts.ALL).examine(config(tls)));
     Clock tooLate = Clock.offset(Clock.systemUTC(), Duration.ofDays(31));
     assertFound(
-        Status.FAILED, "certificate admin", "expired at", new Doctor(tooLate).examine(config(tls)));
+        Status.FAILED,
+        "certificate admin",
+        "expired at",
+        new Doctor(tooLate, Parts.ALL).examine(config(tls)));
     Files.writeString(certificate, "nonsense");
     assertFound(Status.FAILED, "certificate admin", certificate.toString(), examine(tls));
   }

@@ -3,6 +3,7 @@ package dev.pinfold.node.doctor;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.pinfold.http.json.Json;
+import dev.pinfold.node.Parts;
 import dev.pinfold.node.Server;
 import dev.pinfold.node.config.AdminConfig;
 import dev.pinfold.node.config.Endpoint;
@@ -14,6 +15,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -78,30 +81,32 @@ class PeerCheckTest {
                 "pinning.enabled", "false",
                 "admin.listen", "127.0.0.1:0",
                 "admin.token-file", token.toString()));
-    HttpProbe probe = new HttpProbe(10_000);
     try (Server server = Server.start(config, 0)) {
       ListenAddress listen = new ListenAddress("127.0.0.1", server.adminUri().getPort());
       Endpoint endpoint = new Endpoint("admin", true, listen, null);
       assertEquals(
           List.of("WARNING peers: no peers are registered, so nothing can be pinned"),
           lines(
-              new RunningServer(
-                      probe,
-                      new AdminConfig(endpoint, new Secret("a-token"), Duration.ofDays(1), null))
-                  .examine(false)));
+              examine(
+                  config,
+                  new AdminConfig(endpoint, new Secret("a-token"), Duration.ofDays(1), null))));
       assertEquals(
           List.of("WARNING peers: the running server rejected the token in admin.token-file"),
           lines(
-              new RunningServer(
-                      probe,
-                      new AdminConfig(endpoint, new Secret("another"), Duration.ofDays(1), null))
-                  .examine(false)));
+              examine(
+                  config,
+                  new AdminConfig(endpoint, new Secret("another"), Duration.ofDays(1), null))));
       assertEquals(
           List.of(
               "WARNING peers: the running server requires a token, but admin.token-file is not set"),
-          lines(
-              new RunningServer(probe, new AdminConfig(endpoint, null, Duration.ofDays(1), null))
-                  .examine(false)));
+          lines(examine(config, new AdminConfig(endpoint, null, Duration.ofDays(1), null))));
     }
+  }
+
+  private static List<Finding> examine(NodeConfig config, AdminConfig admin) {
+    List<Finding> findings = new ArrayList<>();
+    RunningServer server = new RunningServer(new HttpProbe(10_000), admin, true, findings);
+    Parts.ALL.forEach(part -> findings.addAll(part.examine(config, server, Instant.now())));
+    return findings;
   }
 }

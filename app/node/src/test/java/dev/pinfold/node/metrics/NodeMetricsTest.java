@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.http.admin.Metrics;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinSpec;
-import dev.pinfold.node.Listeners;
-import dev.pinfold.node.Node;
-import dev.pinfold.node.NodeParts;
+import dev.pinfold.node.TestNode;
 import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.role.Leader;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Wish;
@@ -28,7 +28,7 @@ class NodeMetricsTest {
 
   @TempDir Path directory;
 
-  private static String text(Exposition exposition) {
+  private static String text(Metrics.Scrape exposition) {
     return new String(exposition.bytes(), StandardCharsets.UTF_8);
   }
 
@@ -41,22 +41,23 @@ class NodeMetricsTest {
   void showsWhatIsKept() {
     NodeConfig config =
         NodeConfig.read(null, Map.of(), Map.of("data", directory.resolve("data").toString()));
-    try (Node node = Node.start(config, Listeners.none())) {
-      NodeParts parts = node.parts();
+    try (TestNode node = TestNode.start(config)) {
+      Leader leader = node.leader();
       Peer peer =
           new Peer("p1", "", "i", List.of(), "", 7, 0, Map.of(), "", Instant.EPOCH, Instant.EPOCH);
-      parts.services().work().heartbeat(peer, "s");
+      leader.services().work().heartbeat(peer, "s");
       long epoch =
-          parts
+          leader
               .services()
               .pins()
               .want(
-                  parts.services().owners().require("cluster"), Wish.of(CID, PinSpec.DEFAULT, true))
+                  leader.services().owners().require("cluster"),
+                  Wish.of(CID, PinSpec.DEFAULT, true))
               .pin()
               .placements()
               .get("p1")
               .epoch();
-      String before = text(parts.metrics().scrape(null));
+      String before = text(node.process().metrics().scrape(null));
       assertLine("ipfscluster_pins 1.0", before);
       assertLine("ipfscluster_pins_pin_queued 1.0", before);
       assertLine("pinfold_drift_ratio 1.0", before);
@@ -71,12 +72,12 @@ class NodeMetricsTest {
               Command.Observation.FAILED,
               Command.Observation.PINNING,
               Command.Observation.PINNED)) {
-        parts
+        leader
             .services()
             .work()
             .acknowledge(List.of(new Command.Acknowledge(CID, "p1", epoch, observation, "x", 1)));
       }
-      String after = text(parts.metrics().scrape(null));
+      String after = text(node.process().metrics().scrape(null));
       assertLine("ipfscluster_pins_pin_queued 0.0", after);
       assertLine("ipfscluster_pins_pinning 0.0", after);
       assertLine("ipfscluster_pins_pin_error 0.0", after);
@@ -94,7 +95,7 @@ class NodeMetricsTest {
       assertTrue(after.contains("\njvm_memory_used_bytes{"));
 
       node.close();
-      assertFalse(text(parts.metrics().scrape(null)).contains("ipfscluster_pins"));
+      assertFalse(text(node.process().metrics().scrape(null)).contains("ipfscluster_pins"));
     }
   }
 
@@ -103,7 +104,7 @@ class NodeMetricsTest {
     NodeMetrics metrics = new NodeMetrics();
     assertEquals("text/plain; version=0.0.4; charset=utf-8", metrics.scrape(null).contentType());
     assertEquals("text/plain; version=0.0.4; charset=utf-8", metrics.scrape("*/*").contentType());
-    Exposition open = metrics.scrape("application/openmetrics-text; version=1.0.0");
+    Metrics.Scrape open = metrics.scrape("application/openmetrics-text; version=1.0.0");
     assertEquals("application/openmetrics-text; version=1.0.0; charset=utf-8", open.contentType());
     assertTrue(text(open).endsWith("# EOF\n"));
   }

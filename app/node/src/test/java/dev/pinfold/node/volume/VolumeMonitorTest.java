@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.pinfold.node.metrics.NodeMetrics;
 import dev.pinfold.volumes.checkpoint.ShardVolume;
 import dev.pinfold.volumes.spec.ShardSpec;
 import dev.pinfold.volumes.spec.SpecFile;
@@ -47,7 +46,7 @@ class VolumeMonitorTest {
   private @Nullable VolumeMonitor start(Volume volume) throws IOException {
     Path data = Files.createDirectories(directory.resolve("data"));
     CheckpointScheduler checkpointing =
-        new CheckpointScheduler(volume, () -> null, new NodeMetrics().checkpoints(), CLOCK);
+        new CheckpointScheduler(volume, () -> null, new CheckpointMetrics(), CLOCK);
     return VolumeMonitor.start(volume, data, null, checkpointing, CLOCK);
   }
 

@@ -1,0 +1,233 @@
+package dev.pinfold.node;
+
+import dev.pinfold.base.Problem;
+import dev.pinfold.documents.Database;
+import dev.pinfold.documents.Replica;
+import dev.pinfold.http.Access;
+import dev.pinfold.http.Api;
+import dev.pinfold.http.ForwardingPolicy;
+import dev.pinfold.http.Handler;
+import dev.pinfold.http.Router;
+import dev.pinfold.http.Routes;
+import dev.pinfold.http.Transport;
+import dev.pinfold.http.admin.ClusterResource;
+import dev.pinfold.http.admin.LocalResource;
+import dev.pinfold.http.admin.Membership;
+import dev.pinfold.node.config.Endpoint;
+import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.config.ReplicatedConfig;
+import dev.pinfold.node.lifecycle.Closing;
+import dev.pinfold.node.lifecycle.Readiness;
+import dev.pinfold.node.listen.Apis;
+import dev.pinfold.node.listen.Listener;
+import dev.pinfold.node.listen.SocketListener;
+import dev.pinfold.node.member.MemberMetrics;
+import dev.pinfold.node.member.MemberPort;
+import dev.pinfold.node.metrics.NodeMetrics;
+import dev.pinfold.node.relay.Relay;
+import dev.pinfold.node.role.Follower;
+import dev.pinfold.node.role.Leader;
+import dev.pinfold.node.role.RoleApis;
+import dev.pinfold.node.role.ServerProcess;
+import dev.pinfold.node.store.Backends;
+import dev.pinfold.pins.documents.DocumentPinStore;
+import dev.pinfold.pins.move.Mover;
+import dev.pinfold.pins.service.Services;
+import dev.pinfold.pins.state.StateImport;
+import dev.pinfold.replication.Leadership;
+import dev.pinfold.replication.Member;
+import dev.pinfold.replication.Readership;
+import dev.pinfold.replication.Tenant;
+import dev.pinfold.replication.Tenure;
+import dev.pinfold.replication.link.Link;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// A cluster member. Its listeners stay open for the life of the process and relay requests to the
+/// roles: a [Follower] while it belongs to the Raft group, and a [Leader] for each term that it
+/// leads.
+/// Thread-safe.
+final class ClusterMember implements Deployment, Tenant {
+
+  private static final Routes<Handler> LIVE =
+      new Routes<Handler>()
+          .add("GET /health/live", Access.OPEN, ForwardingPolicy.RETRY, handler -> handler);
+
+  private record Running<R>(Tenure tenure, R role) {}
+
+  private final ServerProcess process;
+  private final NodeConfig config;
+  private final Readiness readiness = new Readiness();
+  private final Member member;
+  private final Membership membership;
+  private final Relay relay;
+  private final Apis fronts;
+  private final List<Listener> listeners;
+  private volatile NodeConfig admitted;
+  private volatile @Nullable Running<Leader> leading;
+  private volatile @Nullable Running<Follower> reading;
+
+  private ClusterMember(ServerProcess process, ReplicatedConfig replicated) {
+    this.process = process;
+    this.config = process.config();
+    this.admitted = config;
+    this.member = new Member(replicated.options(config), this);
+    this.membership = new MemberPort(member, replicated);
+    this.relay = new Relay(replicated.name(), member);
+    this.fronts =
+        new Apis(
+            config,
+            new Apis.Callers(
+                _ -> null,
+                hash -> read(services -> services.owners().tokens().holding(hash)),
+                secret -> read(services -> services.sessions().token(secret))),
+            process.budgets(),
+            process.observer(),
+            process.clock());
+    this.listeners = SocketListener.all(config, this::front);
+  }
+
+  /// Starts the listeners and then joins the cluster, which starts the roles through [#begin].
+  static ClusterMember start(ServerProcess process, Closing closing) {
+    verifyFitToFound(process.config());
+    ClusterMember node =
+        new ClusterMember(process, Objects.requireNonNull(process.config().replicated()));
+    closing.add("member", node.member::close);
+    closing.add("member metrics", process.metrics().offer(new MemberMetrics(node.member::status)));
+    node.readiness.check("member", () -> node.member.status().unready());
+    Listener.startAll(node.listeners, closing);
+    node.member.start();
+    closing.add("lead", node::retire);
+    return node;
+  }
+
+  /// Before a database becomes a replica, rejects it if a standalone server would not serve it.
+  private static void verifyFitToFound(NodeConfig config) {
+    if (Database.isIn(config.databaseDirectory()) && !Replica.isIn(config.databaseDirectory())) {
+      try (Backends backends = new Backends(config, new NodeMetrics(), Clock.systemUTC());
+          Mover mover = Mover.start(backends.configured(), backends, Clock.systemUTC())) {
+        StateImport.requireWhole(mover.serving().now());
+      }
+    }
+  }
+
+  /// Ends agents' long polls so that the listeners can stop promptly.
+  private void retire() {
+    readiness.hold("node", "shutting down");
+    relay.stop();
+    member.retire();
+    Running<Leader> last = leading;
+    if (last != null) {
+      last.role().services().work().end();
+    }
+  }
+
+  private Api front(Endpoint endpoint) {
+    Router own;
+    if (endpoint.equals(config.admin().endpoint())) {
+      own =
+          LocalResource.ROUTES
+              .bind(process.front(readiness))
+              .and(ClusterResource.LOCAL.bind(() -> membership));
+    } else if (endpoint.equals(config.ipfsProxy())) {
+      own = Router.EMPTY;
+    } else {
+      own = LIVE.bind(exchange -> exchange.empty(204));
+    }
+    Function<Transport, ForwardingPolicy> policies =
+        Router.policies(RoleApis.declared(endpoint.api(), Parts.ALL));
+    return fronts.front(
+        endpoint, own, (api, client) -> relay.relay(api, client, policies.apply(client)));
+  }
+
+  /// Runs a lookup on the local replica. Returns null while the replica is not readable.
+  private <T> @Nullable T read(Function<Services, @Nullable T> lookup) {
+    Running<Follower> now = reading;
+    if (now == null || !now.tenure().enter()) {
+      return null;
+    }
+    try {
+      return lookup.apply(now.role().services());
+    } finally {
+      now.tenure().leave();
+    }
+  }
+
+  @Override
+  public synchronized Runnable begin(Tenure tenure) {
+    return Closing.orClosed(closing -> begin(tenure, closing));
+  }
+
+  private Runnable begin(Tenure tenure, Closing closing) {
+    Backends backends = new Backends(config, process.metrics(), process.clock(), tenure.database());
+    switch (tenure) {
+      case Leadership leadership -> {
+        Function<String, Path> scratch =
+            name -> tenure.scratch().resolve(name + "-" + UUID.randomUUID());
+        Leader leader = Leader.start(process, Parts.of(membership), backends, scratch, closing);
+        leader.announce("this member is now the leader", closing);
+        DocumentPinStore.expectRelayed(tenure.database());
+        leader.take(admitted);
+        leading = new Running<>(tenure, leader);
+        relay.lead(new Relay.Desk<>(leadership, leader.apis().byName()));
+      }
+      case Readership readership -> {
+        Follower follower = Follower.start(process, backends, closing);
+        follower.apis().policies().admit(admitted);
+        reading = new Running<>(tenure, follower);
+        relay.read(new Relay.Desk<>(readership, follower.apis().byName()));
+      }
+    }
+    return closing::run;
+  }
+
+  @Override
+  public void answer(Link link) {
+    relay.answer(link);
+  }
+
+  @Override
+  public synchronized void take(NodeConfig changed) {
+    fronts.admit(changed);
+    admitted = changed;
+    Running<Follower> reader = reading;
+    if (reader != null) {
+      reader.role().apis().policies().admit(changed);
+    }
+    Running<Leader> leader = leading;
+    if (leader != null && leader.tenure().enter()) {
+      try {
+        leader.role().take(changed);
+      } finally {
+        leader.tenure().leave();
+      }
+    }
+  }
+
+  @Override
+  public Leader leader() {
+    Leadership _ = member.leadership();
+    return Objects.requireNonNull(leading).role();
+  }
+
+  @Override
+  public Readiness readiness() {
+    return readiness;
+  }
+
+  @Override
+  public List<Listener> listeners() {
+    return listeners;
+  }
+
+  /// Returns null, because a member recovers without a restart.
+  @Override
+  public @Nullable Problem failure() {
+    return null;
+  }
+}

@@ -1,0 +1,31 @@
+package dev.pinfold.node;
+
+import dev.pinfold.http.admin.Membership;
+import dev.pinfold.node.backup.BackupPart;
+import dev.pinfold.node.feeds.FeedsPart;
+import dev.pinfold.node.member.ReplicationPart;
+import dev.pinfold.node.part.Part;
+import dev.pinfold.node.shards.ShardsPart;
+import dev.pinfold.node.volume.VolumesPart;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The list of the server's optional parts.
+public final class Parts {
+
+  /// The parts of a process that is not a running cluster member.
+  public static final List<Part> ALL = of(null);
+
+  private Parts() {}
+
+  /// Returns the parts in start order. The volume must be mounted before anything touches the data
+  /// directory, and the backup must outlive the feeds to archive their last positions.
+  static List<Part> of(@Nullable Membership membership) {
+    return List.of(
+        new VolumesPart(),
+        new ReplicationPart(membership),
+        new ShardsPart(),
+        new BackupPart(),
+        new FeedsPart());
+  }
+}

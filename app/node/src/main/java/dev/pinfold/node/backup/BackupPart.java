@@ -1,0 +1,155 @@
+package dev.pinfold.node.backup;
+
+import dev.pinfold.backup.Archive;
+import dev.pinfold.backup.Timeline;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.http.Routes;
+import dev.pinfold.http.admin.Alert;
+import dev.pinfold.http.admin.BackupResource;
+import dev.pinfold.http.json.JsonValue;
+import dev.pinfold.node.config.BackupConfig;
+import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.config.StoreKind;
+import dev.pinfold.node.doctor.Finding;
+import dev.pinfold.node.doctor.RunningServer;
+import dev.pinfold.node.lifecycle.Closing;
+import dev.pinfold.node.metrics.ScrapeBuilder;
+import dev.pinfold.node.part.Part;
+import dev.pinfold.node.store.Backends;
+import dev.pinfold.node.store.Store;
+import dev.pinfold.pins.service.RestoreMark;
+import io.prometheus.metrics.model.registry.MultiCollector;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Continuous backup, and the suspension of unpinning after a restore.
+public final class BackupPart implements Part {
+
+  private static final String SUBJECT = "backup";
+
+  private static final String MANUAL = "see docs/operations/backups.md";
+
+  @Override
+  public Routes<?> routes() {
+    return BackupResource.ROUTES;
+  }
+
+  @Override
+  public Starter prepare(NodeConfig config, Closing closing) {
+    BackupConfig backup = config.backup();
+    if (backup == null) {
+      return context -> running(context, null, new RestoreMetrics(mark(context)));
+    }
+    Archive archive = Archives.open(backup);
+    closing.add("archive", archive::close);
+    if (backup.restoreIfEmpty()) {
+      Backends.requireNoBulkLoad(config);
+      BackupRestore.ifEmpty(config, archive);
+    }
+    return context -> {
+      Store store = context.store();
+      BackupWork work =
+          new BackupWork(
+              backup,
+              context.scratch().apply("backup-base"),
+              config.member() == null ? Backends.host() : "member " + config.member(),
+              Objects.requireNonNull(store.backends().database()),
+              archive,
+              () -> store.mover().serving().name().equals(StoreKind.EMBEDDED.word()),
+              store.services().clock());
+      work.start();
+      context.closing().add("backup", work::close);
+      return running(
+          context, work, new RestoreMetrics(mark(context)), new BackupMetrics(work, archive));
+    };
+  }
+
+  private static RestoreMark mark(Context context) {
+    return context.store().services().work().restoreMark();
+  }
+
+  private static Running running(
+      Context context, @Nullable BackupWork work, MultiCollector... metrics) {
+    BackupResource resource =
+        new BackupResource(work, mark(context), context.store().pins(), context.audit());
+    return new Running(
+        BackupResource.ROUTES.bind(resource), () -> alerts(work, mark(context)), metrics);
+  }
+
+  private static List<Alert> alerts(@Nullable BackupWork work, RestoreMark mark) {
+    Map<String, String> alerts =
+        new LinkedHashMap<>(work == null ? Map.of() : work.status().alerts());
+    if (mark.holdsUnpins()) {
+      alerts.put("unpins_held", "");
+    }
+    return Alert.all("backup", "", alerts);
+  }
+
+  private record RestoreMetrics(RestoreMark mark) implements MultiCollector {
+    @Override
+    public MetricSnapshots collect() {
+      ScrapeBuilder scrape = new ScrapeBuilder();
+      scrape.gauge(
+          "pinfold_unpins_held",
+          "1 while unpinning is suspended after a restore, otherwise 0.",
+          mark.holdsUnpins() ? 1 : 0);
+      return scrape.build();
+    }
+  }
+
+  @Override
+  public List<Finding> examine(NodeConfig config, RunningServer server, Instant now) {
+    List<Finding> findings =
+        new ArrayList<>(
+            server.ask("/v1/backup", SUBJECT, "pinfold backup status", BackupPart::judge));
+    if (config.backup() != null) {
+      findings.add(examineArchive(config.backup()));
+    }
+    return findings;
+  }
+
+  /// Checks that the archive is readable. Writes nothing.
+  private static Finding examineArchive(BackupConfig config) {
+    try (Archive archive = Archives.open(config)) {
+      List<Timeline.Stretch> times =
+          archive.database() == null ? List.of() : archive.timeline().stretches();
+      return Finding.ok(
+          SUBJECT,
+          archive.location()
+              + (times.isEmpty()
+                  ? " is readable and contains no backup yet"
+                  : " can be restored up to " + times.getLast().to()));
+    } catch (ProblemException e) {
+      return Finding.failed(SUBJECT, e.problem().message(), MANUAL);
+    }
+  }
+
+  /// @param answer the response to `GET /v1/backup`
+  private static List<Finding> judge(JsonValue answer) {
+    List<Finding> findings = new ArrayList<>();
+    JsonValue backup = answer.asObject().optional("backup");
+    if (backup != null) {
+      backup
+          .asObject()
+          .required("alerts")
+          .asTextMap()
+          .values()
+          .forEach(alert -> findings.add(Finding.warning(SUBJECT, alert, MANUAL)));
+    }
+    JsonValue restored = answer.asObject().optional("restored");
+    if (restored != null && restored.asObject().required("unpins_held").asBool()) {
+      findings.add(
+          Finding.warning(
+              SUBJECT,
+              "unpinning is suspended after a restore",
+              "verify the restored pins, then run `pinfold backup release-unpins`"));
+    }
+    return findings;
+  }
+}

@@ -1,0 +1,72 @@
+package dev.pinfold.node.feeds;
+
+import dev.pinfold.feeds.carrier.Feed;
+import dev.pinfold.http.Routes;
+import dev.pinfold.http.admin.Alert;
+import dev.pinfold.http.admin.FeedsResource;
+import dev.pinfold.http.json.JsonValue;
+import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.doctor.Finding;
+import dev.pinfold.node.doctor.RunningServer;
+import dev.pinfold.node.lifecycle.Closing;
+import dev.pinfold.node.part.Part;
+import dev.pinfold.pins.service.Services;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Change feeds and the search index.
+public final class FeedsPart implements Part {
+  private static final String SUBJECT = "feeds";
+
+  @Override
+  public Routes<?> routes() {
+    return FeedsResource.ROUTES;
+  }
+
+  @Override
+  public Starter prepare(NodeConfig config, Closing closing) {
+    return context -> {
+      Services services = context.store().services();
+      FeedWork feeds = new FeedWork(config, context.store().mover().serving(), services);
+      context.closing().add("feeds", feeds::close);
+      feeds.start();
+      return new Running(
+          FeedsResource.ROUTES.bind(new FeedsResource(feeds, services, context.audit())),
+          () -> feeds.all().stream().flatMap(feed -> alerts(feed, services.clock())).toList(),
+          new FeedMetrics(feeds, services.clock()));
+    };
+  }
+
+  private static Stream<Alert> alerts(Feed feed, Clock clock) {
+    return Alert.all("feeds", feed.plan().name(), feed.status().alerts(feed.plan(), clock.millis()))
+        .stream();
+  }
+
+  @Override
+  public List<Finding> examine(NodeConfig config, RunningServer server, Instant now) {
+    return server.ask("/v1/feeds", SUBJECT, "pinfold feed ls", FeedsPart::judge);
+  }
+
+  /// @param answer the response to `GET /v1/feeds`
+  private static List<Finding> judge(JsonValue answer) {
+    List<Finding> findings = new ArrayList<>();
+    for (JsonValue feed : answer.asObject().required("feeds").asElements()) {
+      String name = feed.asObject().required("name").asText();
+      List<String> troubles =
+          new ArrayList<>(feed.asObject().required("alerts").asTextMap().values());
+      JsonValue failure = feed.asObject().optional("failure");
+      if (troubles.isEmpty() && failure != null) {
+        troubles.add(failure.asText());
+      }
+      findings.add(
+          troubles.isEmpty()
+              ? Finding.ok(SUBJECT, name + " is " + feed.asObject().required("state").asText())
+              : Finding.warning(
+                  SUBJECT, name + ": " + String.join("; ", troubles), "see docs/guides/feeds.md"));
+    }
+    return findings;
+  }
+}

@@ -1,0 +1,241 @@
+package dev.pinfold.node.listen;
+
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.http.Api;
+import dev.pinfold.http.Cors;
+import dev.pinfold.http.ErrorShape;
+import dev.pinfold.http.Exchange;
+import dev.pinfold.http.OwnerRateLimit;
+import dev.pinfold.http.RequestMemory;
+import dev.pinfold.http.RequestObserver;
+import dev.pinfold.http.RequestsInFlight;
+import dev.pinfold.http.Router;
+import dev.pinfold.http.TokenHandler;
+import dev.pinfold.http.Transport;
+import dev.pinfold.http.auth.Authenticator;
+import dev.pinfold.http.auth.OpenAccess;
+import dev.pinfold.http.auth.PasswordAuthenticator;
+import dev.pinfold.http.auth.Passwords;
+import dev.pinfold.http.auth.Principal;
+import dev.pinfold.http.auth.Right;
+import dev.pinfold.http.auth.SignedTokens;
+import dev.pinfold.http.auth.TokenAuthenticator;
+import dev.pinfold.node.config.AdminConfig;
+import dev.pinfold.node.config.ClusterConfig;
+import dev.pinfold.node.config.Endpoint;
+import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.config.Secret;
+import dev.pinfold.pins.service.Owner;
+import dev.pinfold.pins.service.Token;
+import java.security.MessageDigest;
+import java.time.Clock;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Applies authentication, rate limits, CORS and the error format to each API's routes.
+public final class Apis {
+
+  private static final int RATED_OWNERS_MAX = 100_000;
+  private static final String PINNING_REALM = "pinning service";
+  private static final String ADMIN_REALM = "pinfold";
+  private static final String OPERATOR = "operator";
+
+  private final NodeConfig config;
+  private final Callers callers;
+  private final RequestObserver observer;
+  private final Clock clock;
+  private final RequestMemory memory;
+  private final OwnerRateLimit rateLimit;
+  private final ConfiguredUsers clusterUsers;
+  private final ConfiguredUsers operators;
+
+  /// Null if the cluster API needs no authentication.
+  private volatile @Nullable SignedTokens clusterTokens;
+
+  /// Looks up owners, tokens and sessions in the store. Each function returns null if there is no
+  /// match.
+  public record Callers(
+      Function<String, @Nullable Owner> byName,
+      Function<String, @Nullable Token> byHash,
+      Function<String, byte @Nullable []> bySession) {}
+
+  /// The memory budget and rate limiter shared by all APIs of a process, across leader terms.
+  public record Budgets(RequestMemory memory, OwnerRateLimit rates) {
+    public Budgets() {
+      this(RequestMemory.ofHeap(), new OwnerRateLimit(_ -> 0, RATED_OWNERS_MAX, System::nanoTime));
+    }
+  }
+
+  public Apis(
+      NodeConfig config, Callers callers, Budgets budgets, RequestObserver observer, Clock clock) {
+    this.config = config;
+    this.callers = callers;
+    this.observer = observer;
+    this.clock = clock;
+    this.memory = budgets.memory();
+    this.rateLimit = budgets.rates().at(this::allowed);
+    this.clusterUsers = new ConfiguredUsers(clusterUsers(config.cluster()));
+    this.operators = new ConfiguredUsers(operators(config.admin()));
+  }
+
+  /// Replaces the accepted credentials with those of the given configuration.
+  /// @throws ProblemException `open_listener` if this would disable authentication on a running
+  ///     listener that other machines can reach
+  public void admit(NodeConfig changed) {
+    boolean opens =
+        (changed.cluster().isOpen()
+                && (config.cluster().endpoint().isReachable() || config.ipfsProxy().isReachable()))
+            || (changed.admin().isOpen() && config.admin().endpoint().isReachable());
+    if (opens && !changed.openToNetwork()) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.CONFLICT,
+              "open_listener",
+              "The new configuration would disable authentication on an API that other"
+                  + " machines can reach. Keep the credentials, or restart the server to"
+                  + " change its listen address."));
+    }
+    clusterUsers.replace(clusterUsers(changed.cluster()));
+    operators.replace(operators(changed.admin()));
+  }
+
+  private Authenticator clusterUsers(ClusterConfig cluster) {
+    Map<String, Secret> credentials = cluster.credentials();
+    if (credentials == null) {
+      clusterTokens = null;
+      return new OpenAccess(new Principal(cluster.owner()));
+    }
+    Map<String, String> plain = new HashMap<>();
+    credentials.forEach((user, secret) -> plain.put(user, secret.text()));
+    Passwords passwords = new Passwords(plain);
+    SignedTokens tokens = new SignedTokens(passwords, clock);
+    clusterTokens = tokens;
+    return new PasswordAuthenticator(passwords, tokens, PasswordAuthenticator.CLUSTER_REALM);
+  }
+
+  private Authenticator operators(AdminConfig admin) {
+    Secret secret = admin.token();
+    if (secret == null) {
+      return new OpenAccess(new Principal(OPERATOR));
+    }
+    byte[] expected = TokenAuthenticator.sha256(secret.text());
+    return new TokenAuthenticator(
+        given -> MessageDigest.isEqual(given, expected) ? new Principal(OPERATOR) : onAdmin(given),
+        callers.bySession(),
+        ADMIN_REALM);
+  }
+
+  private double allowed(Principal principal) {
+    Owner owner = callers.byName().apply(principal.owner());
+    return owner == null ? 0 : owner.quota().requestsPerSecond();
+  }
+
+  /// Serves `POST /token` with the current credentials.
+  public void issueToken(Exchange exchange) {
+    new TokenHandler(clusterTokens).handle(exchange);
+  }
+
+  public Api cluster(Router routes) {
+    return api(config.cluster().endpoint(), routes, ErrorShape.cluster(), clusterUsers)
+        .cors(cors())
+        .rateLimit(rateLimit)
+        .build();
+  }
+
+  /// Builds the IPFS proxy. It authenticates the cluster API's users, because it manages their
+  /// pins.
+  public Api proxy(Router routes) {
+    return api(config.ipfsProxy(), routes, ErrorShape.kubo(), clusterUsers)
+        .rateLimit(rateLimit)
+        .build();
+  }
+
+  private Cors cors() {
+    Set<String> origins = new HashSet<>(config.cluster().corsOrigins());
+    Cors reading = Cors.READING;
+    return origins.isEmpty()
+        ? Cors.NONE
+        : new Cors(
+            origins,
+            reading.methods(),
+            reading.requestHeaders(),
+            reading.exposedHeaders(),
+            reading.maxAgeSeconds());
+  }
+
+  public Api pinning(Router routes) {
+    return api(config.pinning().endpoint(), routes, ErrorShape.pinningService(), ownersByToken())
+        .cors(Cors.withTokens(Set.copyOf(config.pinning().corsOrigins())))
+        .rateLimit(rateLimit)
+        .build();
+  }
+
+  private @Nullable Principal onPinning(byte[] sha256) {
+    Token token = callers.byHash().apply(HexFormat.of().formatHex(sha256));
+    return token == null || token.owner() == null ? null : holder(token, false);
+  }
+
+  private @Nullable Principal onAdmin(byte[] sha256) {
+    Token token = callers.byHash().apply(HexFormat.of().formatHex(sha256));
+    return token == null ? null : holder(token, token.owner() != null);
+  }
+
+  private static @Nullable Principal holder(Token token, boolean confined) {
+    Right right = Right.ofToken(token.right(), token.owner() != null);
+    return right == Right.NONE ? null : new Principal(token.caller(), right, confined);
+  }
+
+  public Api admin(Router routes) {
+    return api(config.admin().endpoint(), routes, ErrorShape.problemDetails(), operators)
+        // Owner rate limits do not apply to an operator, even one with an owner's name.
+        .rateLimit(rateLimit.at(principal -> principal.confined() ? allowed(principal) : 0))
+        .sharer("peer")
+        .build();
+  }
+
+  /// Builds the API that a cluster member listens with. It serves `own` locally and relays all
+  /// other routes.
+  public Api front(Endpoint endpoint, Router own, BiConsumer<Api, Transport> relay) {
+    Api.Builder api;
+    if (endpoint.equals(config.admin().endpoint())) {
+      api = api(endpoint, own, ErrorShape.problemDetails(), operators);
+    } else if (endpoint.equals(config.pinning().endpoint())) {
+      api = api(endpoint, own, ErrorShape.pinningService(), ownersByToken());
+    } else {
+      api =
+          api(
+              endpoint,
+              own,
+              endpoint.equals(config.ipfsProxy()) ? ErrorShape.kubo() : ErrorShape.cluster(),
+              clusterUsers);
+    }
+    return api.relay(relay).build();
+  }
+
+  private Authenticator ownersByToken() {
+    return new TokenAuthenticator(this::onPinning, PINNING_REALM);
+  }
+
+  private Api.Builder api(
+      Endpoint endpoint, Router routes, ErrorShape errors, Authenticator authenticator) {
+    Api.Builder api = Api.named(endpoint.api());
+    // Host names are checked on loopback only. A listener on the network may have any name.
+    if (endpoint.listen().isLoopback()) {
+      api.hostNames(Set.copyOf(config.hostNames()));
+    }
+    return api.router(routes)
+        .errors(errors)
+        .authenticator(authenticator)
+        .inFlight(new RequestsInFlight(config.limits().requestsInFlight()))
+        .memory(memory)
+        .sharedFor(config.caches().sharedFor())
+        .observer(observer);
+  }
+}

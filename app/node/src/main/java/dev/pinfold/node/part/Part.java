@@ -1,0 +1,65 @@
+package dev.pinfold.node.part;
+
+import dev.pinfold.documents.Database;
+import dev.pinfold.http.Router;
+import dev.pinfold.http.Routes;
+import dev.pinfold.http.admin.Alert;
+import dev.pinfold.http.admin.Audit;
+import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.doctor.PartCheck;
+import dev.pinfold.node.lifecycle.Closing;
+import dev.pinfold.node.lifecycle.Readiness;
+import dev.pinfold.node.store.Store;
+import io.prometheus.metrics.model.registry.MultiCollector;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// An optional part of the server, such as backup or shards. A part runs on the leader, and a
+/// standalone server is always the leader. A part that is not configured still serves its routes,
+/// which report that.
+public interface Part extends PartCheck {
+
+  /// Returns the part's routes in the admin API. A follower serves none of them.
+  Routes<?> routes();
+
+  /// Runs before the store opens, for example to mount its volume.
+  /// @param closing runs its steps after the store has closed
+  Starter prepare(NodeConfig config, Closing closing);
+
+  /// The second half of a part's startup.
+  interface Starter {
+    /// Runs once the store is open, before any request or background job.
+    Running start(Context context);
+  }
+
+  /// The components that a part may use.
+  /// @param scratch maps a name to a private directory on the database's file system
+  /// @param closing runs its steps after the last request and before the store closes
+  record Context(
+      Store store, Readiness readiness, Function<String, Path> scratch, Closing closing) {
+
+    /// Returns the writer of audit events for the part's routes.
+    public Audit audit() {
+      return new Audit(store.services().audit());
+    }
+  }
+
+  /// The contributions of a started part.
+  /// @param routes [#routes] with their handlers
+  /// @param alerts supplies the firing alerts without blocking
+  /// @param metrics at most one collector per class
+  /// @param documents supplies the database for the MongoDB listener; null if the part has none
+  record Running(
+      Router routes,
+      Supplier<List<Alert>> alerts,
+      List<MultiCollector> metrics,
+      @Nullable Supplier<Database> documents) {
+
+    public Running(Router routes, Supplier<List<Alert>> alerts, MultiCollector... metrics) {
+      this(routes, alerts, List.of(metrics), null);
+    }
+  }
+}

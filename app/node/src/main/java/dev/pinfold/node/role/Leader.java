@@ -1,0 +1,144 @@
+package dev.pinfold.node.role;
+
+import dev.pinfold.http.cluster.IpfsDaemon;
+import dev.pinfold.http.cluster.Uploads;
+import dev.pinfold.node.config.ClusterConfig;
+import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.lifecycle.Closing;
+import dev.pinfold.node.lifecycle.Readiness;
+import dev.pinfold.node.metrics.NodeMetrics;
+import dev.pinfold.node.part.Part;
+import dev.pinfold.node.store.Backends;
+import dev.pinfold.node.store.Store;
+import dev.pinfold.pins.jobs.Jobs;
+import dev.pinfold.pins.service.Housekeeping;
+import dev.pinfold.pins.service.Services;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The role that writes. A standalone server has it for the life of the process, and a cluster
+/// member for one Raft term. Sweeps, expiry, jobs and the optional parts run only here.
+/// @param startNanos the monotonic time at which startup began
+public record Leader(
+    Store store,
+    Jobs jobs,
+    Readiness readiness,
+    List<Part.Running> parts,
+    RoleApis apis,
+    long startNanos) {
+
+  private static final Logger LOG = LoggerFactory.getLogger(Leader.class);
+  private static final String SELF = "node";
+
+  /// Starts the components from the store upwards. `closing` stops them in reverse order.
+  /// @param scratch see [Part.Context]
+  public static Leader start(
+      ServerProcess process,
+      List<Part> parts,
+      Backends backends,
+      Function<String, Path> scratch,
+      Closing closing) {
+    long startNanos = System.nanoTime();
+    NodeConfig config = process.config();
+    NodeMetrics metrics = process.metrics();
+    Readiness readiness = new Readiness();
+    readiness.hold(SELF, "starting");
+
+    // 1. The optional parts prepare the data directory.
+    List<Part.Starter> starters = new ArrayList<>();
+    parts.forEach(part -> starters.add(part.prepare(config, closing)));
+
+    // 2. The store and its services.
+    Store store = Store.open(config, backends, metrics, process.clock(), closing);
+    Services services = store.services();
+    readiness.check("store", store::unready);
+    closing.add(
+        "metrics", metrics.watch(store.pins(), services.peers(), services.owners(), store.mover()));
+    SettingsWatch.look(config.given(), config.member(), services.registry(), services.audit());
+    ensureOwners(config.cluster(), services);
+
+    // 3. The optional parts.
+    List<Part.Running> running = new ArrayList<>();
+    for (Part.Starter starter : starters) {
+      Part.Running part = starter.start(new Part.Context(store, readiness, scratch, closing));
+      part.metrics().forEach(collector -> closing.add("metrics", metrics.offer(collector)));
+      running.add(part);
+    }
+
+    // 4. Background work.
+    Housekeeping housekeeping = services.housekeeping();
+    closing.add("housekeeping", housekeeping::close);
+    housekeeping.start();
+    Jobs jobs = new Jobs(services);
+    closing.add("jobs", jobs::close);
+    jobs.start();
+    Uploads uploads = startUploads(config, services, closing);
+
+    // 5. The APIs. The caller connects them to listeners or to the relay.
+    RoleApis apis = RoleApis.build(process, store, readiness, jobs, uploads, running, closing);
+    return new Leader(store, jobs, readiness, running, apis, startNanos);
+  }
+
+  /// Starts the upload tracker. Returns null if no IPFS daemon is configured.
+  private static @Nullable Uploads startUploads(
+      NodeConfig config, Services services, Closing closing) {
+    URI api = config.ipfs().addApi();
+    if (api == null) {
+      return null;
+    }
+    IpfsDaemon daemon = new IpfsDaemon(api, config.ipfs().authorizationHeader());
+    closing.add("IPFS daemon", daemon::close);
+    Uploads uploads =
+        new Uploads(
+            services.pins(), services.peers(), services.registry(), daemon, services.clock());
+    closing.add("uploads", uploads::close);
+    uploads.start();
+    return uploads;
+  }
+
+  private static void ensureOwners(ClusterConfig cluster, Services services) {
+    Map<String, ?> credentials = cluster.credentials();
+    (credentials == null ? Set.of(cluster.owner()) : credentials.keySet())
+        .forEach(services.owners()::ensure);
+  }
+
+  /// Reports readiness and logs `message`. At shutdown, `closing` first withdraws readiness and
+  /// ends the agents' long polls.
+  public void announce(String message, Closing closing) {
+    closing.add("waiting agents", services().work()::end);
+    closing.add("readiness", () -> readiness.hold(SELF, "shutting down"));
+    readiness.clear(SELF);
+    NodeConfig config = store.config();
+    LOG.atInfo()
+        .addKeyValue("data", config.data())
+        .addKeyValue(
+            "store",
+            config.member() == null ? store.mover().serving().name() : config.store().word())
+        .addKeyValue("pins", store.pins().pinCount())
+        .addKeyValue("millis", (System.nanoTime() - startNanos) / 1_000_000)
+        .log(message);
+    if (services().work().restoreMark().holdsUnpins()) {
+      LOG.warn(
+          "the store was restored from a backup; unpinning is suspended until you run"
+              + " `pinfold backup release-unpins`");
+    }
+  }
+
+  public Services services() {
+    return store.services();
+  }
+
+  /// Applies the owners and credentials of a reloaded configuration.
+  public void take(NodeConfig changed) {
+    ensureOwners(changed.cluster(), services());
+    apis.policies().admit(changed);
+  }
+}

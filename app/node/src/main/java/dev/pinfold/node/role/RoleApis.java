@@ -1,0 +1,148 @@
+package dev.pinfold.node.role;
+
+import dev.pinfold.http.Api;
+import dev.pinfold.http.OwnerRateLimit;
+import dev.pinfold.http.Route;
+import dev.pinfold.http.Router;
+import dev.pinfold.http.Routes;
+import dev.pinfold.http.admin.AdminApi;
+import dev.pinfold.http.cluster.ClusterApi;
+import dev.pinfold.http.cluster.Collecting;
+import dev.pinfold.http.cluster.ServerIdentity;
+import dev.pinfold.http.cluster.UploadHandler;
+import dev.pinfold.http.cluster.Uploads;
+import dev.pinfold.http.pinning.PinningApi;
+import dev.pinfold.http.proxy.IpfsProxy;
+import dev.pinfold.http.proxy.ProxiedDaemon;
+import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.lifecycle.Closing;
+import dev.pinfold.node.lifecycle.Readiness;
+import dev.pinfold.node.listen.Apis;
+import dev.pinfold.node.part.Part;
+import dev.pinfold.node.store.Store;
+import dev.pinfold.pins.jobs.Jobs;
+import dev.pinfold.pins.service.Services;
+import java.security.SecureRandom;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// The HTTP APIs of a leader or a follower.
+/// @param policies the credentials and limits that they share
+public record RoleApis(Apis policies, Map<String, Api> byName) {
+
+  /// Returns the routes that an API declares, whether or not a role is running.
+  public static List<Route> declared(String api, List<Part> parts) {
+    return switch (api) {
+      case "cluster" -> ClusterApi.ROUTES.declared();
+      case "pinning" -> PinningApi.ROUTES.declared();
+      case "ipfs-proxy" -> IpfsProxy.ROUTES.declared();
+      case "admin" ->
+          Stream.concat(Stream.of(AdminApi.ROUTES), parts.stream().<Routes<?>>map(Part::routes))
+              .flatMap(routes -> routes.declared().stream())
+              .toList();
+      default -> throw new IllegalArgumentException("Unknown API: " + api);
+    };
+  }
+
+  /// Builds the enabled APIs.
+  /// @param uploads tracks content added through the IPFS daemon; null without a daemon
+  static RoleApis build(
+      ServerProcess process,
+      Store store,
+      Readiness readiness,
+      Jobs jobs,
+      @Nullable Uploads uploads,
+      List<Part.Running> parts,
+      Closing closing) {
+    NodeConfig config = process.config();
+    Apis.Budgets budgets = process.budgets();
+    Services services = store.services();
+    ServerIdentity identity = Identity.of(services.registry(), new SecureRandom());
+    Apis apis =
+        new Apis(
+            config,
+            new Apis.Callers(
+                services.owners()::find,
+                services.owners().tokens()::holding,
+                services.sessions()::token),
+            store.buckets() == null
+                ? budgets
+                : new Apis.Budgets(budgets.memory(), new OwnerRateLimit(_ -> 0, store.buckets())),
+            process.observer(),
+            services.clock());
+    Map<String, Api> made = new HashMap<>();
+    if (config.cluster().endpoint().enabled()) {
+      Api api =
+          apis.cluster(
+              ClusterApi.ROUTES.bind(
+                  new ClusterApi(
+                      services.pins(),
+                      services.owners(),
+                      services.peers(),
+                      services.sweeps(),
+                      identity,
+                      uploads,
+                      services.collections(),
+                      apis::issueToken,
+                      config.admin().console(),
+                      services.clock())));
+      made.put(api.name(), api);
+    }
+    if (config.pinning().endpoint().enabled()) {
+      Api api =
+          apis.pinning(
+              PinningApi.ROUTES.bind(
+                  new PinningApi(
+                      services.pins(),
+                      services.owners(),
+                      services.peers(),
+                      config.pinning().delegates(),
+                      config.pinning().highestPriority(),
+                      config.admin().console(),
+                      services.clock())));
+      made.put(api.name(), api);
+    }
+    if (config.admin().endpoint().enabled()) {
+      Api api =
+          apis.admin(
+              AdminApi.ROUTES
+                  .bind(
+                      new AdminApi(
+                          services,
+                          jobs,
+                          store.mover(),
+                          process.front(readiness),
+                          () ->
+                              parts.stream().flatMap(part -> part.alerts().get().stream()).toList(),
+                          config.cluster().owner(),
+                          config.pinning().highestPriority()))
+                  .and(parts.stream().map(Part.Running::routes).reduce(Router.EMPTY, Router::and)));
+      made.put(api.name(), api);
+    }
+    if (config.ipfsProxy().enabled() && uploads != null) {
+      ProxiedDaemon daemon = new ProxiedDaemon(Objects.requireNonNull(config.ipfs().addApi()));
+      // A daemon that needs no credentials must not see those of the cluster API.
+      boolean authorizes = config.cluster().isOpen() || config.ipfs().addAuthorization() != null;
+      closing.add("IPFS daemon of the proxy", daemon::close);
+      Api api =
+          apis.proxy(
+              IpfsProxy.ROUTES.bind(
+                  new IpfsProxy(
+                      services.pins(),
+                      services.owners(),
+                      services.peers(),
+                      new UploadHandler(uploads, services.clock()),
+                      new Collecting(
+                          services.peers(), services.collections(), identity, uploads.daemon()),
+                      daemon,
+                      uploads.daemon()::resolve,
+                      authorizes)));
+      made.put(api.name(), api);
+    }
+    return new RoleApis(apis, made);
+  }
+}

@@ -1,0 +1,78 @@
+package dev.pinfold.node.store;
+
+import dev.pinfold.feeds.caches.Channel;
+import dev.pinfold.feeds.caches.Purger;
+import dev.pinfold.feeds.caches.SharedBuckets;
+import dev.pinfold.feeds.caches.SharedCache;
+import dev.pinfold.http.OwnerRateLimit;
+import dev.pinfold.node.config.CachesConfig;
+import dev.pinfold.node.lifecycle.Closing;
+import dev.pinfold.node.metrics.NodeMetrics;
+import dev.pinfold.node.metrics.ScrapeBuilder;
+import dev.pinfold.pins.ReadCache;
+import dev.pinfold.pins.move.Serving;
+import dev.pinfold.pins.service.TimedCache;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.time.Clock;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The configured caches of a node.
+/// @param owners caches owners and tokens
+/// @param buckets shared rate limit buckets; null if rate limits are local to the node
+record Caches(ReadCache owners, OwnerRateLimit.@Nullable Buckets buckets) {
+  /// Starts the caches and installs the pin cache in front of the store.
+  static Caches start(
+      CachesConfig config, Serving serving, NodeMetrics metrics, Clock clock, Closing closing) {
+    ReadCache owners = new TimedCache();
+    ReadCache pins = ReadCache.NONE;
+    OwnerRateLimit.Buckets buckets = null;
+    if (config.redis() != null) {
+      Channel channel = new Channel(config.redis(), serving.registry(), clock);
+      closing.add("Redis", channel::close);
+      SharedCache ofOwners = new SharedCache(channel);
+      SharedCache ofPins = new SharedCache(channel);
+      closing.add("cache metrics", metrics.offer(() -> collect(channel, ofOwners, ofPins)));
+      owners = ofOwners;
+      pins = ofPins;
+      buckets = new SharedBuckets(channel)::take;
+    }
+    if (config.purge() != null) {
+      Purger purger = new Purger(config.purge());
+      closing.add("purges", purger::close);
+      closing.add("purge metrics", metrics.offer(() -> collect(purger)));
+      owners = purger.behind(owners, _ -> List.of(Purger.ALL));
+      pins = purger.behind(pins, subjects -> subjects);
+    }
+    serving.use(pins);
+    return new Caches(owners, buckets);
+  }
+
+  private static MetricSnapshots collect(Channel channel, SharedCache owners, SharedCache pins) {
+    ScrapeBuilder scrape = new ScrapeBuilder();
+    scrape.gauge(
+        "pinfold_cache_usable",
+        "1 while cache invalidations from all servers arrive through Redis, otherwise 0.",
+        channel.isWhole() ? 1 : 0);
+    scrape.counters(
+        "pinfold_cache_owner_reads",
+        "Reads of owners and tokens, by the cache level that served them.",
+        "level",
+        owners.reads());
+    scrape.counters(
+        "pinfold_cache_pin_reads",
+        "Reads of pins and pin requests, by the cache level that served them.",
+        "level",
+        pins.reads());
+    return scrape.build();
+  }
+
+  private static MetricSnapshots collect(Purger purger) {
+    ScrapeBuilder scrape = new ScrapeBuilder();
+    scrape.counter(
+        "pinfold_cache_purge_failures",
+        "Failed purge requests to the HTTP cache.",
+        purger.failures());
+    return scrape.build();
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.pinfold.node.listen;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.pinfold.node.shards;
+
+import org.jspecify.annotations.NullMarked;
