@@ -4,16 +4,13 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
-import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinRequest;
-import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
+import dev.pinfold.pins.ForwardingPinStore;
 import dev.pinfold.pins.MovablePinStore;
-import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PastOperation;
-import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.ReadCache;
@@ -23,14 +20,13 @@ import dev.pinfold.pins.Submission;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Delegates to the active pin store. Page tokens include the store's name, and tokens of the other
 /// store are rejected. Change numbers are also specific to a store, so a number beyond the end of
 /// the feed fails with `changes_gone`.
-final class ServingPinStore implements PinStore {
+final class ServingPinStore extends ForwardingPinStore {
 
   private static final char SEPARATOR = '~';
 
@@ -40,7 +36,8 @@ final class ServingPinStore implements PinStore {
     this.serving = serving;
   }
 
-  private PinStore now() {
+  @Override
+  protected PinStore delegate() {
     return serving.now().pins();
   }
 
@@ -50,7 +47,7 @@ final class ServingPinStore implements PinStore {
   public List<Outcome> apply(List<Submission> batch) {
     List<Outcome> outcomes = List.of();
     try {
-      outcomes = serving.gate().pass(() -> now().apply(batch));
+      outcomes = serving.gate().pass(() -> delegate().apply(batch));
       return outcomes;
     } finally {
       if (!serving.cache().equals(ReadCache.NONE) && !batch.isEmpty()) {
@@ -72,7 +69,7 @@ final class ServingPinStore implements PinStore {
 
   @Override
   public int forget(Instant before, int max) {
-    return serving.gate().pass(() -> now().forget(before, max));
+    return serving.gate().pass(() -> delegate().forget(before, max));
   }
 
   // ---- pages
@@ -134,7 +131,7 @@ final class ServingPinStore implements PinStore {
 
   @Override
   public Feed changes(long after, int max) {
-    PinStore store = now();
+    PinStore store = delegate();
     long last = store.lastChange();
     if (after > last) {
       throw new ProblemException(
@@ -150,21 +147,6 @@ final class ServingPinStore implements PinStore {
   }
 
   // ---- the rest
-
-  @Override
-  public List<@Nullable Outcome> outcomesOf(List<Operation> operations) {
-    return now().outcomesOf(operations);
-  }
-
-  @Override
-  public @Nullable Pin pin(Cid cid) {
-    return now().pin(cid);
-  }
-
-  @Override
-  public List<@Nullable Pin> pins(List<Cid> cids) {
-    return now().pins(cids);
-  }
 
   @Override
   public @Nullable Pin cachedPin(Cid cid) {
@@ -184,11 +166,6 @@ final class ServingPinStore implements PinStore {
   }
 
   @Override
-  public @Nullable PinRequest request(RequestId id) {
-    return now().request(id);
-  }
-
-  @Override
   public String tokenBehind(RequestId id) {
     Backend backend = serving.now();
     return backend.name() + SEPARATOR + backend.pins().tokenBehind(id);
@@ -197,67 +174,7 @@ final class ServingPinStore implements PinStore {
   @Override
   public Tally count(RequestQuery query, int max) {
     Tally indexed = query.owner() == 0 ? null : serving.index().count(query, max);
-    return indexed == null ? now().count(query, max) : indexed;
-  }
-
-  @Override
-  public PinScan scan() {
-    return now().scan();
-  }
-
-  @Override
-  public List<PinScan> scan(int parts) {
-    return now().scan(parts);
-  }
-
-  @Override
-  public List<Pin> page(@Nullable Cid after, int max) {
-    return now().page(after, max);
-  }
-
-  @Override
-  public List<Pin> work(String peer, PinIntent intent, Instant time, int max) {
-    return now().work(peer, intent, time, max);
-  }
-
-  @Override
-  public boolean isIdle(String peer) {
-    return now().isIdle(peer);
-  }
-
-  @Override
-  public List<PinRequest> due(Instant by, int max) {
-    return now().due(by, max);
-  }
-
-  @Override
-  public List<PinEvent> events(Cid cid, int max) {
-    return now().events(cid, max);
-  }
-
-  @Override
-  public long lastChange() {
-    return now().lastChange();
-  }
-
-  @Override
-  public Map<PinStatus, Long> requestCounts(int owner) {
-    return now().requestCounts(owner);
-  }
-
-  @Override
-  public Map<PlacementStatus, Long> placementCounts(@Nullable String peer) {
-    return now().placementCounts(peer);
-  }
-
-  @Override
-  public long pinCount() {
-    return now().pinCount();
-  }
-
-  @Override
-  public Map<String, Map<String, Long>> figures() {
-    return now().figures();
+    return indexed == null ? delegate().count(query, max) : indexed;
   }
 
   /// Does nothing: the stores are closed by their opener.

@@ -1,0 +1,159 @@
+package dev.pinfold.pins;
+
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinIntent;
+import dev.pinfold.model.PinRequest;
+import dev.pinfold.model.PinStatus;
+import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.model.RequestId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The base class of a [PinStore] decorator. A subclass implements `apply` and `close`. The
+/// deprecated methods are not forwarded.
+public abstract class ForwardingPinStore implements PinStore {
+
+  protected ForwardingPinStore() {}
+
+  /// Returns the store that receives the next call.
+  protected abstract PinStore delegate();
+
+  /// Runs a forwarded call. Override it to observe calls.
+  /// @param operation a stable name for the kind of call
+  protected <T extends @Nullable Object> T call(String operation, Supplier<T> call) {
+    return call.get();
+  }
+
+  @Override
+  public List<@Nullable Outcome> outcomesOf(List<Operation> operations) {
+    return call("outcomes", () -> delegate().outcomesOf(operations));
+  }
+
+  @Override
+  public @Nullable Pin pin(Cid cid) {
+    return call("pin", () -> delegate().pin(cid));
+  }
+
+  @Override
+  public List<@Nullable Pin> pins(List<Cid> cids) {
+    return call("pins", () -> delegate().pins(cids));
+  }
+
+  @Override
+  public @Nullable Pin cachedPin(Cid cid) {
+    return call("pin", () -> delegate().cachedPin(cid));
+  }
+
+  @Override
+  public @Nullable PinRequest cachedRequest(RequestId id) {
+    return call("request", () -> delegate().cachedRequest(id));
+  }
+
+  @Override
+  public @Nullable PinRequest request(RequestId id) {
+    return call("request", () -> delegate().request(id));
+  }
+
+  @Override
+  public RequestPage requests(RequestQuery query, int max, @Nullable String token) {
+    return call("requests", () -> delegate().requests(query, max, token));
+  }
+
+  @Override
+  public String tokenBehind(RequestId id) {
+    return delegate().tokenBehind(id);
+  }
+
+  @Override
+  public Tally count(RequestQuery query, int max) {
+    return call("count", () -> delegate().count(query, max));
+  }
+
+  @Override
+  public PinScan scan() {
+    return call("scan", () -> delegate().scan());
+  }
+
+  @Override
+  public List<PinScan> scan(int parts) {
+    return call("scan", () -> delegate().scan(parts));
+  }
+
+  @Override
+  public List<Pin> page(@Nullable Cid after, int max) {
+    return call("page", () -> delegate().page(after, max));
+  }
+
+  @Override
+  public PinPage unsettled(Set<PlacementStatus> statuses, int max, @Nullable String token) {
+    return call("unsettled", () -> delegate().unsettled(statuses, max, token));
+  }
+
+  @Override
+  public PinPage unsettled(
+      String peer, Set<PlacementStatus> statuses, int max, @Nullable String token) {
+    return call("unsettled", () -> delegate().unsettled(peer, statuses, max, token));
+  }
+
+  @Override
+  public List<Pin> work(String peer, PinIntent intent, Instant now, int max) {
+    return call("work", () -> delegate().work(peer, intent, now, max));
+  }
+
+  @Override
+  public boolean isIdle(String peer) {
+    return call("work", () -> delegate().isIdle(peer));
+  }
+
+  @Override
+  public List<PinRequest> due(Instant by, int max) {
+    return call("due", () -> delegate().due(by, max));
+  }
+
+  @Override
+  public List<PinEvent> events(Cid cid, int max) {
+    return call("events", () -> delegate().events(cid, max));
+  }
+
+  @Override
+  public int forget(Instant before, int max) {
+    return call("forget", () -> delegate().forget(before, max));
+  }
+
+  @Override
+  public Feed changes(long after, int max) {
+    return call("changes", () -> delegate().changes(after, max));
+  }
+
+  // These calls are cheap and a metrics scrape makes them, so they bypass call().
+
+  @Override
+  public long lastChange() {
+    return delegate().lastChange();
+  }
+
+  @Override
+  public Map<PinStatus, Long> requestCounts(int owner) {
+    return delegate().requestCounts(owner);
+  }
+
+  @Override
+  public Map<PlacementStatus, Long> placementCounts(@Nullable String peer) {
+    return delegate().placementCounts(peer);
+  }
+
+  @Override
+  public long pinCount() {
+    return delegate().pinCount();
+  }
+
+  @Override
+  public Map<String, Map<String, Long>> figures() {
+    return delegate().figures();
+  }
+}
