@@ -98,6 +98,8 @@
     <junit.version>5.14.4</junit.version>
     <jqwik.version>1.9.3</jqwik.version>
     <jazzer.version>0.30.0</jazzer.version>
+    <!-- The version that MongoDB collates with. Later ones have other rules for some characters and locales. -->
+    <icu4j.version>57.1</icu4j.version>
     <re2j.version>1.8</re2j.version>
     <zstd.version>1.5.7-9</zstd.version>
     <aws.version>2.59.7</aws.version>
@@ -461,6 +463,11 @@
         <groupId>org.tukaani</groupId>
         <artifactId>xz</artifactId>
         <version>${xz.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.ibm.icu</groupId>
+        <artifactId>icu4j</artifactId>
+        <version>${icu4j.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.re2j</groupId>

@@ -12,10 +12,13 @@ import dev.pinfold.systems.SystemProcess;
 import dev.pinfold.systems.Systems;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.json.JsonMode;
@@ -51,6 +54,8 @@ final class AgainstMongoTest {
         // Both refuse a document with arrays at two paths of an index.
         both.getFirst().getCollection("c").createIndex(BsonDocument.parse("{n: 1, d: -1}"));
         writes(chance);
+        arrays(chance);
+        collations(chance);
       }
       assertEquals(List.of(), ours.database.check(false, _ -> {}).findings());
     }
@@ -58,6 +63,23 @@ final class AgainstMongoTest {
     differences.forEach(System.out::println);
     assertEquals(0, differences.size());
     assertTrue(answered > 5_000);
+  }
+
+  /// To record a new case, add its commands to `answers.txt` and copy `target/answers.txt` over it.
+  @Test
+  void recordedAnswersAreThoseOfMongoDb() throws IOException {
+    try (SystemProcess mongo = Systems.mongo(false);
+        MongoClient real = MongoClients.create(mongo.url("mongodb", "").toString())) {
+      List<Transcript> recorded = Transcript.recorded();
+      List<Transcript> replayed =
+          recorded.stream().map(each -> each.replayed(real.getDatabase("cases"))).toList();
+      Files.writeString(
+          Path.of("target/answers.txt"),
+          replayed.stream().map(Transcript::toString).collect(Collectors.joining("\n")));
+      for (int i = 0; i < recorded.size(); i++) {
+        assertEquals(replayed.get(i), recorded.get(i));
+      }
+    }
   }
 
   private static List<String> lines(String name) throws IOException {
@@ -118,6 +140,58 @@ final class AgainstMongoTest {
         differences.add("  after " + update);
         return;
       }
+    }
+  }
+
+  /// Updates and projects arrays that are replaced each time, so that most conditions match.
+  private void arrays(Chance chance) {
+    for (int i = 0; i < 120; i++) {
+      String document = chance.fill(chance.arrays());
+      String id = "{_id: " + i % 5;
+      compare("{update: 'arrays', updates: [{q: " + id + "}, u: " + document + ", upsert: true}]}");
+      String filter = id + ", " + chance.onArrays() + "}";
+      int known = differences.size();
+      compare(
+          "{find: 'arrays', filter: "
+              + filter
+              + ", projection: {'"
+              + chance.of("a", "b", "b.x")
+              + ".$': 1}}");
+      String update =
+          "{update: 'arrays', updates: [{q: "
+              + chance.of(filter + ", u: " + chance.positional(), id + "}, u: " + chance.filtered())
+              + "}]}";
+      compare(update);
+      compare("{find: 'arrays', filter: " + id + "}}");
+      if (differences.size() > known) {
+        differences.add("  after " + update + " on " + document);
+      }
+      compare(
+          "{find: 'arrays', sort: {"
+              + chance.of(
+                  "'b.x': 1, 'b.y': -1",
+                  "'b.y': -1, 'b.x': -1",
+                  "'b.0.x': -1",
+                  "'a.1': 1",
+                  "'b.x': 1, 'b.z': 1")
+              + ", _id: 1}}");
+    }
+  }
+
+  private void collations(Chance chance) {
+    String words =
+        IntStream.range(0, 40)
+            .mapToObj(id -> "{_id: " + id + ", w: '" + chance.word() + "'}")
+            .collect(Collectors.joining(", "));
+    compare("{insert: 'words', documents: [" + words + "]}");
+    for (int i = 0; i < 25; i++) {
+      compare(
+          "{find: 'words', filter: "
+              + chance.of(
+                  "{}", "{w: {$gte: '" + chance.word() + "'}}", "{w: '" + chance.word() + "'}")
+              + ", sort: {w: 1, _id: 1}, collation: "
+              + chance.collation()
+              + "}");
     }
   }
 

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 
@@ -67,7 +68,7 @@ final class Chance {
 
   /// Puts something random in the place of each capital letter that stands alone.
   String fill(String form) {
-    return Pattern.compile("(?<![\\w%])[SNDVPQCF](?!\\w)")
+    return Pattern.compile("(?<![\\w%])[SNIDVPQCF](?!\\w)")
         .matcher(form)
         .replaceAll(
             letter ->
@@ -75,6 +76,7 @@ final class Chance {
                     switch (letter.group()) {
                       case "S" -> scalar();
                       case "N" -> of(NUMBERS);
+                      case "I" -> of("0", "1", "2", "3");
                       case "D" -> of(DATES);
                       case "V" -> value();
                       case "P" -> of("a", "a", "b", "a.x", "b.x", "n", "d", "none");
@@ -153,5 +155,83 @@ final class Chance {
             "{$setOnInsert: {k: 1}, $set: {'P': 1}, $inc: {'P': 1}}",
             "{a: V, n: N}",
             "[{$set: {a: '$b', b: '$a'}}]"));
+  }
+
+  /// Returns a document with an array `a` of numbers and an array `b` of documents.
+  String arrays() {
+    return "{a: [I, I, I], b: [{x: I, y: I, z: [I, I]}, {x: I, z: []}, {x: I, y: I, z: [I, I]}]}";
+  }
+
+  /// Returns conditions on [#arrays], without braces.
+  String onArrays() {
+    return of(
+        onArray(),
+        "$and: [{" + onArray() + "}, {" + onArray() + "}]",
+        "$or: [{" + onArray() + "}], $and: [{" + onArray() + "}]",
+        "$or: [{" + onArray() + "}, {" + onArray() + "}], $and: [{" + onArray() + "}]");
+  }
+
+  private String onArray() {
+    String path = of("a", "a", "'b.x'", "'b.x'", "'b.y'", "'b.z'", "'a.1'", "'b.0.x'", "'b.2.z'");
+    return fill(
+        of(
+            path + ": I",
+            path + ": {$gt: I}",
+            path + ": {$gte: I, $lte: I}",
+            path + ": {$lt: I}",
+            path + ": {$in: [I, I]}",
+            path + ": {$ne: I}",
+            path + ": {$all: [I, I]}",
+            path + ": {$exists: true}",
+            path + ": {$elemMatch: {$gte: I}}",
+            "b: {$elemMatch: {x: {$lte: I}}}",
+            "b: {$size: 3}",
+            "$or: [{" + path + ": I}, {" + path + ": I}]"));
+  }
+
+  String positional() {
+    return of(
+        "{$set: {'a.$': 9}}",
+        "{$inc: {'b.$.x': 10, 'b.$.y': 10}}",
+        "{$set: {'a.$': 9, 'a.0': 8}}",
+        "{$inc: {'b.$.z.$[]': 10}}",
+        "{$unset: {'b.$.y': 1}, $set: {'a.$': 9}}");
+  }
+
+  /// Returns an update of several paths, followed by its array filters.
+  String filtered() {
+    return fill(
+        of(
+            "{$inc: {'b.$[e].x': -1, 'b.$[e].y': 1}}, arrayFilters: [{'e.x': {$gte: I}}]",
+            "{$set: {'b.$[e].x': I, 'b.$[f].y': I}}, arrayFilters: [{'e.y': I}, {'f.x': I}]",
+            "{$set: {'a.$[e]': I}, $inc: {'a.$[f]': 1}}, arrayFilters: [{e: {$lte: I}}, {f: {$gte: I}}]",
+            "{$inc: {'b.$[e].z.$[f]': 1, 'b.$[].x': 1}}, arrayFilters: [{'e.x': {$ne: I}}, {f: {$lt: I}}]",
+            "{$set: {'b.$[e].z.0': I, 'b.$[f].z.$[]': I}}, arrayFilters: [{'e.x': I}, {'f.y': I}]",
+            "{$set: {'b.$[e].q': 1, 'b.$[f].p': 1}, $unset: {'b.$[].x': 1}}, arrayFilters: [{'e.x': {$gt: I}}, {'f.z': I}]"));
+  }
+
+  String word() {
+    return IntStream.rangeClosed(0, random.nextInt(3))
+        .mapToObj(
+            _ ->
+                of(
+                    "a", "A", "ä", "å", "e", "é", "e\u0301", "ss", "ß", "o", "ø", "ł", "l", "i",
+                    "ı", "I", "z", "ch", "и", "й", "क", "का", " ", "-", "_", "9", "10"))
+        .collect(Collectors.joining());
+  }
+
+  String collation() {
+    return "{locale: '"
+        + of("en", "en", "en_US", "de", "fr", "sv", "tr", "ru", "cs", "de@collation=phonebook")
+        + "', strength: "
+        + of("1", "2", "3", "4", "5")
+        + of(
+            "",
+            "",
+            ", numericOrdering: true",
+            ", caseLevel: true",
+            ", alternate: 'shifted'",
+            ", normalization: true")
+        + "}";
   }
 }

@@ -34,6 +34,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
+import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
 import org.bson.RawBsonDocument;
 import org.bson.codecs.BsonDocumentCodec;
@@ -301,6 +302,65 @@ final class DocumentsTest {
     }
   }
 
+  @Test
+  void aChangeStreamHasEveryWriteOfATransaction() {
+    try (MongoCursor<BsonDocument> events =
+            things.watch().withDocumentClass(BsonDocument.class).cursor();
+        ClientSession session = served.client.startSession()) {
+      session.startTransaction();
+      things.insertOne(session, json("{_id: 2, n: 1}"));
+      things.insertOne(session, json("{_id: 1}"));
+      things.updateOne(session, json("{_id: 2}"), json("{$inc: {n: 1}}"));
+      things.deleteOne(session, json("{_id: 1}"));
+      session.commitTransaction();
+      session.startTransaction();
+      things.insertOne(session, json("{_id: 3}"));
+      things.deleteOne(session, json("{_id: 3}"));
+      session.commitTransaction();
+      things.insertOne(json("{_id: 4}"));
+      List<BsonDocument> seen = new ArrayList<>();
+      do {
+        seen.add(events.next());
+      } while (!seen.getLast().get("documentKey").equals(json("{_id: 4}")));
+      assertEquals(
+          List.of(
+              "insert 2", "insert 1", "update 2", "delete 1", "insert 3", "delete 3", "insert 4"),
+          seen.stream()
+              .map(
+                  event ->
+                      event.getString("operationType").getValue()
+                          + " "
+                          + event.getDocument("documentKey").getInt32("_id").getValue())
+              .toList());
+      assertEquals(json("{_id: 2, n: 1}"), seen.getFirst().get("fullDocument"));
+    }
+  }
+
+  @Test
+  void aChangeStreamStartsAtATimeOfTheClock() throws InterruptedException {
+    things.insertOne(json("{_id: 'early'}"));
+    long second = Instant.now().getEpochSecond() + 1;
+    while (Instant.now().getEpochSecond() < second) {
+      Thread.sleep(50);
+    }
+    things.insertOne(json("{_id: 'late'}"));
+    things.insertOne(json("{_id: 'later'}"));
+    try (MongoCursor<BsonDocument> events =
+        things
+            .watch()
+            .startAtOperationTime(new BsonTimestamp((int) second, 0))
+            .withDocumentClass(BsonDocument.class)
+            .cursor()) {
+      assertEquals(json("{_id: 'late'}"), events.next().get("documentKey"));
+    }
+  }
+
+  @Test
+  void theReverseNaturalOrderIsRefusedForIdsThatDoNotShowIt() {
+    things.insertMany(List.of(json("{_id: 'z'}"), json("{_id: 'b'}")));
+    assertCode(238, () -> things.find().sort(json("{$natural: -1}")).first());
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
@@ -312,6 +372,8 @@ final class DocumentsTest {
         "100   | {drop: '@', writeConcern: {w: 2}}",
         "2     | {create: 'checked', validator: {$jsonSchema: {}}}",
         "67    | {createIndexes: '@', indexes: [{key: {a: 1}, name: 'a', unique: true, partialFilterExpression: {b: 1}}]}",
+        "67    | {createIndexes: '@', indexes: [{key: {'a.0': 1}, name: 'a', unique: true}]}",
+        "238   | {aggregate: '@', pipeline: [{$set: {a: {$convert: {input: 'March 9, 2024', to: 'date', onError: null}}}}], cursor: {}}",
         "40324 | {aggregate: '@', pipeline: [{$geoNear: {}}], cursor: {}}",
         "10334 | {aggregate: '@', pipeline: [{$set: {a: {$reduce: {input: {$range: [0, 99]}, initialValue: 'x', in: {$concat: ['$$value', '$$value']}}}}}], cursor: {}}",
         "146   | {aggregate: '@', pipeline: [{$set: {a: {$range: [0, 9999]}, b: {$range: [0, 9999]}}}, {$unwind: '$a'}, {$sort: {a: 1}}], cursor: {}}",

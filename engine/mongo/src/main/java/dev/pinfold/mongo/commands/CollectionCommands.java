@@ -8,6 +8,7 @@ import dev.pinfold.mongo.store.Catalog;
 import dev.pinfold.mongo.store.Indexes;
 import dev.pinfold.mongo.store.Namespace;
 import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.Collation;
 import dev.pinfold.mongo.values.Fields;
 import dev.pinfold.mongo.values.Numbers;
 import dev.pinfold.mongo.values.Values;
@@ -30,7 +31,7 @@ final class CollectionCommands {
     commands.define(
         "create",
         Needs.WRITE,
-        "capped collation " + CHANGEABLE,
+        "capped collation idIndex " + CHANGEABLE,
         ServerCommands.doing(CollectionCommands::create));
     commands.define(
         "collMod",
@@ -81,7 +82,7 @@ final class CollectionCommands {
     commands.define(
         "createIndexes",
         Needs.WRITE,
-        "indexes commitQuorum",
+        "indexes commitQuorum ignoreUnknownIndexOptions",
         request -> createIndexes(request, indexes));
     commands.define("dropIndexes", Needs.WRITE, "index", request -> dropIndexes(request, indexes));
     commands.define("collStats collstats", Needs.READ, "scale", CollectionCommands::statistics);
@@ -113,6 +114,13 @@ final class CollectionCommands {
   }
 
   private static void create(Request request) {
+    Code.BAD_VALUE.unless(
+        !request.command.has("idIndex")
+            || Collation.SIMPLE.compare(
+                    Values.at(request.command.value("idIndex"), List.of("key")),
+                    Values.document("_id", 1))
+                == 0,
+        "the key of idIndex must be {_id: 1}");
     BsonDocument options = options(request, new BsonDocument());
     Catalog catalog = request.catalog();
     Code.NAMESPACE_EXISTS.unless(
@@ -181,7 +189,10 @@ final class CollectionCommands {
   private static BsonDocument createIndexes(Request request, Indexes indexes) {
     request.catalog().ensure(request.namespace());
     int before = indexes.of(request.namespace()).size();
-    request.command.array("indexes").forEach(index -> indexes.create(request.namespace(), index));
+    indexes.create(
+        request.namespace(),
+        request.command.array("indexes"),
+        request.command.flag("ignoreUnknownIndexOptions"));
     return Values.document(
         "numIndexesBefore", before, "numIndexesAfter", indexes.of(request.namespace()).size());
   }

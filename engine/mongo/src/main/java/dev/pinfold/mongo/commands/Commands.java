@@ -78,6 +78,7 @@ public final class Commands implements AutoCloseable {
   private final Map<String, Entry> table = new HashMap<>();
   private final AtomicLong memory =
       new AtomicLong(Runtime.getRuntime().maxMemory() / HEAP_SHARE / MemoryBudget.ON_HEAP);
+  private final AtomicLong lastTimestamp = new AtomicLong();
   private volatile boolean closed;
 
   public Commands(
@@ -105,6 +106,13 @@ public final class Commands implements AutoCloseable {
       table.put(name, new Entry(needs, fields == null ? null : name + " " + fields + COMMON, run));
       counts.put(name, new LongAdder());
     }
+  }
+
+  /// Returns the current time as a timestamp that is greater than all earlier ones.
+  BsonTimestamp nextTimestamp() {
+    return new BsonTimestamp(
+        lastTimestamp.updateAndGet(
+            last -> Math.max(last, clock.instant().getEpochSecond() << Integer.SIZE) + 1));
   }
 
   MemoryBudget memoryBudget() {

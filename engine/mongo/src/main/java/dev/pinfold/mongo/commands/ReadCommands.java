@@ -60,11 +60,11 @@ final class ReadCommands {
     return limit == 0 ? Selection.ALL : limit;
   }
 
-  private static Selection selection(Fields command, Context context) {
-    BsonDocument sort = command.document("sort");
+  private static Selection selection(Hints hints, Context context) {
+    Fields command = hints.statement();
     return new Selection(
-        command.document(command.has("query") ? "query" : "filter"),
-        sort.containsKey("$natural") ? Values.document("_id", sort.get("$natural")) : sort,
+        hints.filter(command.document(command.has("query") ? "query" : "filter")),
+        hints.sort(command.document("sort"), context),
         Math.max(limit(command), limit(command) + command.count("skip", 0)),
         context);
   }
@@ -75,7 +75,7 @@ final class ReadCommands {
         !command.flag("tailable") && !command.flag("returnKey") && !command.flag("showRecordId"),
         "tailable, returnKey and showRecordId are not supported");
     Namespace namespace = request.namespace();
-    Selection selection = selection(command, request.context(command));
+    Selection selection = selection(request.hints(command), request.context(command));
     UnaryOperator<BsonDocument> projection =
         Projection.of(command.document("projection"), selection.filter(), selection.context());
     Stream<BsonDocument> found =
@@ -92,15 +92,19 @@ final class ReadCommands {
         single);
   }
 
+  private static BsonDocument query(Request request) {
+    return request.hints(request.command).filter(request.command.document("query"));
+  }
+
   private static Stream<BsonDocument> queried(Request request, Context context) {
     return request.find(
         request.namespace().collection(),
-        new Selection(request.command.document("query"), null, Selection.ALL, context));
+        new Selection(query(request), null, Selection.ALL, context));
   }
 
   private static BsonDocument count(Request request) {
     long all;
-    if (request.command.document("query").isEmpty() && request.catalog().has(request.namespace())) {
+    if (query(request).isEmpty() && request.catalog().has(request.namespace())) {
       all = request.catalog().count(request.namespace());
     } else {
       all = queried(request, request.context(request.command)).count();
@@ -120,7 +124,7 @@ final class ReadCommands {
     request
         .find(
             request.namespace().collection(),
-            new Selection(request.command.document("query"), order, Selection.ALL, context))
+            new Selection(query(request), order, Selection.ALL, context))
         .flatMap(document -> PathResolver.elements(document, path))
         .filter(value -> !Values.isMissing(value) && values.add(value))
         .forEach(context.memory()::hold);
@@ -153,12 +157,14 @@ final class ReadCommands {
                                   request.catalog().count(request.namespace()),
                                   "storageStats",
                                   CollectionCommands.statistics(request)))));
-          default ->
-              Cursors.Results.of(
-                  request.namespace(),
-                  Output.ends(stages)
-                      ? new Output(request, pipeline).write(stages)
-                      : pipeline.run(request.namespace().collection(), stages));
+          default -> {
+            List<BsonValue> all = request.hints(request.command).stages(stages, pipeline.context());
+            yield Cursors.Results.of(
+                request.namespace(),
+                Output.ends(all)
+                    ? new Output(request, pipeline).write(all)
+                    : pipeline.run(request.namespace().collection(), all));
+          }
         };
     return request.server.cursors.open(request, results);
   }
@@ -220,7 +226,7 @@ final class ReadCommands {
                   null,
                   Selection.ALL,
                   context);
-          default -> selection(command, context);
+          default -> selection(new Hints(request, namespace, command), context);
         };
     BsonDocument answer =
         Values.document(

@@ -100,6 +100,10 @@ final class Request implements AutoCloseable {
     return Namespace.checked(database, Values.text(subject()));
   }
 
+  Hints hints(Fields statement) {
+    return new Hints(this, namespace(), statement);
+  }
+
   /// Returns the evaluation context of the command or of one of its statements. Validates the hint.
   Context context(Fields statement) {
     Namespace namespace =

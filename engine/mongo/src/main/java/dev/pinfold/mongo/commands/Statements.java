@@ -19,6 +19,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
+import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
@@ -74,13 +75,23 @@ final class Statements {
   /// Inserts documents atomically and returns them with their ids.
   List<BsonDocument> insert(List<? extends BsonValue> given) {
     List<BsonDocument> documents =
-        given.stream().map(document -> Ids.identified(document.asDocument())).toList();
+        given.stream().map(document -> stamped(Ids.identified(document.asDocument()))).toList();
     if (validator != null) {
       documents.forEach(validator);
     }
     request.workspace().insert(namespace, documents);
     count += documents.size();
     return documents;
+  }
+
+  /// Replaces each empty timestamp at the top level of a new document with the current time.
+  private BsonDocument stamped(BsonDocument document) {
+    document.replaceAll(
+        (name, value) ->
+            value instanceof BsonTimestamp stamp && stamp.getValue() == 0 && !name.equals("_id")
+                ? request.server.nextTimestamp()
+                : value);
+    return document;
   }
 
   /// Updates or deletes one document, or all matches if `sort` is null.
@@ -95,14 +106,20 @@ final class Statements {
       @Nullable Update update,
       Fields statement,
       Context context) {
+    Hints hints = request.hints(statement);
+    BsonDocument hinted = hints.filter(filter);
     boolean isShown = statement.equals(request.command);
     Workspace.Edit edit =
         new Workspace.Edit(
-            new Filters(context).compile(filter),
+            new Filters(context).compile(hinted),
             update,
             validator == null && isShown ? _ -> {} : validator);
     Selection selection =
-        new Selection(filter, sort, sort == null ? Selection.ALL : CANDIDATES, context);
+        new Selection(
+            hinted,
+            sort == null ? null : hints.sort(sort, context),
+            sort == null ? Selection.ALL : CANDIDATES,
+            context);
     Change change = edit(selection, edit);
     if (change != null || update == null || !statement.flag("upsert")) {
       return change;

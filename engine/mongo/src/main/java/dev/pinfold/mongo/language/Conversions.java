@@ -64,7 +64,11 @@ final class Conversions {
         | ArithmeticException
         | DateTimeException
         | BSONException
-        | CommandException _) {
+        | CommandException e) {
+      if (e instanceof CommandException refusal && refusal.code() == Code.NOT_IMPLEMENTED) {
+        // MongoDB may succeed here, so onError would be a wrong result.
+        throw refusal;
+      }
       Code.CONVERSION_FAILURE.unless(
           !Values.isMissing(onError),
           "this "

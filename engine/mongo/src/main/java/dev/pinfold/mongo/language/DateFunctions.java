@@ -6,7 +6,8 @@ import dev.pinfold.mongo.values.Values;
 import java.math.RoundingMode;
 import java.time.DayOfWeek;
 import java.time.Instant;
-import java.time.OffsetDateTime;
+import java.time.LocalDate;
+import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
@@ -21,6 +22,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.bson.BsonDateTime;
 import org.bson.BsonInt64;
@@ -32,6 +34,13 @@ import org.bson.BsonValue;
 /// Operators on dates.
 final class DateFunctions {
   static final String ISO = "%Y-%m-%dT%H:%M:%S.%LZ";
+
+  private static final Pattern DATE =
+      Pattern.compile(
+          "(\\d{4}-\\d\\d-\\d\\d)(?:[T ](\\d\\d:\\d\\d(?::\\d\\d(?:\\.\\d{1,9})?)?) ?(?:UTC|GMT)?(Z|[+-]\\d\\d(?::?\\d\\d)?)?)?");
+
+  /// MongoDB reads dates in many formats, but each has a year of four digits or three numbers.
+  private static final Pattern MAYBE_DATE = Pattern.compile("\\d{4}|\\d[-./]\\d{1,2}[-./]\\d");
 
   private static final Pattern SPECIFIER = Pattern.compile("%(.?)");
   private static final Map<String, String> PATTERNS =
@@ -63,9 +72,7 @@ final class DateFunctions {
     BiConsumer<String, TemporalField> part =
         (name, field) ->
             functions.named(
-                name,
-                "date timezone",
-                Functions.ofSomething(a -> zoned(a.get(0), a.get(1)).get(field)));
+                name, "date timezone", inZone(a -> zoned(a.get(0), a.get(1)).get(field)));
     part.accept("$year", ChronoField.YEAR);
     part.accept("$month", ChronoField.MONTH_OF_YEAR);
     part.accept("$dayOfMonth", ChronoField.DAY_OF_MONTH);
@@ -84,30 +91,33 @@ final class DateFunctions {
         a ->
             Values.isNothing(a.get(0))
                 ? Values.orNull(a.get(3))
-                : format(zoned(a.get(0), a.get(1)), a.get(2)));
+                : a.isGivenAsNothing(1) || a.isGivenAsNothing(2)
+                    ? BsonNull.VALUE
+                    : format(zoned(a.get(0), a.get(1)), a.get(2)));
     functions.named("$dateFromString", "dateString", Functions.ofSomething(a -> parse(a.text(0))));
     functions.named(
-        "$dateTrunc",
-        "date timezone unit",
-        Functions.ofSomething(a -> truncated(a.get(0), a).toInstant()));
+        "$dateTrunc", "date timezone unit", inZone(a -> truncated(a.get(0), a).toInstant()));
     functions.named(
         "$dateAdd",
         "startDate timezone unit amount",
-        Functions.ofSomething(
-            a -> zoned(a.get(0), a.get(1)).plus(Numbers.whole(a.get(3)), unit(a)).toInstant()));
+        inZone(a -> zoned(a.get(0), a.get(1)).plus(Numbers.whole(a.get(3)), unit(a)).toInstant()));
     functions.named(
         "$dateSubtract",
         "startDate timezone unit amount",
-        Functions.ofSomething(
-            a -> zoned(a.get(0), a.get(1)).minus(Numbers.whole(a.get(3)), unit(a)).toInstant()));
+        inZone(a -> zoned(a.get(0), a.get(1)).minus(Numbers.whole(a.get(3)), unit(a)).toInstant()));
     functions.named(
         "$dateDiff",
         "startDate timezone unit endDate",
-        Functions.ofSomething(
+        inZone(
             a ->
                 Values.isNothing(a.get(3))
                     ? BsonNull.VALUE
                     : unit(a).between(truncated(a.get(0), a), truncated(a.get(3), a))));
+  }
+
+  /// Wraps an operator on a date and a time zone to return null if either is null.
+  private static Functions.Body inZone(Functions.Body body) {
+    return Functions.ofSomething(a -> a.isGivenAsNothing(1) ? BsonNull.VALUE : body.apply(a));
   }
 
   private static ChronoUnit unit(Functions.Arguments arguments) {
@@ -153,10 +163,19 @@ final class DateFunctions {
             });
   }
 
-  /// Parses a date with an optional time and an optional zone offset.
+  /// Parses an ISO 8601 date with an optional time and an optional zone offset.
+  ///
+  /// @throws CommandException with `NOT_IMPLEMENTED` for other text that MongoDB may read as a date
   static Instant parse(String text) {
-    String timed = text.contains(":") ? text.replace(' ', 'T') : text + "T00:00";
-    return OffsetDateTime.parse(timed.matches(".*T[\\d:.]+") ? timed + "Z" : timed).toInstant();
+    Matcher parts = DATE.matcher(text);
+    if (!parts.matches()) {
+      throw (MAYBE_DATE.matcher(text).find() ? Code.NOT_IMPLEMENTED : Code.CONVERSION_FAILURE)
+          .of("cannot parse a date that is not in ISO 8601 format");
+    }
+    LocalTime time = parts.group(2) == null ? LocalTime.MIDNIGHT : LocalTime.parse(parts.group(2));
+    return LocalDate.parse(parts.group(1))
+        .atTime(time)
+        .toInstant(parts.group(3) == null ? ZoneOffset.UTC : ZoneOffset.of(parts.group(3)));
   }
 
   /// Adds two numbers, or a number of milliseconds to a date.

@@ -100,10 +100,15 @@ public record Filters(Context context) {
     return Code.BAD_VALUE.of("unsupported query operator: " + operator);
   }
 
+  /// Returns whether a condition on an array element tests the element itself, not its fields.
+  static boolean isOnValue(BsonValue given) {
+    return !given.isDocument()
+        || (Values.isOperator(given) && !OF_DOCUMENTS.contains(given.asDocument().getFirstKey()));
+  }
+
   /// Compiles a test of one array element, as `$elemMatch` and `$pull` use it.
   Predicate<BsonValue> element(BsonValue given, boolean opens) {
-    if (given.isDocument()
-        && (!Values.isOperator(given) || OF_DOCUMENTS.contains(given.asDocument().getFirstKey()))) {
+    if (!isOnValue(given)) {
       Predicate<BsonDocument> filter = compile(given);
       return value -> value.isDocument() && filter.test(value.asDocument());
     }
@@ -212,15 +217,19 @@ public record Filters(Context context) {
             || patterns.stream().anyMatch(pattern -> pattern.test(value));
   }
 
-  static Predicate<BsonValue> regex(BsonValue given, BsonValue options) {
+  static BsonRegularExpression withOptions(BsonValue given, BsonValue options) {
     BsonRegularExpression regex =
         given.isString()
             ? new BsonRegularExpression(Values.text(given))
             : given.asRegularExpression();
-    TextPattern pattern =
-        TextPattern.parse(
-            regex.getPattern(),
-            regex.getOptions() + (Values.isNothing(options) ? "" : Values.text(options)));
+    return new BsonRegularExpression(
+        regex.getPattern(),
+        regex.getOptions() + (Values.isNothing(options) ? "" : Values.text(options)));
+  }
+
+  static Predicate<BsonValue> regex(BsonValue given, BsonValue options) {
+    BsonRegularExpression regex = withOptions(given, options);
+    TextPattern pattern = TextPattern.parse(regex.getPattern(), regex.getOptions());
     return value -> value.isString() ? pattern.isIn(Values.text(value)) : value.equals(regex);
   }
 

@@ -7,10 +7,12 @@ import dev.pinfold.mongo.values.Fields;
 import dev.pinfold.mongo.values.Numbers;
 import dev.pinfold.mongo.values.Values;
 import java.math.RoundingMode;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiFunction;
 import java.util.function.DoubleUnaryOperator;
@@ -29,12 +31,23 @@ import org.bson.BsonValue;
 /// The expression operators that evaluate all their arguments.
 final class Functions {
   static final int ANY = 1_000;
+
+  /// The characters that MongoDB trims by default.
+  private static final String WHITESPACE =
+      "\0 \t\n\013\f\r\u00A0\u1680\u2000\u2001\u2002\u2003\u2004\u2005\u2006\u2007\u2008\u2009\u200A";
+
   static final Functions ALL = new Functions();
 
   /// The positional arguments of a call.
   record Arguments(List<BsonValue> all, Context context) {
     BsonValue get(int place) {
       return place < all.size() ? all.get(place) : Values.MISSING;
+    }
+
+    /// Returns whether an optional argument was specified, but is null or refers to a missing
+    /// field.
+    boolean isGivenAsNothing(int place) {
+      return get(place).isNull();
     }
 
     String text(int place) {
@@ -112,12 +125,19 @@ final class Functions {
           }
           BsonDocument all = Fields.of(name, given, names).all();
           return call(
-              Stream.of(names.split(" ", -1))
-                  .map(each -> Expressions.compile(all.get(each, Values.MISSING), context))
-                  .toList(),
+              Stream.of(names.split(" ", -1)).map(each -> argument(each, all, context)).toList(),
               context,
               body);
         });
+  }
+
+  /// Compiles a named argument. For an option, only an omitted argument is missing and selects the
+  /// default.
+  private static Expression argument(String name, BsonDocument all, Context context) {
+    Expression value = Expressions.compile(all.get(name, Values.MISSING), context);
+    return all.containsKey(name) && Set.of("timezone", "format", "chars").contains(name)
+        ? document -> Values.orNull(value.of(document))
+        : value;
   }
 
   /// Wraps an implementation to return null if its first argument is null or missing.
@@ -156,7 +176,18 @@ final class Functions {
         .forEach(
             (name, mode) -> strict(name, 1, 2, a -> Numbers.round(a.get(0), a.whole(1, 0), mode)));
     Map.<String, DoubleUnaryOperator>of(
-            "$sqrt", Math::sqrt, "$ln", Math::log, "$log10", Math::log10, "$exp", Math::exp)
+            "$sqrt",
+            x -> {
+              Code.NEGATIVE_SQUARE_ROOT.unless(
+                  x >= 0 || Double.isNaN(x), "$sqrt requires a non-negative number");
+              return Math.sqrt(x);
+            },
+            "$ln",
+            x -> Math.log(positive(x)),
+            "$log10",
+            x -> Math.log10(positive(x)),
+            "$exp",
+            Math::exp)
         .forEach(
             (name, function) ->
                 strict(name, 1, 1, a -> function.applyAsDouble(Numbers.real(a.get(0)))));
@@ -172,6 +203,12 @@ final class Functions {
                 ? Collections.nCopies(power.getValue(), a.get(0)).stream()
                     .reduce(Values.of(1), Numbers::multiply)
                 : Math.pow(Numbers.real(a.get(0)), Numbers.real(a.get(1))));
+  }
+
+  private static double positive(double number) {
+    Code.BAD_VALUE.unless(
+        number > 0 || Double.isNaN(number), "a logarithm requires a positive number");
+    return number;
   }
 
   private void texts() {
@@ -205,12 +242,15 @@ final class Functions {
           a -> {
             byte[] bytes = Conversions.text(a.get(0)).getBytes(UTF_8);
             int from = Math.clamp(Numbers.count(a.get(1)), 0, bytes.length);
-            return new String(
-                bytes,
-                from,
-                Math.clamp(
-                    a.whole(2, 0) < 0 ? bytes.length : a.whole(2, 0), 0, bytes.length - from),
-                UTF_8);
+            int to =
+                from
+                    + Math.clamp(
+                        a.whole(2, 0) < 0 ? bytes.length : a.whole(2, 0), 0, bytes.length - from);
+            Code.SUBSTRING_STARTS_IN_CHARACTER.unless(
+                isBoundary(bytes, from), name + " starts in the middle of a UTF-8 character");
+            Code.SUBSTRING_ENDS_IN_CHARACTER.unless(
+                isBoundary(bytes, to), name + " ends in the middle of a UTF-8 character");
+            return new String(bytes, from, to - from, UTF_8);
           });
     }
     strict(
@@ -231,13 +271,39 @@ final class Functions {
             a.text(0).contains(a.text(1))
                 ? a.text(0).codePointCount(0, a.text(0).indexOf(a.text(1)))
                 : -1);
-    named("$trim", "input", ofSomething(a -> a.text(0).strip()));
+    named("$trim", "input chars", ofSomething(a -> trimmed(a, true, true)));
+    named("$ltrim", "input chars", ofSomething(a -> trimmed(a, true, false)));
+    named("$rtrim", "input chars", ofSomething(a -> trimmed(a, false, true)));
     named(
         "$regexMatch",
         "input regex options",
         a ->
             !Values.isNothing(a.get(0))
                 && Filters.regex(a.get(1), a.get(2)).test(a.get(0).asString()));
+  }
+
+  private static boolean isBoundary(byte[] utf8, int at) {
+    return at == utf8.length || (utf8[at] & 0xC0) != 0x80;
+  }
+
+  private static Object trimmed(Arguments arguments, boolean left, boolean right) {
+    if (arguments.isGivenAsNothing(1)) {
+      return BsonNull.VALUE;
+    }
+    BitSet removed = new BitSet();
+    (Values.isMissing(arguments.get(1)) ? WHITESPACE : arguments.text(1))
+        .codePoints()
+        .forEach(removed::set);
+    String text = arguments.text(0);
+    int from = 0;
+    int to = text.length();
+    while (left && from < to && removed.get(text.codePointAt(from))) {
+      from = text.offsetByCodePoints(from, 1);
+    }
+    while (right && from < to && removed.get(text.codePointBefore(to))) {
+      to = text.offsetByCodePoints(to, -1);
+    }
+    return text.substring(from, to);
   }
 
   /// Changes the case of ASCII letters only, as MongoDB does.

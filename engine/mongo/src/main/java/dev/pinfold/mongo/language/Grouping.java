@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
+import org.bson.BsonNull;
 import org.bson.BsonValue;
 
 /// The `$group` stage. Groups are returned in the order of their ids.
@@ -23,7 +24,7 @@ final class Grouping implements Pipeline.Stage {
   Grouping(BsonDocument given, Context context) {
     this.given = given;
     this.context = context;
-    this.id = Expressions.compile(new Fields("$group", given).value("_id"), context);
+    this.id = id(new Fields("$group", given).value("_id"), context);
     given.forEach(
         (name, value) -> {
           if (!name.equals("_id")) {
@@ -36,6 +37,20 @@ final class Grouping implements Pipeline.Stage {
           }
         });
     List<Accumulator> _ = accumulators();
+  }
+
+  /// Compiles the group key. In a key with a single field, a missing value counts as null.
+  private static Expression id(BsonValue given, Context context) {
+    if (given instanceof BsonDocument fields && fields.size() == 1 && !Values.isOperator(given)) {
+      String name = fields.getFirstKey();
+      return Expressions.compile(
+          Values.document(
+              name,
+              Values.document(
+                  "$ifNull", List.of(fields.get(name, Values.MISSING), BsonNull.VALUE))),
+          context);
+    }
+    return Expressions.compile(given, context);
   }
 
   /// Returns whether the result is independent of the input order.

@@ -1,39 +1,115 @@
 package dev.pinfold.mongo.language;
 
+import dev.pinfold.documents.value.CodePoints;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Values;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
-/// Resolves the positional operator `$` to the first array element that matches the filter's
-/// conditions on that array.
-record Positional(BsonDocument filter, Context context) {
-  int in(BsonDocument document, List<String> path) {
-    String prefix = String.join(".", path) + ".";
-    List<Predicate<BsonDocument>> conditions =
-        Filters.conjuncts(filter)
-            .filter(condition -> (condition.getKey() + ".").startsWith(prefix))
+/// Resolves the positional operator `$` as MongoDB does. Each condition of the filter records the
+/// first array element that satisfies it, and the condition that is evaluated last decides.
+final class Positional {
+  /// The operators that record a position, in MongoDB's order of evaluation.
+  private static final List<String> ORDER =
+      List.of(
+          "$elemMatch",
+          "$eq",
+          "$lte",
+          "$lt",
+          "$gt",
+          "$gte",
+          "$regex",
+          "$mod",
+          "$exists",
+          "$in",
+          "$type");
+  private static final int NO_MATCH = -2;
+  private static final int NO_POSITION = -1;
+
+  /// @param test tests one value, or one element for `$elemMatch`
+  private record Condition(List<String> path, boolean ofElements, Predicate<BsonValue> test) {}
+
+  private final List<Condition> lastFirst;
+
+  Positional(BsonDocument filter, Context context) {
+    Filters filters = new Filters(context);
+    // Conjunct requires a valid filter.
+    Predicate<BsonDocument> _ = filters.compile(filter);
+    this.lastFirst =
+        Conjunct.of(filter, context.collation(), true).stream()
+            .filter(
+                each ->
+                    ORDER.contains(each.operator())
+                        && (!each.operator().equals("$exists") || Values.isTrue(each.operand())))
+            .sorted(
+                Comparator.<Conjunct>comparingInt(each -> ORDER.indexOf(each.operator()))
+                    .thenComparing(
+                        each ->
+                            each.operator().equals("$elemMatch")
+                                && Filters.isOnValue(each.operand()))
+                    .thenComparing(Conjunct::path, CodePoints.ORDER))
             .map(
-                condition ->
-                    new Filters(context)
-                        .compile(new BsonDocument(condition.getKey(), condition.getValue())))
-            .toList();
-    List<BsonValue> elements =
-        Values.at(document, path) instanceof BsonArray array ? array : List.of();
-    // If no element matches all conditions, the later conditions take precedence.
-    for (int from = 0; from < conditions.size(); from++) {
-      for (int at = 0; at < elements.size(); at++) {
-        BsonDocument alone =
-            Values.with(Values.MISSING, path, Values.of(List.of(elements.get(at))));
-        if (conditions.stream().skip(from).allMatch(condition -> condition.test(alone))) {
-          return at;
+                each ->
+                    each.operator().equals("$elemMatch")
+                        ? new Condition(each.names(), true, filters.element(each.operand(), false))
+                        : new Condition(
+                            each.names(),
+                            false,
+                            filters.element(
+                                new BsonDocument(each.operator(), each.operand()), false)))
+            .toList()
+            .reversed();
+  }
+
+  /// Returns the position for a document that matches the filter.
+  int in(BsonDocument document) {
+    return lastFirst.stream()
+        .mapToInt(condition -> position(document, condition, 0))
+        .filter(position -> position >= 0)
+        .findFirst()
+        .orElseThrow(
+            () ->
+                Code.BAD_VALUE.of(
+                    "the filter matched no array element for the positional operator $"));
+  }
+
+  /// Returns the position of the first match in the outermost array that the path iterates over.
+  private static int position(BsonValue value, Condition condition, int depth) {
+    List<String> path = condition.path();
+    if (depth == path.size()) {
+      if (value instanceof BsonArray array) {
+        for (int at = 0; at < array.size(); at++) {
+          if (condition.test().test(array.get(at))) {
+            return at;
+          }
+        }
+      }
+      return !condition.ofElements() && condition.test().test(value) ? NO_POSITION : NO_MATCH;
+    }
+    if (!(value instanceof BsonArray array)) {
+      return position(Values.at(value, path.subList(depth, depth + 1)), condition, depth + 1);
+    }
+    int named = Values.position(path.get(depth));
+    for (int at = 0; at < array.size(); at++) {
+      BsonValue element = array.get(at);
+      if (element.isDocument() && position(element, condition, depth) != NO_MATCH) {
+        return at;
+      }
+      if (at == named && depth + 1 == path.size() && !condition.ofElements()) {
+        if (condition.test().test(element)) {
+          return NO_POSITION;
+        }
+      } else if (at == named && (element.isDocument() || element.isArray())) {
+        int inner = position(element, condition, depth + 1);
+        if (inner != NO_MATCH) {
+          return inner;
         }
       }
     }
-    throw Code.BAD_VALUE.of(
-        "the filter matched no array element for the positional operator in " + prefix + "$");
+    return NO_MATCH;
   }
 }

@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.bson.BsonArray;
@@ -29,17 +28,18 @@ public final class Projection implements UnaryOperator<BsonDocument> {
     }
   }
 
-  /// Computes the retained part of a field from its value and the whole document.
-  private record Kept(BiFunction<BsonValue, BsonDocument, BsonValue> part) implements Rule {}
+  /// Computes the retained part of a field from its value.
+  private record Kept(UnaryOperator<BsonValue> part) implements Rule {}
 
   private record Computed(Expression value) implements Rule {}
 
-  private static final Rule KEEP = new Kept((value, _) -> value);
-  private static final Rule DROP = new Kept((_, _) -> Values.MISSING);
+  private static final Rule KEEP = new Kept(value -> value);
+  private static final Rule DROP = new Kept(_ -> Values.MISSING);
 
   private final Below top = new Below(new LinkedHashMap<>());
   private final Context context;
   private final @Nullable BsonDocument filter;
+  private @Nullable UnaryOperator<BsonDocument> narrowing;
   private boolean includes;
   private boolean excludes;
 
@@ -94,8 +94,7 @@ public final class Projection implements UnaryOperator<BsonDocument> {
       add(
           path,
           new Kept(
-              (value, _) ->
-                  value.isArray() ? ArrayFunctions.slice(value.asArray(), bounds) : value));
+              value -> value.isArray() ? ArrayFunctions.slice(value.asArray(), bounds) : value));
     } else if (filter != null && path.endsWith(".$")) {
       includes = true;
       addMatched(path.substring(0, path.length() - 2), new Positional(filter, context));
@@ -110,15 +109,27 @@ public final class Projection implements UnaryOperator<BsonDocument> {
     }
   }
 
+  /// Keeps a path, and of the first array on it only the element that the filter matched.
   private void addMatched(String path, Positional positional) {
-    add(
-        path,
-        new Kept(
-            (value, document) ->
-                value.isArray()
-                    ? Values.of(
-                        List.of(value.asArray().get(positional.in(document, Values.path(path)))))
-                    : value));
+    Code.BAD_VALUE.unless(
+        narrowing == null, "a projection can contain at most one positional operator $");
+    narrowing = document -> narrowed(document, Values.path(path), positional);
+    add(path, KEEP);
+  }
+
+  private static BsonDocument narrowed(
+      BsonDocument document, List<String> path, Positional positional) {
+    int position = positional.in(document);
+    for (int length = 1; length <= path.size(); length++) {
+      if (Values.at(document, path.subList(0, length)) instanceof BsonArray array) {
+        Code.BAD_VALUE.unless(
+            position < array.size(),
+            "the projected array has no element at the position that the filter matched");
+        return Values.with(
+            document, path.subList(0, length), Values.of(List.of(array.get(position))));
+      }
+    }
+    return document;
   }
 
   private Expression computed(String path, BsonValue given) {
@@ -156,7 +167,7 @@ public final class Projection implements UnaryOperator<BsonDocument> {
 
   @Override
   public BsonDocument apply(BsonDocument document) {
-    BsonValue kept = keep(top, document, document);
+    BsonValue kept = keep(top, narrowing == null ? document : narrowing.apply(document));
     if (top.computes()) {
       kept = compute(top, kept, document);
       Values.size(kept);
@@ -164,20 +175,20 @@ public final class Projection implements UnaryOperator<BsonDocument> {
     return kept.asDocument();
   }
 
-  private BsonValue keep(@Nullable Rule rule, BsonValue value, BsonDocument whole) {
+  private BsonValue keep(@Nullable Rule rule, BsonValue value) {
     if (rule instanceof Kept kept) {
-      return kept.part().apply(value, whole);
+      return kept.part().apply(value);
     }
     if (rule instanceof Below below && value instanceof BsonDocument document) {
       BsonDocument left = new BsonDocument();
       document.forEach(
-          (name, member) -> Values.put(left, name, keep(below.rules().get(name), member, whole)));
+          (name, member) -> Values.put(left, name, keep(below.rules().get(name), member)));
       return left;
     }
     if (rule instanceof Below below && value instanceof BsonArray array) {
       return new BsonArray(
           array.stream()
-              .map(each -> keep(rule, each, whole))
+              .map(each -> keep(rule, each))
               .filter(each -> !Values.isMissing(each) || below.computes())
               .toList());
     }

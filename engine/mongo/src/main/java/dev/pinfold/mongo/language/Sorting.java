@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
 import org.bson.BsonNumber;
@@ -63,16 +64,67 @@ public final class Sorting {
     return order;
   }
 
-  private static BsonValue valueOf(BsonDocument document, Key key) {
-    // An empty array sorts before null.
-    return PathResolver.ends(document, key.path()).stream()
+  /// Returns the smallest sort key. Paths through one array take their values from the same
+  /// element.
+  private List<BsonValue> smallest(List<Place> from) {
+    List<Place> places = from.stream().map(Place::advanced).toList();
+    List<Place> open = places.stream().filter(Place::isOpen).toList();
+    if (open.isEmpty()) {
+      return places.stream().map(Place::value).toList();
+    }
+    Code.BAD_VALUE.unless(
+        open.stream().allMatch(place -> place.walked().equals(open.getFirst().walked())),
+        "cannot sort by paths that lead to different arrays");
+    BsonArray array = open.getFirst().value().asArray();
+    return (array.isEmpty() ? Stream.of(Values.MISSING) : array.stream())
         .map(
-            end ->
-                end.isArray()
-                    ? end.asArray().stream().min(key.order()).orElse(Values.MISSING)
-                    : Values.orNull(end))
-        .min(key.order())
-        .orElse(BsonNull.VALUE);
+            element ->
+                smallest(
+                    places.stream()
+                        .map(place -> place.isOpen() ? place.in(element) : place)
+                        .toList()))
+        .min(this::compare)
+        .orElseThrow();
+  }
+
+  /// The value after the first `depth` names of a sort path.
+  ///
+  /// @param isFinal whether the value is the sort key, even if it is an array
+  private record Place(BsonValue value, List<String> path, int depth, boolean isFinal) {
+    List<String> walked() {
+      return path.subList(0, depth);
+    }
+
+    boolean isOpen() {
+      return !isFinal && value.isArray();
+    }
+
+    /// Follows the path to its end, or to an array whose elements must be tried in turn.
+    Place advanced() {
+      if (depth == path.size()) {
+        return this;
+      }
+      String name = path.get(depth);
+      if (!(value instanceof BsonArray array)) {
+        return new Place(Values.orNull(Values.at(value, List.of(name))), path, depth + 1, false)
+            .advanced();
+      }
+      int position = Values.position(name);
+      if (position < 0 || position >= array.size()) {
+        return this;
+      }
+      Code.BAD_VALUE.unless(
+          array.stream().allMatch(element -> Values.isMissing(Values.at(element, List.of(name)))),
+          "a number in a sort path is both an array position and a field name");
+      return new Place(array.get(position), path, depth + 1, depth + 1 == path.size()).advanced();
+    }
+
+    /// Continues with an element. That of an empty array is missing, which sorts before null.
+    Place in(BsonValue element) {
+      return depth == path.size()
+          ? new Place(element, path, depth, true)
+          : new Place(element.isDocument() ? element : BsonNull.VALUE, path, depth, false);
+    }
   }
 
   /// Returns the first documents in sort order, keeping no others in memory.
@@ -85,7 +137,8 @@ public final class Sorting {
         document -> {
           kept.add(
               new Keyed(
-                  keys.stream().map(key -> valueOf(document, key)).toList(),
+                  smallest(
+                      keys.stream().map(key -> new Place(document, key.path(), 0, false)).toList()),
                   numbers.incrementAndGet(),
                   context.memory().hold(document)));
           if (kept.size() > wanted) {

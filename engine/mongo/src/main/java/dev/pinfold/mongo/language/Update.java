@@ -1,34 +1,27 @@
 package dev.pinfold.mongo.language;
 
+import dev.pinfold.mongo.language.UpdateTree.Step;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Collation;
+import dev.pinfold.mongo.values.CommandException;
 import dev.pinfold.mongo.values.Values;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
 
 /// A compiled update: update operators, a pipeline, or a replacement document.
 public final class Update {
   private static final Set<String> STAGES =
       Set.of("$set", "$addFields", "$project", "$unset", "$replaceRoot", "$replaceWith");
-
-  /// @param change returns the change, given the document as it was before all steps
-  private record Step(
-      List<String> path, String operator, Function<BsonDocument, UnaryOperator<BsonValue>> change) {
-    boolean onInsert() {
-      return operator.equals("$setOnInsert");
-    }
-  }
 
   private final BsonValue given;
   private final BsonDocument filter;
@@ -36,8 +29,11 @@ public final class Update {
   private final Map<String, Predicate<BsonValue>> elementFilters =
       new HashMap<>(Map.of("$[]", _ -> true));
 
-  /// The steps by path, with U+0000 after each name, so that new fields are added in name order.
-  private final TreeMap<String, Step> steps = new TreeMap<>();
+  private final List<Step> steps = new ArrayList<>();
+  private final UpdateTree tree;
+
+  /// Null unless a path contains the positional operator `$`.
+  private final @Nullable Positional positional;
 
   private final List<UnaryOperator<BsonDocument>> stages = new ArrayList<>();
 
@@ -69,10 +65,14 @@ public final class Update {
                 paths.asDocument().forEach((path, value) -> addStep(operator, path, value));
               });
     }
+    this.tree = new UpdateTree(steps, 0);
+    this.positional =
+        steps.stream().anyMatch(step -> step.path().contains("$"))
+            ? new Positional(filter, context)
+            : null;
     for (String name : elementFilters.keySet()) {
       Code.FAILED_TO_PARSE.unless(
-          name.equals("$[]")
-              || steps.values().stream().anyMatch(step -> step.path().contains(name)),
+          name.equals("$[]") || steps.stream().anyMatch(step -> step.path().contains(name)),
           "the array filter for " + name + " is not used in the update");
     }
   }
@@ -122,21 +122,21 @@ public final class Update {
     }
     Code.DOLLAR_PREFIXED_FIELD_NAME.unless(
         !step.path().getFirst().startsWith("$"), "an update path must not start with $");
-    String key = String.join("\0", step.path()) + "\0";
-    String before = steps.floorKey(key);
-    String behind = steps.ceilingKey(key);
-    if ((before != null && key.startsWith(before)) || (behind != null && behind.startsWith(key))) {
-      throw Code.CONFLICTING_UPDATE_OPERATORS.of(
-          "the update changes " + String.join(".", step.path()) + " twice");
-    }
-    steps.put(key, step);
+    Code.BAD_VALUE.unless(
+        step.path().indexOf("$") == step.path().lastIndexOf("$"),
+        "a path can contain at most one positional operator $");
+    Code.BAD_VALUE.unless(
+        !step.operator().equals("$rename")
+            || step.path().stream().noneMatch(name -> name.equals("$") || name.startsWith("$[")),
+        "the paths of $rename must not contain positional operators");
+    steps.add(step);
   }
 
   /// Returns the paths that the update may change, each cut off where an array may begin. An empty
   /// path means the whole document.
   public List<List<String>> written() {
     return stages.isEmpty()
-        ? steps.values().stream()
+        ? tree.steps()
             .filter(step -> !step.onInsert())
             .map(step -> beforeArrays(step.path()))
             .distinct()
@@ -177,18 +177,10 @@ public final class Update {
     for (UnaryOperator<BsonDocument> stage : stages) {
       after = stage.apply(after);
     }
-    for (Step step : steps.values()) {
-      if (inserts || !step.onInsert()) {
-        context.tick().run();
-        after =
-            new UpdatePath(
-                    resolved(step.path(), before),
-                    elementFilters,
-                    step.change().apply(before),
-                    step.operator().equals("$unset"))
-                .in(after);
-      }
-    }
+    after =
+        resolved(before, inserts)
+            .apply(after, new UpdateTree.Run(before, inserts, elementFilters, context))
+            .asDocument();
     BsonValue id = before.get("_id");
     if (id == null) {
       return after;
@@ -201,30 +193,56 @@ public final class Update {
     return withId;
   }
 
-  private List<String> resolved(List<String> path, BsonDocument document) {
-    int at = path.indexOf("$");
-    if (at < 0) {
-      return path;
+  /// Returns the tree with each `$` replaced by the position that the filter matched.
+  private UpdateTree resolved(BsonDocument document, boolean inserts) {
+    if (positional == null) {
+      return tree;
     }
-    Code.BAD_VALUE.unless(
-        at == path.lastIndexOf("$"), "a path can contain at most one positional operator $");
-    List<String> resolved = new ArrayList<>(path);
-    resolved.set(
-        at, String.valueOf(new Positional(filter, context).in(document, path.subList(0, at))));
-    return resolved;
+    Code.BAD_VALUE.unless(!inserts, "an upsert that inserts cannot use the positional operator $");
+    String position = String.valueOf(positional.in(document));
+    return new UpdateTree(
+        steps.stream()
+            .map(
+                step ->
+                    new Step(
+                        step.path().stream()
+                            .map(name -> name.equals("$") ? position : name)
+                            .toList(),
+                        step.operator(),
+                        step.change()))
+            .toList(),
+        0);
   }
 
   /// Returns the document that an upsert inserts: the filter's equality fields with the update
   /// applied.
   public BsonDocument inserted() {
-    BsonDocument seed = new BsonDocument();
-    for (Map.Entry<String, BsonValue> condition :
-        Filters.conjuncts(filter).sorted(Map.Entry.comparingByKey()).toList()) {
-      List<BsonValue> wanted = Filters.wanted(condition.getValue());
-      if (!condition.getKey().startsWith("$") && wanted != null && wanted.size() == 1) {
-        seed = Values.with(seed, Values.path(condition.getKey()), wanted.getFirst());
+    List<Step> equalities = new ArrayList<>();
+    for (Conjunct condition : Conjunct.of(filter, context.collation(), false)) {
+      if (condition.operator().equals("$eq")
+          && (!isReplacement() || condition.names().getFirst().equals("_id"))) {
+        equalities.add(new Step(condition.names(), "$set", _ -> _ -> condition.operand()));
       }
     }
-    return apply(seed, true);
+    BsonDocument empty = new BsonDocument();
+    return apply(
+        seed(equalities)
+            .apply(empty, new UpdateTree.Run(empty, true, elementFilters, context))
+            .asDocument(),
+        true);
+  }
+
+  private static UpdateTree seed(List<Step> equalities) {
+    Code.DOLLAR_PREFIXED_FIELD_NAME.unless(
+        equalities.stream()
+            .flatMap(step -> step.path().stream())
+            .noneMatch(name -> name.startsWith("$[")),
+        "the filter of an upsert must not contain positional operators");
+    try {
+      return new UpdateTree(equalities, 0);
+    } catch (CommandException _) {
+      throw Code.NOT_SINGLE_VALUE_FIELD.of(
+          "cannot build the document to insert: the filter has several equality conditions on one path");
+    }
   }
 }

@@ -11,11 +11,11 @@ import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Values;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
@@ -69,10 +69,11 @@ public final class AutoCommitWorkspace implements Workspace, AutoCloseable {
     commit(
         access,
         transaction -> {
-          List<Map.Entry<Namespace, Change>> made = new ArrayList<>();
+          List<Supplier<BsonDocument>> made = new ArrayList<>();
           for (int i = 0; i < keys.size(); i++) {
-            made.add(Map.entry(namespace, new Change(null, documents.get(i), false)));
-            store.write(transaction, namespace, keys.get(i), made.getLast().getValue(), WHOLE);
+            Change change = new Change(null, documents.get(i), false);
+            store.write(transaction, namespace, keys.get(i), change, WHOLE);
+            made.add(() -> store.event(namespace, change));
           }
           return made;
         });
@@ -107,7 +108,7 @@ public final class AutoCommitWorkspace implements Workspace, AutoCloseable {
           }
           requireFitting(change.after());
           store.write(transaction, namespace, key, change, paths);
-          return List.of(Map.entry(namespace, change));
+          return List.of(() -> store.event(namespace, change));
         });
     return made.get();
   }
@@ -141,7 +142,7 @@ public final class AutoCommitWorkspace implements Workspace, AutoCloseable {
 
   /// Commits a change. The first commit is synced in a group commit; [#sync] syncs all later ones.
   private void commit(
-      Access access, Function<DatabaseTransaction, List<Map.Entry<Namespace, Change>>> body) {
+      Access access, Function<DatabaseTransaction, List<Supplier<BsonDocument>>> body) {
     if (store.commit(
         access, commits == 0 ? Durability.SYNCED : Durability.BUFFERED, receipt, body)) {
       receipt = null;

@@ -55,16 +55,9 @@ public final class ChangeLog {
     }
   }
 
-  void record(
-      DatabaseTransaction transaction,
-      List<Map.Entry<Namespace, Change>> changes,
-      Catalog catalog) {
+  void record(DatabaseTransaction transaction, List<Supplier<BsonDocument>> made) {
     if (clock.millis() < recordsUntil) {
-      changes.forEach(
-          change ->
-              put(
-                  transaction,
-                  change.getValue().event(change.getKey(), catalog.keepsImages(change.getKey()))));
+      made.forEach(event -> put(transaction, event.get()));
     }
   }
 

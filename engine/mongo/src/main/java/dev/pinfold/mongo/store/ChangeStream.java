@@ -4,6 +4,7 @@ import dev.pinfold.documents.transaction.CommittedChanges;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Fields;
 import dev.pinfold.mongo.values.Values;
+import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
@@ -26,10 +27,14 @@ public final class ChangeStream {
   private static final Pattern TOKEN =
       Pattern.compile("(\\p{XDigit}{16})([0-7]\\p{XDigit}{15})([0-7]\\p{XDigit}{7})(01)?");
 
+  /// A timestamp with at least this many seconds (September 2001) cannot be a commit number.
+  private static final long CLOCK_SECONDS_MIN = 1_000_000_000;
+
   private final Store store;
   private final Namespace watched;
   private final String before;
   private final String after;
+  private Instant notBefore = Instant.MIN;
   private long position;
   private int told;
   private @Nullable CommittedChanges commit;
@@ -49,7 +54,7 @@ public final class ChangeStream {
     store.changes().watch();
     this.position =
         options.has("startAtOperationTime")
-            ? Math.max(0, options.value("startAtOperationTime").asTimestamp().getValue() - 1)
+            ? positionBefore(options.value("startAtOperationTime").asTimestamp())
             : store.database.sequence();
     for (String name : List.of("resumeAfter", "startAfter")) {
       if (options.has(name)) {
@@ -65,6 +70,40 @@ public final class ChangeStream {
       }
     }
     load();
+  }
+
+  /// Returns the last commit before a cluster time, which is a commit number, or before a time of
+  /// the clock.
+  private long positionBefore(BsonTimestamp start) {
+    long seconds = Integer.toUnsignedLong(start.getTime());
+    if (seconds < CLOCK_SECONDS_MIN) {
+      return Math.max(0, start.getValue() - 1);
+    }
+    notBefore = Instant.ofEpochSecond(seconds);
+    CommittedChanges oldest = commitAfter(0);
+    if (oldest == null) {
+      return store.database.sequence();
+    }
+    if (!oldest.time().isBefore(notBefore)) {
+      Code.CHANGE_STREAM_HISTORY_LOST.unless(
+          oldest.sequence() <= 1, "the changes since startAtOperationTime are no longer retained");
+      return 0;
+    }
+    long early = oldest.sequence();
+    for (long late = store.database.sequence(); early < late; ) {
+      long middle = (early + late) >>> 1;
+      CommittedChanges next = commitAfter(middle);
+      if (next != null && next.time().isBefore(notBefore)) {
+        early = next.sequence();
+      } else {
+        late = middle;
+      }
+    }
+    return early;
+  }
+
+  private @Nullable CommittedChanges commitAfter(long sequence) {
+    return store.database.changes(sequence, 1).stream().findFirst().orElse(null);
   }
 
   /// Returns the resume token for the current position.
@@ -84,8 +123,11 @@ public final class ChangeStream {
 
   private void load() {
     if (commit == null && position != store.database.sequence()) {
-      commit = store.database.changes(position, 1).stream().findFirst().orElse(null);
-      events = commit == null ? List.of() : store.changes().of(commit);
+      commit = commitAfter(position);
+      events =
+          commit == null || commit.time().isBefore(notBefore)
+              ? List.of()
+              : store.changes().of(commit);
     }
   }
 

@@ -1,9 +1,11 @@
 package dev.pinfold.mongo.store;
 
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Collection;
 import dev.pinfold.documents.IndexOptions;
 import dev.pinfold.documents.query.IndexDefinition;
 import dev.pinfold.documents.query.IndexRule;
+import dev.pinfold.documents.transaction.UniqueValues;
 import dev.pinfold.documents.value.Path;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Collation;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
@@ -25,6 +28,8 @@ import org.bson.BsonValue;
 /// A unique or TTL index is created exactly as specified, or rejected.
 public record Indexes(Catalog catalog) {
   private static final int INDEXES_MAX = 64;
+  private static final String OPTIONS =
+      "v key name unique sparse background expireAfterSeconds partialFilterExpression collation";
 
   /// The name suffix of the additional engine index that implements a TTL.
   private static final String ENDS = "$ends";
@@ -53,57 +58,118 @@ public record Indexes(Catalog catalog) {
                     collection.rule(index).unique() ? true : null)));
       }
     }
-    return all;
+    // A tool that copies an index without a collation gives it the simple one.
+    BsonValue inherited = catalog.options(namespace).get("collation");
+    return inherited == null
+        ? all
+        : all.stream()
+            .map(
+                index ->
+                    index.containsKey("collation")
+                        ? index
+                        : Values.copy(index).append("collation", inherited))
+            .toList();
   }
 
   /// Finds an index by name or key pattern.
   public Optional<BsonDocument> find(Namespace namespace, BsonValue which) {
-    return of(namespace).stream()
-        .filter(
-            index ->
-                Collation.SIMPLE.compare(
-                        which, index.get(which.isString() ? "name" : "key", Values.MISSING))
-                    == 0)
-        .findFirst();
+    List<BsonDocument> found =
+        of(namespace).stream()
+            .filter(
+                index ->
+                    areEqual(which, index.get(which.isString() ? "name" : "key", Values.MISSING)))
+            .toList();
+    Code.BAD_VALUE.unless(
+        found.size() <= 1, "several indexes have this key: specify the index by name");
+    return found.stream().findFirst();
   }
 
-  public void create(Namespace namespace, BsonValue given) {
-    Fields index =
-        Fields.of(
-            "index",
-            given,
-            "v key name unique sparse background expireAfterSeconds partialFilterExpression collation");
-    BsonDocument wanted =
-        Values.document("v", 2, "key", index.document("key"), "name", index.text("name"));
-    index
-        .all()
-        .forEach(
-            (name, value) -> {
-              if (!name.equals("background")
-                  && !value.isNull()
-                  && !value.equals(BsonBoolean.FALSE)) {
-                wanted.putIfAbsent(name, value);
-              }
-            });
+  /// Creates the indexes that do not exist yet. If one fails, none is created.
+  ///
+  /// @param lenient whether to ignore unknown options, as `mongorestore` requests
+  public void create(Namespace namespace, List<BsonValue> given, boolean lenient) {
+    List<Fields> all =
+        given.stream().map(index -> specification(index.asDocument(), lenient)).toList();
     // Serialize concurrent requests, so that the second one finds the first one's index.
     synchronized (catalog.require(namespace).schema()) {
-      BsonDocument known =
-          find(namespace, index.value("name"))
-              .or(() -> find(namespace, index.value("key")))
-              .orElse(null);
-      if (known == null) {
-        build(namespace, new Fields("index", wanted));
-      } else if (!known.equals(wanted)
-          && !index.document("key").equals(Values.document("_id", 1))) {
-        throw (index.value("name").equals(known.get("name"))
-                ? Code.INDEX_KEY_SPECS_CONFLICT
-                : Code.INDEX_OPTIONS_CONFLICT)
-            .of("a different index with this name or key already exists: " + known.toJson());
+      List<String> begun = new ArrayList<>();
+      try {
+        for (Fields index : all) {
+          if (!exists(namespace, index)) {
+            build(namespace, index, begun);
+          }
+        }
+      } catch (RuntimeException e) {
+        begun.forEach(name -> remove(namespace, name));
+        if (e instanceof ProblemException problem && UniqueValues.isDuplicate(problem)) {
+          throw Code.DUPLICATE_KEY.of(
+              "E11000 duplicate key error collection: "
+                  + namespace
+                  + " index: "
+                  + begun.getLast()
+                  + ": "
+                  + problem.problem().message());
+        }
+        throw e;
       }
     }
   }
 
-  private void build(Namespace namespace, Fields index) {
+  private static Fields specification(BsonDocument given, boolean lenient) {
+    BsonDocument known = Values.copy(given);
+    if (lenient) {
+      known
+          .keySet()
+          .removeIf(name -> !List.of((OPTIONS + " hidden").split(" ", -1)).contains(name));
+    }
+    known.values().removeIf(value -> value.isNull() || value.equals(BsonBoolean.FALSE));
+    Fields index = Fields.of("index", known, OPTIONS);
+    BsonDocument wanted =
+        Values.document("v", 2, "key", index.document("key"), "name", index.text("name"));
+    known.forEach(wanted::putIfAbsent);
+    wanted.remove("background");
+    return new Fields("index", wanted);
+  }
+
+  /// Returns whether an index exists already, and fails if it conflicts with another one.
+  private boolean exists(Namespace namespace, Fields wanted) {
+    if (areEqual(wanted.value("key"), Values.document("_id", 1))) {
+      return true;
+    }
+    for (BsonDocument each : of(namespace)) {
+      Fields known = new Fields("index", each);
+      boolean sameName = wanted.value("name").equals(known.value("name"));
+      boolean sameEntries =
+          Stream.of("key", "partialFilterExpression")
+                  .allMatch(name -> areEqual(wanted.document(name), known.document(name)))
+              && Stream.of("unique", "sparse")
+                  .allMatch(name -> wanted.flag(name) == known.flag(name))
+              && collation(namespace, wanted).equals(collation(namespace, known));
+      if (sameName
+          && sameEntries
+          && wanted.count("expireAfterSeconds", -1) == known.count("expireAfterSeconds", -1)) {
+        return true;
+      }
+      if (sameName || sameEntries) {
+        throw (sameEntries ? Code.INDEX_OPTIONS_CONFLICT : Code.INDEX_KEY_SPECS_CONFLICT)
+            .of("a different index with this name or key already exists: " + each.toJson());
+      }
+    }
+    return false;
+  }
+
+  private static boolean areEqual(BsonValue a, BsonValue b) {
+    return Collation.SIMPLE.compare(a, b) == 0;
+  }
+
+  private Collation collation(Namespace namespace, Fields index) {
+    return Collation.parse(
+        (index.has("collation") ? index : new Fields("options", catalog.options(namespace)))
+            .document("collation"));
+  }
+
+  /// @param begun receives the name before anything is stored
+  private void build(Namespace namespace, Fields index, List<String> begun) {
     Collection collection = catalog.require(namespace);
     String name = index.text("name");
     Code.CANNOT_CREATE_INDEX.unless(
@@ -117,6 +183,12 @@ public record Indexes(Catalog catalog) {
               Code.CANNOT_CREATE_INDEX.unless(
                   (kind.isNumber() || kind.equals(Values.of("hashed"))) && !path.contains("$"),
                   "text, geospatial and wildcard indexes are not supported");
+              Code.CANNOT_CREATE_INDEX.unless(
+                  !index.flag("unique")
+                      || Values.path(path).stream()
+                          .skip(1)
+                          .allMatch(part -> Values.position(part) < 0),
+                  "a unique index on an array position is not supported");
               paths.add(Ids.path(Values.path(path)));
             });
     if (!index.flag("unique")) {
@@ -126,6 +198,7 @@ public record Indexes(Catalog catalog) {
       paths.removeIf(path -> !members.add(path.segments().getFirst()));
     }
     boolean sparse = isSparse(namespace, index);
+    begun.add(name);
     catalog.note(namespace, name, index.all());
     // Remove leftovers of an interrupted build. A TTL index is listed only when both parts exist.
     collection.dropIndex(name + ENDS);
@@ -159,12 +232,8 @@ public record Indexes(Catalog catalog) {
       Code.CANNOT_CREATE_INDEX.unless(
           sparse || (partial.isEmpty() && !index.flag("sparse")),
           "a sparse or partial unique index must be equivalent to the filter {$exists: true} on each of its fields");
-      BsonDocument collation =
-          index.has("collation")
-              ? index.document("collation")
-              : catalog.options(namespace).getDocument("collation", new BsonDocument());
       Code.CANNOT_CREATE_INDEX.unless(
-          Collation.parse(collation).equals(Collation.SIMPLE),
+          collation(namespace, index).equals(Collation.SIMPLE),
           "a unique index with a collation is not supported");
     }
     return sparse;
@@ -177,6 +246,10 @@ public record Indexes(Catalog catalog) {
             .getString("name")
             .getValue();
     Code.INVALID_OPTIONS.unless(!name.equals(Ids.INDEX), "cannot drop the _id index");
+    remove(namespace, name);
+  }
+
+  private void remove(Namespace namespace, String name) {
     catalog.require(namespace).dropIndex(name + ENDS);
     catalog.require(namespace).dropIndex(name);
     catalog.note(namespace, name, null);

@@ -197,7 +197,8 @@ record Pushdown(Schema schema, Collation collation, BooleanSupplier hasIds) {
     List<Sort.Field> fields = new ArrayList<>();
     for (Map.Entry<String, BsonValue> key : given.entrySet()) {
       Path path = stored(key.getKey());
-      if (path == null || !isSorted(nodes(path))) {
+      // The engine takes the smallest value of each path separately, even within one array.
+      if (path == null || !isSorted(nodes(path)) || (given.size() > 1 && isThroughArray(path))) {
         return null;
       }
       fields.add(new Sort.Field(path, Numbers.real(key.getValue()) < 0));
@@ -205,6 +206,17 @@ record Pushdown(Schema schema, Collation collation, BooleanSupplier hasIds) {
     return collation.equals(Collation.SIMPLE) && fields.size() <= PATHS_MAX
         ? new Sort(fields)
         : null;
+  }
+
+  private boolean isThroughArray(Path path) {
+    List<SchemaNode> nodes = List.of(schema.root());
+    for (Path.Segment segment : path.segments()) {
+      nodes = members(nodes, ((Path.Name) segment).name());
+      if (nodes.stream().anyMatch(node -> node.hasSeen(ValueType.ARRAY))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private boolean isSorted(List<SchemaNode> nodes) {

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
@@ -117,15 +118,19 @@ public final class Store {
         : null;
   }
 
+  BsonDocument event(Namespace namespace, Change change) {
+    return change.event(namespace, catalog.keepsImages(namespace));
+  }
+
   /// Runs an engine transaction.
   ///
-  /// @param body performs the writes and returns the changes with their collections
+  /// @param body performs the writes and returns their change events, which are built on demand
   /// @return whether anything changed
   boolean commit(
       Access access,
       Durability durability,
       @Nullable Receipt receipt,
-      Function<DatabaseTransaction, List<Map.Entry<Namespace, Change>>> body) {
+      Function<DatabaseTransaction, List<Supplier<BsonDocument>>> body) {
     if (receipt != null) {
       receipts.letEnd();
       access.writes(receipts.name(), receipt.session());
@@ -142,8 +147,8 @@ public final class Store {
                 last == null || last.getInt64("n").getValue() < receipt.number(),
                 "cannot retry the write: another server has already processed it");
           }
-          List<Map.Entry<Namespace, Change>> made = body.apply(transaction);
-          changes.record(transaction, made, catalog);
+          List<Supplier<BsonDocument>> made = body.apply(transaction);
+          changes.record(transaction, made);
           if (receipt != null && !made.isEmpty()) {
             receipts.put(
                 transaction,

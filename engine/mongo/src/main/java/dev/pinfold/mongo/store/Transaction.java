@@ -8,12 +8,16 @@ import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.MemoryBudget;
 import dev.pinfold.mongo.values.Values;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
@@ -29,6 +33,12 @@ public final class Transaction implements Workspace, AutoCloseable {
   private final Snapshot snapshot;
   private final MemoryBudget memory;
   private final Map<Namespace, Map<String, Change>> written = new LinkedHashMap<>();
+
+  /// The change event of each write, in order.
+  private final List<Supplier<BsonDocument>> events = new ArrayList<>();
+
+  /// The document versions that events refer to. They stay in memory after a later write.
+  private final Set<BsonValue> inEvents = Collections.newSetFromMap(new IdentityHashMap<>());
 
   public Transaction(Store store, MemoryBudget memory) {
     this.store = store;
@@ -108,10 +118,17 @@ public final class Transaction implements Workspace, AutoCloseable {
           "write conflict with another transaction: retry the transaction");
       requireUnchanged(namespace, key, change);
       Optional.ofNullable(change.before()).ifPresent(memory::hold);
-    } else {
+    } else if (!inEvents.contains(earlier.after())) {
       Optional.ofNullable(earlier.after()).ifPresent(memory::release);
     }
     Optional.ofNullable(change.after()).ifPresent(memory::hold);
+    BsonDocument event = store.event(namespace, change);
+    events.add(() -> event);
+    memory.hold(event.get("updateDescription", Values.MISSING));
+    Stream.of("fullDocument", "after")
+        .filter(event::containsKey)
+        .map(event::get)
+        .forEach(inEvents::add);
   }
 
   private void requireUnchanged(Namespace namespace, String key, Change change) {
@@ -133,7 +150,6 @@ public final class Transaction implements Workspace, AutoCloseable {
         Durability.SYNCED,
         receipt,
         transaction -> {
-          List<Map.Entry<Namespace, Change>> made = new ArrayList<>();
           written.forEach(
               (namespace, own) -> {
                 own.forEach((key, change) -> requireUnchanged(namespace, key, change));
@@ -148,10 +164,9 @@ public final class Transaction implements Workspace, AutoCloseable {
                       each.getKey(),
                       each.getValue(),
                       AutoCommitWorkspace.WHOLE);
-                  made.add(Map.entry(namespace, each.getValue()));
                 }
               });
-          return made;
+          return events;
         });
   }
 

@@ -1,7 +1,7 @@
 package dev.pinfold.mongo.values;
 
+import com.ibm.icu.text.RuleBasedCollator;
 import dev.pinfold.documents.value.CodePoints;
-import java.text.Normalizer;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -9,37 +9,35 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonMinKey;
 import org.bson.BsonNumber;
 import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
 
 /// The total order of BSON values. Types follow MongoDB's order, numbers compare by value, and
 /// documents compare field by field.
 ///
-/// @param strength how strings compare: 0 by code points, 1 by base letters, 2 also by accents, 3
-///     also by case
-public record Collation(int strength) implements Comparator<BsonValue> {
-  public static final Collation SIMPLE = new Collation(0);
-
-  private static final Pattern ACCENTS = Pattern.compile("\\p{M}");
+/// @param collator the frozen ICU collator for strings, or null to compare them by code points
+public record Collation(@Nullable RuleBasedCollator collator) implements Comparator<BsonValue> {
+  public static final Collation SIMPLE = new Collation(null);
 
   /// The sort rank of each BSON type, indexed by type number.
   private static final int[] RANKS = {
     0, 3, 4, 5, 6, 7, 1, 8, 9, 10, 2, 12, 13, 14, 4, 15, 3, 11, 3, 3
   };
 
+  /// Parses a collation document. Its `version` is ignored, because MongoDB has only one.
   public static Collation parse(BsonDocument given) {
-    Fields fields = Fields.of("collation", given, "locale strength");
-    if (given.isEmpty() || fields.text("locale").equals("simple")) {
-      return SIMPLE;
-    }
-    Code.NOT_IMPLEMENTED.unless(
-        fields.text("locale").matches("en(_US)?"),
-        "unsupported collation locale: use simple or en");
-    return new Collation(Math.clamp(fields.count("strength", 3), 1, 3));
+    Fields fields =
+        Fields.of(
+            "collation",
+            given,
+            "locale strength caseLevel caseFirst numericOrdering alternate maxVariable normalization backwards version");
+    return given.isEmpty() || fields.text("locale").equals("simple")
+        ? SIMPLE
+        : new Collation(Collators.of(fields));
   }
 
   /// Returns the sort rank of a value's type. Range conditions match only within one rank.
@@ -115,15 +113,13 @@ public record Collation(int strength) implements Comparator<BsonValue> {
   }
 
   private int texts(String a, String b) {
-    if (strength == 0) {
+    if (collator == null) {
       return CodePoints.ORDER.compare(a, b);
     }
-    String x = Normalizer.normalize(a, Normalizer.Form.NFD);
-    String y = Normalizer.normalize(b, Normalizer.Form.NFD);
-    int order =
-        ACCENTS.matcher(x).replaceAll("").compareToIgnoreCase(ACCENTS.matcher(y).replaceAll(""));
-    order = order != 0 || strength == 1 ? order : x.compareToIgnoreCase(y);
-    // Lower case comes first.
-    return order != 0 || strength < 3 ? order : y.compareTo(x);
+    // With caseLevel, ICU4J's direct comparison disagrees with its sort keys and with MongoDB, for
+    // example on ß and ss.
+    return collator.isCaseLevel()
+        ? collator.getCollationKey(a).compareTo(collator.getCollationKey(b))
+        : collator.compare(a, b);
   }
 }
