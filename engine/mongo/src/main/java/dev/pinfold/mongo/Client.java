@@ -1,19 +1,19 @@
 package dev.pinfold.mongo;
 
+import dev.pinfold.mongo.access.Account;
 import dev.pinfold.mongo.access.Login;
 import dev.pinfold.mongo.commands.Commands;
 import dev.pinfold.mongo.commands.ServerCommands;
+import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.CommandException;
+import dev.pinfold.mongo.values.MemoryBudget;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.ProtocolException;
 import java.net.Socket;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.time.Duration;
-import java.util.concurrent.Semaphore;
 import javax.net.ssl.SSLContext;
 import org.bson.BSONException;
 import org.bson.io.BasicOutputBuffer;
@@ -23,26 +23,21 @@ import org.jspecify.annotations.Nullable;
 final class Client {
   private static final System.Logger LOG = System.getLogger(Client.class.getName());
 
-  /// The largest message that a client may send before authenticating, and without reserving
-  /// memory.
-  private static final int SMALL_BYTES = 16 << 10;
-
   /// The timeout for transferring a message, and the idle timeout before authentication.
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
   private final Socket socket;
   private final Commands commands;
   private final Login login;
-  private final Semaphore memory;
+  private final Uploads uploads;
   private volatile boolean isAwaited = true;
   private volatile long sinceNanos = System.nanoTime();
 
-  /// @param memory limits the total bytes of large messages in flight
-  Client(Socket socket, Commands commands, Login login, Semaphore memory) {
+  Client(Socket socket, Commands commands, Login login, Uploads uploads) {
     this.socket = socket;
     this.commands = commands;
     this.login = login;
-    this.memory = memory;
+    this.uploads = uploads;
   }
 
   /// Serves until either side closes the connection.
@@ -67,38 +62,50 @@ final class Client {
   }
 
   private void exchange(int length, DataInputStream in, OutputStream out) throws IOException {
-    int large = length > SMALL_BYTES ? length : 0;
+    Account account = login.account();
     if (length <= Message.HEADER_BYTES + Integer.BYTES
-        || length > ServerCommands.MESSAGE_BYTES_MAX
-        || (large > 0 && login.account() == null)) {
+        || length > (account == null ? Uploads.SMALL_BYTES : ServerCommands.MESSAGE_BYTES_MAX)) {
       throw new ProtocolException("invalid message size: " + length + " bytes");
     }
-    await(false);
-    if (large > 0) {
-      memory.acquireUninterruptibly(large);
+    try (MemoryBudget memory = commands.memoryBudget(account)) {
+      BasicOutputBuffer answer = receive(length, in, account, memory);
+      if (answer != null) {
+        memory.resetTo(answer.getInternalBuffer().length);
+        await(true);
+        answer.pipe(out);
+      }
     }
-    try {
+  }
+
+  /// Reads and runs a command. Returns the response, or null if the client wants none.
+  private @Nullable BasicOutputBuffer receive(
+      int length, DataInputStream in, @Nullable Account account, MemoryBudget memory)
+      throws IOException {
+    Message message;
+    try (Uploads.Upload upload = uploads.new Upload(account)) {
       await(true);
-      ByteBuffer bytes = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN).putInt(length);
-      in.readFully(bytes.array(), Integer.BYTES, bytes.remaining());
-      Message message = new Message(bytes);
+      message = upload.read(length, in, socket);
       if (!message.isKnown()) {
         throw new ProtocolException("unsupported message opcode or flags");
       }
       await(false);
-      BasicOutputBuffer answer = answer(message);
-      if (message.wantsAnswer()) {
-        await(true);
-        answer.pipe(out);
+      try {
+        if (length > Uploads.SMALL_BYTES) {
+          memory.await(
+              message.heapBytes(),
+              () -> Code.HOST_UNREACHABLE.unless(!socket.isClosed(), "the connection was closed"));
+        }
+      } catch (CommandException e) {
+        return message.wantsAnswer() ? message.answer(Commands.failure(e)) : null;
       }
-    } finally {
-      memory.release(large);
     }
+    BasicOutputBuffer answer = answer(message, memory);
+    return message.wantsAnswer() ? answer : null;
   }
 
-  private BasicOutputBuffer answer(Message message) {
+  private BasicOutputBuffer answer(Message message, MemoryBudget memory) {
     try {
-      return message.answer(commands.answer(message.command(), login));
+      return message.answer(commands.answer(message.command(), login, memory));
     } catch (CommandException | BSONException e) {
       return message.answer(Commands.failure(CommandException.of(e)));
     }

@@ -4,10 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pinfold.mongo.commands.ServerCommands;
 import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.MemoryBudget;
 import dev.pinfold.mongo.values.Values;
 import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.zip.CRC32C;
 import org.bson.BSONException;
 import org.bson.BsonArray;
@@ -57,9 +60,55 @@ record Message(ByteBuffer bytes) {
 
   /// Decodes the command. Document sequences become array fields.
   BsonDocument command() {
+    return parse(reader -> VALUES.decode(reader, DECODING).asDocument());
+  }
+
+  /// Estimates the heap that the message and its decoded command take, without decoding it.
+  long heapBytes() {
+    AtomicLong fields = new AtomicLong();
+    BsonDocument empty = new BsonDocument();
+    parse(
+        reader -> {
+          fields.addAndGet(count(reader));
+          return empty;
+        });
+    return 3L * bytes.capacity() + fields.get() * MemoryBudget.FIELD_BYTES;
+  }
+
+  /// Skips the current value, and returns the number of values in it. Containers count twice.
+  private static long count(BsonBinaryReader reader) {
+    BsonType type = reader.getCurrentBsonType();
+    switch (type) {
+      case DOCUMENT -> reader.readStartDocument();
+      case ARRAY -> reader.readStartArray();
+      case JAVASCRIPT_WITH_SCOPE -> {
+        reader.readJavaScriptWithScope();
+        reader.readStartDocument();
+      }
+      default -> {
+        reader.skipValue();
+        return 1;
+      }
+    }
+    long count = 2;
+    while (reader.readBsonType() != BsonType.END_OF_DOCUMENT) {
+      if (type != BsonType.ARRAY) {
+        reader.skipName();
+      }
+      count += count(reader);
+    }
+    if (type == BsonType.ARRAY) {
+      reader.readEndArray();
+    } else {
+      reader.readEndDocument();
+    }
+    return count;
+  }
+
+  private BsonDocument parse(Function<BsonBinaryReader, BsonDocument> decoder) {
     try {
-      bytes.position(HEADER_BYTES + Integer.BYTES);
-      return isQuery() ? query() : sections();
+      bytes.clear().position(HEADER_BYTES + Integer.BYTES);
+      return isQuery() ? query(decoder) : sections(decoder);
     } catch (BSONException
         | BufferUnderflowException
         | IndexOutOfBoundsException
@@ -68,16 +117,16 @@ record Message(ByteBuffer bytes) {
     }
   }
 
-  private BsonDocument query() {
+  private BsonDocument query(Function<BsonBinaryReader, BsonDocument> decoder) {
     Code.NOT_IMPLEMENTED.unless(
         name().equals("admin.$cmd"),
         "OP_QUERY is supported only for the handshake: use a newer driver");
     bytes.getLong();
-    BsonDocument query = document();
+    BsonDocument query = document(decoder);
     return query.getDocument("$query", query).append("$db", Values.of("admin"));
   }
 
-  private BsonDocument sections() {
+  private BsonDocument sections(Function<BsonBinaryReader, BsonDocument> decoder) {
     if ((flags() & HAS_CHECKSUM) != 0) {
       int end = bytes.limit() - Integer.BYTES;
       CRC32C sum = new CRC32C();
@@ -90,13 +139,13 @@ record Message(ByteBuffer bytes) {
     BsonDocument sequences = new BsonDocument();
     while (bytes.hasRemaining()) {
       if (bytes.get() == 0) {
-        command = document();
+        command = document(decoder);
       } else {
         int end = bytes.position() + bytes.getInt();
         BsonArray sequence = new BsonArray();
         sequences.put(name(), sequence);
         while (bytes.position() < end) {
-          sequence.add(document());
+          sequence.add(document(decoder));
         }
       }
     }
@@ -112,12 +161,12 @@ record Message(ByteBuffer bytes) {
     return name.toString(UTF_8);
   }
 
-  private BsonDocument document() {
+  private BsonDocument document(Function<BsonBinaryReader, BsonDocument> decoder) {
     int length = bytes.getInt(bytes.position());
     try (BsonBinaryReader reader = new Bounded(bytes.slice(bytes.position(), length))) {
       bytes.position(bytes.position() + length);
       reader.readBsonType();
-      return VALUES.decode(reader, DECODING).asDocument();
+      return decoder.apply(reader);
     }
   }
 

@@ -9,7 +9,6 @@ import dev.pinfold.mongo.access.Account;
 import dev.pinfold.mongo.access.Login;
 import dev.pinfold.mongo.access.Users;
 import dev.pinfold.mongo.commands.Commands;
-import dev.pinfold.mongo.commands.ServerCommands;
 import dev.pinfold.mongo.commands.VirtualCollection;
 import dev.pinfold.mongo.store.Namespace;
 import java.io.IOException;
@@ -23,7 +22,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import javax.net.ssl.SSLContext;
@@ -41,9 +39,6 @@ public final class MongoServer implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(MongoServer.class.getName());
   private static final int CONNECTIONS_MAX = 1_000;
   private static final Duration SWEEP = Duration.ofSeconds(1);
-
-  /// Large messages in flight may together use the heap size divided by this number.
-  private static final int HEAP_SHARE = 40;
 
   /// The configuration of a server.
   ///
@@ -78,13 +73,7 @@ public final class MongoServer implements AutoCloseable {
   private final Commands commands;
   private final ServerSocket listener;
   private final Map<Client, Thread> clients = new ConcurrentHashMap<>();
-  private final Semaphore memory =
-      new Semaphore(
-          Math.clamp(
-              Runtime.getRuntime().maxMemory() / HEAP_SHARE,
-              ServerCommands.MESSAGE_BYTES_MAX,
-              Integer.MAX_VALUE),
-          true);
+  private final Uploads uploads = new Uploads();
   private final Seldom seldom = new Seldom();
   private final Thread acceptor =
       Thread.ofPlatform().name("mongodb").daemon().unstarted(this::accept);
@@ -189,7 +178,7 @@ public final class MongoServer implements AutoCloseable {
       socket.close();
       throw new IOException("the limit of " + CONNECTIONS_MAX + " connections is reached");
     }
-    Client client = new Client(socket, commands, new Login(users, options.tokens()), memory);
+    Client client = new Client(socket, commands, new Login(users, options.tokens()), uploads);
     // Use a platform thread: the engine's native calls would pin a virtual thread's carrier.
     Thread thread =
         Thread.ofPlatform()

@@ -104,7 +104,10 @@ final class AccessTest {
         Commands commands = new Commands(database, users, Map.of(), () -> 0, Clock.systemUTC());
         for (int number : numbers) {
           BsonDocument answer =
-              commands.answer(json(write + number + "}"), new Login(users, _ -> null));
+              commands.answer(
+                  json(write + number + "}"),
+                  new Login(users, _ -> null),
+                  commands.memoryBudget(null));
           told.add(
               (answer.containsKey("code")
                       ? answer.getInt32("code")

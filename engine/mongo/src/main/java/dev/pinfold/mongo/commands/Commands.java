@@ -10,6 +10,7 @@ import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.CommandException;
 import dev.pinfold.mongo.values.Fields;
 import dev.pinfold.mongo.values.MemoryBudget;
+import dev.pinfold.mongo.values.MemoryPool;
 import dev.pinfold.mongo.values.Numbers;
 import dev.pinfold.mongo.values.Values;
 import java.time.Clock;
@@ -50,8 +51,9 @@ public final class Commands implements AutoCloseable {
 
   private static final Account NOBODY = new Account("nobody at all", Map.of(), null);
 
-  /// Sorts, groups and transactions may together use the heap size divided by this number.
-  private static final int HEAP_SHARE = 3;
+  /// Commands, responses, cursors and transactions may together use the heap size divided by this
+  /// number.
+  private static final int HEAP_SHARE = 2;
 
   /// The permission that a command requires.
   enum Needs {
@@ -76,8 +78,7 @@ public final class Commands implements AutoCloseable {
   final Map<String, LongAdder> counts = new HashMap<>();
 
   private final Map<String, Entry> table = new HashMap<>();
-  private final AtomicLong memory =
-      new AtomicLong(Runtime.getRuntime().maxMemory() / HEAP_SHARE / MemoryBudget.ON_HEAP);
+  private final MemoryPool memory = new MemoryPool(Runtime.getRuntime().maxMemory() / HEAP_SHARE);
   private final AtomicLong lastTimestamp = new AtomicLong();
   private volatile boolean closed;
 
@@ -115,15 +116,19 @@ public final class Commands implements AutoCloseable {
             last -> Math.max(last, clock.instant().getEpochSecond() << Integer.SIZE) + 1));
   }
 
-  MemoryBudget memoryBudget() {
-    return new MemoryBudget(memory);
+  /// Returns a new budget within the share of a user, or within that of all unauthenticated
+  /// clients.
+  public MemoryBudget memoryBudget(@Nullable Account account) {
+    return new MemoryBudget(memory, (account == null ? NOBODY : account).name());
   }
 
   /// Runs a command and returns its response, which may be an error document.
-  public BsonDocument answer(BsonDocument command, Login login) {
+  ///
+  /// @param exchange the budget that lasts until the response has been sent
+  public BsonDocument answer(BsonDocument command, Login login, MemoryBudget exchange) {
     BsonDocument answer;
     try {
-      answer = run(command, login).append("ok", Values.of(1.0));
+      answer = run(command, login, exchange).append("ok", Values.of(1.0));
     } catch (RuntimeException e) {
       CommandException failure = CommandException.of(e);
       answer = failure(failure);
@@ -151,7 +156,7 @@ public final class Commands implements AutoCloseable {
     return failure.toDocument().append("ok", Values.of(0.0));
   }
 
-  private BsonDocument run(BsonDocument command, Login login) {
+  private BsonDocument run(BsonDocument command, Login login, MemoryBudget exchange) {
     String name = command.isEmpty() ? "" : command.getFirstKey();
     Entry entry = table.get(name);
     if (entry == null) {
@@ -162,7 +167,8 @@ public final class Commands implements AutoCloseable {
     Code.UNAUTHORIZED.unless(
         account != null || entry.needs() == Needs.NOTHING, "the command requires authentication");
     Request request =
-        new Request(this, login, account == null ? NOBODY : account, new Fields(name, command));
+        new Request(
+            this, login, account == null ? NOBODY : account, new Fields(name, command), exchange);
     try {
       return entry.needs() == Needs.NOTHING
           ? entry.run().apply(request)

@@ -3,6 +3,7 @@ package dev.pinfold.mongo.commands;
 import dev.pinfold.mongo.store.ChangeStream;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Fields;
+import dev.pinfold.mongo.values.MemoryBudget;
 import dev.pinfold.mongo.values.Numbers;
 import dev.pinfold.mongo.values.Values;
 import java.time.Duration;
@@ -36,6 +37,9 @@ final class Cursors {
   private static final int OF_ONE_MAX = 2_000;
   private static final int BATCH_BYTES = 1 << 20;
 
+  /// The estimated heap size of a cursor without its command and documents.
+  private static final int CURSOR_BYTES = 8 << 10;
+
   /// The source of a cursor's documents.
   ///
   /// @param next returns the next document, or null if none is available
@@ -68,7 +72,7 @@ final class Cursors {
   /// @param single whether to close the cursor after the first batch
   BsonDocument open(Request request, Results results, long size, boolean single) {
     Cursor cursor = new Cursor(request, results);
-    BsonArray batch = cursor.batch(size, single ? Values.DOCUMENT_BYTES_MAX : BATCH_BYTES, 0);
+    BsonArray batch = cursor.batch(size, single, 0, request.exchange);
     if (single || cursor.ended) {
       return cursor.answer("firstBatch", batch, 0);
     }
@@ -78,6 +82,8 @@ final class Cursors {
                 && cursors.values().stream().filter(each -> each.isOf(request)).count()
                     < OF_ONE_MAX);
     Code.EXCEEDED_MEMORY_LIMIT.unless(hasRoom, "too many cursors are open: close some");
+    request.memory.reserve(CURSOR_BYTES + MemoryBudget.sizeOf(request.command.all()));
+    request.memory.park();
     long id = ids.incrementAndGet();
     request.lives = true;
     cursors.put(id, cursor);
@@ -100,8 +106,9 @@ final class Cursors {
       BsonArray batch =
           cursor.batch(
               size == 0 ? Long.MAX_VALUE : size,
-              BATCH_BYTES,
-              request.command.count("maxTimeMS", WAIT_MILLIS));
+              false,
+              request.command.count("maxTimeMS", WAIT_MILLIS),
+              request.exchange);
       goesOn = !cursor.ended;
       return cursor.answer("nextBatch", batch, goesOn ? id : 0);
     } finally {
@@ -169,6 +176,7 @@ final class Cursors {
     private final Results results;
     private volatile Instant used = Instant.MIN;
     private @Nullable BsonDocument ahead;
+    private long aheadBytes;
     private boolean ended;
 
     Cursor(Request request, Results results) {
@@ -180,16 +188,25 @@ final class Cursors {
       return request.account.name().equals(other.account.name());
     }
 
-    BsonArray batch(long size, int bytesMax, long waitMillis) {
+    /// Returns the next batch. It ends early if memory is short, unless it is the only one.
+    ///
+    /// @param exchange is charged for the documents
+    BsonArray batch(long size, boolean single, long waitMillis, MemoryBudget exchange) {
+      int bytesMax = single ? Values.DOCUMENT_BYTES_MAX : BATCH_BYTES;
       long start = System.nanoTime();
       ChangeStream changes = results.changes();
       BsonArray batch = new BsonArray();
-      for (long bytes = 0; batch.size() < size && bytes < bytesMax; ) {
+      for (long bytes = 0;
+          batch.size() < size
+              && bytes < bytesMax
+              && (single || batch.isEmpty() || !exchange.isShort()); ) {
         request.tick();
         BsonDocument next = ahead == null ? results.next().get() : ahead;
         ahead = null;
+        request.memory.releaseTo(request.memory.held() - aheadBytes);
+        aheadBytes = 0;
         if (next != null) {
-          batch.add(next);
+          batch.add(exchange.hold(next));
           bytes += Values.size(next);
         } else if (changes != null
             && !changes.hasEnded()
@@ -201,7 +218,11 @@ final class Cursors {
           break;
         }
       }
-      ahead = changes == null ? results.next().get() : null;
+      if (changes == null && !single && aheadBytes == 0) {
+        ahead = ahead == null ? results.next().get() : ahead;
+        aheadBytes = ahead == null ? 0 : MemoryBudget.sizeOf(ahead);
+        request.memory.reserve(aheadBytes);
+      }
       ended = changes == null ? ahead == null : changes.hasEnded();
       used = request.server.clock.instant();
       return batch;

@@ -44,7 +44,7 @@ record Output(Request request, Pipeline pipeline) {
     request.server.requireWritable(request.account, into.database());
     Consumer<BsonDocument> check = Statements.validator(request, into, pipeline.context());
     try (Transaction transaction =
-        new Transaction(request.server.store, request.server.memoryBudget())) {
+        new Transaction(request.server.store, request.server.memoryBudget(request.account))) {
       if (!merges) {
         transaction
             .candidates(

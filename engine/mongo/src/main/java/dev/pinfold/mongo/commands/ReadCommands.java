@@ -127,8 +127,10 @@ final class ReadCommands {
             new Selection(query(request), order, Selection.ALL, context))
         .flatMap(document -> PathResolver.elements(document, path))
         .filter(value -> !Values.isMissing(value) && values.add(value))
-        .forEach(context.memory()::hold);
-    return Values.document("values", values);
+        .forEach(request.exchange::hold);
+    BsonDocument answer = Values.document("values", values);
+    Values.size(answer);
+    return answer;
   }
 
   private static BsonDocument aggregate(Request request) {
@@ -195,7 +197,10 @@ final class ReadCommands {
     Supplier<@Nullable BsonDocument> next =
         () -> {
           BsonDocument event =
-              rest.apply(LazyStreams.stream(changes::next)).findFirst().orElse(null);
+              request
+                  .memory
+                  .scoped(() -> rest.apply(LazyStreams.stream(changes::next)).findFirst())
+                  .orElse(null);
           Code.CHANGE_STREAM_FATAL_ERROR.unless(
               event == null || changes.token().equals(event.get("_id")),
               "a stage has changed the _id of an event, which is its resume token");

@@ -33,7 +33,12 @@ final class Request implements AutoCloseable {
   final Fields command;
   final String database;
 
-  private final MemoryBudget memory;
+  /// The budget for evaluating the command, which lasts as long as its cursor.
+  final MemoryBudget memory;
+
+  /// The budget for the response, which lasts until it has been sent.
+  final MemoryBudget exchange;
+
   private AutoCommitWorkspace autoCommit;
   private Workspace workspace;
   private long begunNanos;
@@ -43,13 +48,14 @@ final class Request implements AutoCloseable {
   /// Whether a cursor now owns this request.
   boolean lives;
 
-  Request(Commands server, Login login, Account account, Fields command) {
+  Request(Commands server, Login login, Account account, Fields command, MemoryBudget exchange) {
+    this.exchange = exchange;
     this.server = server;
     this.login = login;
     this.account = account;
     this.command = command;
     this.database = command.text("$db");
-    this.memory = server.memoryBudget();
+    this.memory = server.memoryBudget(account);
     this.autoCommit = new AutoCommitWorkspace(server.store, null);
     this.workspace = autoCommit;
     startClock(false);

@@ -4,6 +4,7 @@ import dev.pinfold.mongo.store.Store;
 import dev.pinfold.mongo.store.Transaction;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Fields;
+import dev.pinfold.mongo.values.MemoryBudget;
 import dev.pinfold.mongo.values.Numbers;
 import dev.pinfold.mongo.values.Values;
 import java.lang.ref.SoftReference;
@@ -138,7 +139,9 @@ final class Sessions {
         return write(request, receipt, isNew, work);
       }
       if (isNew && request.command.flag("startTransaction")) {
-        transaction = new Transaction(request.server.store, request.server.memoryBudget());
+        MemoryBudget memory = request.server.memoryBudget(request.account);
+        memory.retain();
+        transaction = new Transaction(request.server.store, memory);
       }
       try {
         return inTransaction(request, receipt, work);

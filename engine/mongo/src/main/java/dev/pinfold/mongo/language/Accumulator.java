@@ -2,11 +2,13 @@ package dev.pinfold.mongo.language;
 
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Collation;
+import dev.pinfold.mongo.values.MemoryBudget;
 import dev.pinfold.mongo.values.Numbers;
 import dev.pinfold.mongo.values.Values;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.DoubleSummaryStatistics;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
@@ -20,8 +22,8 @@ import org.bson.BsonValue;
 ///
 /// Not thread-safe.
 interface Accumulator {
-  /// Adds a value, and returns whether the accumulator now uses more memory.
-  boolean add(BsonValue value);
+  /// Adds a value, and returns by how many bytes the retained values have grown or shrunk.
+  long add(BsonValue value);
 
   BsonValue result();
 
@@ -47,8 +49,8 @@ interface Accumulator {
   /// Collects the values into an array.
   record Gathered(Collection<BsonValue> values) implements Accumulator {
     @Override
-    public boolean add(BsonValue value) {
-      return !Values.isMissing(value) && values.add(value);
+    public long add(BsonValue value) {
+      return !Values.isMissing(value) && values.add(value) ? MemoryBudget.sizeOf(value) : 0;
     }
 
     @Override
@@ -60,12 +62,19 @@ interface Accumulator {
   /// Merges the fields of all documents.
   record Merged(BsonDocument result) implements Accumulator {
     @Override
-    public boolean add(BsonValue value) {
-      int before = result.size();
+    public long add(BsonValue value) {
+      long growth = 0;
       if (!Values.isNothing(value)) {
-        result.putAll(value.asDocument());
+        for (Map.Entry<String, BsonValue> field : value.asDocument().entrySet()) {
+          BsonValue old = result.put(field.getKey(), field.getValue());
+          growth +=
+              MemoryBudget.sizeOf(field.getValue())
+                  + (old == null
+                      ? MemoryBudget.FIELD_BYTES + field.getKey().length()
+                      : -MemoryBudget.sizeOf(old));
+        }
       }
-      return result.size() > before;
+      return growth;
     }
   }
 
@@ -75,6 +84,7 @@ interface Accumulator {
     private final UnaryOperator<BsonValue> taken;
     private final BinaryOperator<BsonValue> fold;
     private BsonValue kept = Values.MISSING;
+    private long bytes;
 
     Folded(
         Predicate<BsonValue> counts,
@@ -86,13 +96,17 @@ interface Accumulator {
     }
 
     @Override
-    public boolean add(BsonValue value) {
+    @SuppressWarnings("ReferenceEquality") // Identity avoids measuring a retained value again.
+    public long add(BsonValue value) {
       if (!counts.test(value)) {
-        return false;
+        return 0;
       }
-      boolean isFirst = Values.isMissing(kept);
-      kept = isFirst ? taken.apply(value) : fold.apply(kept, taken.apply(value));
-      return isFirst;
+      BsonValue old = kept;
+      kept = Values.isMissing(old) ? taken.apply(value) : fold.apply(old, taken.apply(value));
+      long oldBytes = bytes;
+
+      bytes = kept == old ? bytes : MemoryBudget.sizeOf(kept);
+      return bytes - oldBytes;
     }
 
     @Override
@@ -116,7 +130,7 @@ interface Accumulator {
     }
 
     @Override
-    public boolean add(BsonValue value) {
+    public long add(BsonValue value) {
       if (value instanceof BsonNumber number) {
         if (value.isDouble()) {
           reals.accept(number.doubleValue());
@@ -127,7 +141,7 @@ interface Accumulator {
         mean += off / ++count;
         squares += off * (number.doubleValue() - mean);
       }
-      return false;
+      return 0;
     }
 
     @Override

@@ -42,7 +42,8 @@ final class ArrayFunctions {
                         a.whole(0, 0),
                         at -> a.whole(2, 1) < 0 ? at > a.whole(1, 0) : at < a.whole(1, 0),
                         at -> at + a.whole(2, 1))
-                    .mapToObj(Numbers::narrow)));
+                    .mapToObj(Numbers::narrow),
+                a.context()));
     functions.named(
         "$sortArray",
         "input sortBy",
@@ -95,7 +96,8 @@ final class ArrayFunctions {
   }
 
   private static BsonArray joined(Functions.Arguments arguments) {
-    return Expressions.array(arguments.all().stream().flatMap(array -> array.asArray().stream()));
+    return Expressions.array(
+        arguments.all().stream().flatMap(array -> array.asArray().stream()), arguments.context());
   }
 
   private static int indexOf(BsonArray array, BsonValue value, Context context) {

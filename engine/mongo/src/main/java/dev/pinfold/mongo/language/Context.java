@@ -42,7 +42,7 @@ public record Context(
   /// Returns a context with additional variables, set by evaluating expressions on a document.
   Context binding(BsonDocument let, BsonDocument document) {
     Context inner = with(let.keySet());
-    let.forEach((name, given) -> inner.set(name, Expressions.compile(given, this).of(document)));
+    let.forEach((name, given) -> inner.set(name, Expressions.nested(given, this).of(document)));
     return inner;
   }
 

@@ -2,6 +2,7 @@ package dev.pinfold.mongo.language;
 
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Fields;
+import dev.pinfold.mongo.values.MemoryBudget;
 import dev.pinfold.mongo.values.Values;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -40,7 +41,15 @@ final class Expressions {
 
   private Expressions() {}
 
+  /// Compiles an expression that releases the memory of its intermediate results when it returns.
   static Expression compile(BsonValue given, Context context) {
+    Expression expression = nested(given, context);
+    return document -> context.memory().scoped(() -> expression.of(document));
+  }
+
+  /// Compiles an operand. What it builds stays charged to the memory budget until the caller
+  /// releases it.
+  static Expression nested(BsonValue given, Context context) {
     if (Values.isOperator(given)) {
       String name = Values.onlyName(given);
       return operator(name, given.asDocument().get(name, Values.MISSING), context);
@@ -49,16 +58,17 @@ final class Expressions {
       case BsonString text when text.getValue().startsWith("$") ->
           path(Values.path(text.getValue().substring(1)), context);
       case BsonArray array -> {
-        List<Expression> elements = list(array, context);
-        yield document -> array(elements.stream().map(each -> each.of(document)));
+        List<Expression> elements = array.stream().map(each -> compile(each, context)).toList();
+        yield document -> array(elements.stream().map(each -> each.of(document)), context);
       }
       case BsonDocument members -> object(members, context);
       default -> _ -> given;
     };
   }
 
-  /// Collects values into an array, and fails as soon as it is too large.
-  static BsonArray array(Stream<? extends BsonValue> values) {
+  /// Collects values into an array, charging each to the memory budget, and fails as soon as it is
+  /// too large.
+  static BsonArray array(Stream<? extends BsonValue> values, Context context) {
     BsonArray array = new BsonArray();
     AtomicLong size = new AtomicLong();
     values.forEachOrdered(
@@ -66,25 +76,27 @@ final class Expressions {
           Code.B_S_O_N_OBJECT_TOO_LARGE.unless(
               size.addAndGet(Values.size(value)) <= Values.DOCUMENT_BYTES_MAX,
               "an array exceeds the maximum document size");
-          array.add(Values.orNull(value));
+          context.tick().run();
+          array.add(Values.orNull(context.memory().hold(value)));
         });
     return array;
   }
 
   static Expression object(BsonDocument given, Context context) {
     Map<String, Expression> members = new LinkedHashMap<>();
-    given.forEach((name, value) -> members.put(name, compile(value, context)));
+    given.forEach((name, value) -> members.put(name, nested(value, context)));
     return document -> {
       BsonDocument made = new BsonDocument();
       members.forEach((name, value) -> Values.put(made, name, value.of(document)));
       Values.size(made);
+      context.memory().reserve((1L + made.size()) * MemoryBudget.FIELD_BYTES);
       return made;
     };
   }
 
   static List<Expression> list(BsonValue given, Context context) {
     return (given.isArray() ? given.asArray().stream() : Stream.of(given))
-        .map(each -> compile(each, context))
+        .map(each -> nested(each, context))
         .toList();
   }
 
@@ -93,29 +105,31 @@ final class Expressions {
     Code.FAILED_TO_PARSE.unless(
         !path.contains(""), "a field path must not contain an empty field name");
     if (!first.startsWith("$")) {
-      return document -> follow(document, path, 0);
+      return document -> follow(document, path, 0, context);
     }
     if (first.equals("$ROOT") || first.equals("$CURRENT")) {
-      return document -> follow(document, path, 1);
+      return document -> follow(document, path, 1, context);
     }
     Context.Variable variable = context.variable(first.substring(1));
-    return _ -> follow(variable.value, path, 1);
+    return _ -> follow(variable.value, path, 1, context);
   }
 
-  private static BsonValue follow(BsonValue value, List<String> path, int depth) {
+  private static BsonValue follow(BsonValue value, List<String> path, int depth, Context context) {
     if (depth == path.size()) {
       return value;
     }
     return switch (value) {
       case BsonDocument document ->
-          follow(document.get(path.get(depth), Values.MISSING), path, depth + 1);
-      case BsonArray array ->
-          new BsonArray(
-              array.stream()
-                  .filter(BsonValue::isDocument)
-                  .map(each -> follow(each, path, depth))
-                  .filter(each -> !Values.isMissing(each))
-                  .toList());
+          follow(document.get(path.get(depth), Values.MISSING), path, depth + 1, context);
+      case BsonArray array -> {
+        context.memory().reserve((long) array.size() * Long.BYTES);
+        yield new BsonArray(
+            array.stream()
+                .filter(BsonValue::isDocument)
+                .map(each -> follow(each, path, depth, context))
+                .filter(each -> !Values.isMissing(each))
+                .toList());
+      }
       default -> Values.MISSING;
     };
   }
@@ -169,11 +183,11 @@ final class Expressions {
       branches.add(
           Stream.of("case", "then")
               .map(Fields.of("$switch", branch, "case then")::value)
-              .map(part -> compile(part, context))
+              .map(part -> nested(part, context))
               .toList());
     }
     if (given.all().containsKey("default")) {
-      branches.add(List.of(_ -> BsonBoolean.TRUE, compile(given.value("default"), context)));
+      branches.add(List.of(_ -> BsonBoolean.TRUE, nested(given.value("default"), context)));
     }
     return document ->
         branches.stream()
@@ -188,7 +202,7 @@ final class Expressions {
     Set<String> names = given.document("vars").keySet();
     Context inner = context.with(names);
     Expression values = object(given.document("vars"), context);
-    Expression body = compile(given.value("in"), inner);
+    Expression body = nested(given.value("in"), inner);
     return document -> {
       BsonDocument bound = values.of(document).asDocument();
       names.forEach(name -> inner.set(name, bound.get(name, Values.MISSING)));
@@ -198,7 +212,7 @@ final class Expressions {
 
   private static Expression overInput(
       Fields given, Context context, BiFunction<BsonArray, BsonDocument, BsonValue> work) {
-    Expression input = compile(given.value("input"), context);
+    Expression input = nested(given.value("input"), context);
     return document -> {
       BsonValue array = input.of(document);
       return Values.isNothing(array) ? BsonNull.VALUE : work.apply(array.asArray(), document);
@@ -221,23 +235,32 @@ final class Expressions {
           return array(
               part.equals("in")
                   ? array.stream().map(each)
-                  : array.stream().filter(element -> Values.isTrue(each.apply(element))));
+                  : array.stream().filter(element -> Values.isTrue(each.apply(element))),
+              context);
         });
   }
 
   private static Expression reduce(Fields given, Context context) {
     Context inner = context.with(List.of("this", "value"));
-    Expression first = compile(given.value("initialValue"), context);
-    Expression body = compile(given.value("in"), inner);
+    Expression first = nested(given.value("initialValue"), context);
+    Expression body = nested(given.value("in"), inner);
     return overInput(
         given,
         context,
         (array, document) -> {
+          MemoryBudget memory = context.memory();
+          long before = memory.held();
           BsonValue value = first.of(document);
           for (BsonValue element : array) {
             inner.set("value", value);
             inner.set("this", element);
+            long held = memory.held();
             value = body.of(document);
+            if (memory.held() != held) {
+              // Only the latest value is retained.
+              memory.releaseTo(before);
+              memory.hold(value);
+            }
           }
           return value;
         });

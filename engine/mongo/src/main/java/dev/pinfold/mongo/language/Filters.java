@@ -13,6 +13,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -27,6 +29,12 @@ import org.jspecify.annotations.Nullable;
 /// Compiles query documents.
 public record Filters(Context context) {
   private static final Set<String> OF_DOCUMENTS = Set.of("$and", "$or", "$nor", "$expr");
+
+  private static final Pattern REPETITION = Pattern.compile("[{,](\\d{1,5}),?}");
+  private static final Pattern UNICODE_CLASS = Pattern.compile("\\\\[pP]");
+  private static final int INSTRUCTIONS_MAX = 10_000;
+  private static final int INSTRUCTION_BYTES = 192;
+  private static final int UNICODE_CLASS_BYTES = 8 << 10;
 
   /// A condition on the values at a path.
   private interface Condition {
@@ -214,7 +222,12 @@ public record Filters(Context context) {
             .toList();
     return value ->
         values.contains(Values.orNull(value))
-            || patterns.stream().anyMatch(pattern -> pattern.test(value));
+            || patterns.stream()
+                .anyMatch(
+                    pattern -> {
+                      context.tick().run();
+                      return pattern.test(value);
+                    });
   }
 
   static BsonRegularExpression withOptions(BsonValue given, BsonValue options) {
@@ -227,8 +240,22 @@ public record Filters(Context context) {
         regex.getOptions() + (Values.isNothing(options) ? "" : Values.text(options)));
   }
 
-  static Predicate<BsonValue> regex(BsonValue given, BsonValue options) {
+  /// Returns an upper estimate of the heap size of a compiled pattern, in which repetitions are
+  /// expanded.
+  private static long compiledBytes(String pattern) {
+    long instructions = pattern.length();
+    for (Matcher count = REPETITION.matcher(pattern);
+        instructions < INSTRUCTIONS_MAX && count.find(); ) {
+      instructions *= Math.max(1, Integer.parseInt(count.group(1)));
+    }
+    return (Math.min(instructions, INSTRUCTIONS_MAX) + 8) * INSTRUCTION_BYTES
+        + UNICODE_CLASS.matcher(pattern).results().count() * UNICODE_CLASS_BYTES;
+  }
+
+  Predicate<BsonValue> regex(BsonValue given, BsonValue options) {
     BsonRegularExpression regex = withOptions(given, options);
+    context.tick().run();
+    context.memory().reserve(compiledBytes(regex.getPattern()));
     TextPattern pattern = TextPattern.parse(regex.getPattern(), regex.getOptions());
     return value -> value.isString() ? pattern.isIn(Values.text(value)) : value.equals(regex);
   }

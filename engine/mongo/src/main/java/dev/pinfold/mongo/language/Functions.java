@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Fields;
+import dev.pinfold.mongo.values.MemoryBudget;
 import dev.pinfold.mongo.values.Numbers;
 import dev.pinfold.mongo.values.Values;
 import java.math.RoundingMode;
@@ -14,10 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
 import java.util.function.DoubleUnaryOperator;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -134,7 +135,7 @@ final class Functions {
   /// Compiles a named argument. For an option, only an omitted argument is missing and selects the
   /// default.
   private static Expression argument(String name, BsonDocument all, Context context) {
-    Expression value = Expressions.compile(all.get(name, Values.MISSING), context);
+    Expression value = Expressions.nested(all.get(name, Values.MISSING), context);
     return all.containsKey(name) && Set.of("timezone", "format", "chars").contains(name)
         ? document -> Values.orNull(value.of(document))
         : value;
@@ -146,11 +147,21 @@ final class Functions {
   }
 
   private static Expression call(List<Expression> arguments, Context context, Body body) {
-    return document ->
-        Values.of(
-            body.apply(
-                new Arguments(
-                    arguments.stream().map(each -> each.of(document)).toList(), context)));
+    MemoryBudget memory = context.memory();
+    return document -> {
+      context.tick().run();
+      BsonValue result =
+          memory.scoped(
+              () ->
+                  Values.of(
+                      body.apply(
+                          new Arguments(
+                              arguments.stream().map(each -> each.of(document)).toList(),
+                              context))));
+      return result.isString() || result.isArray() || result.isDocument()
+          ? memory.hold(result)
+          : result;
+    };
   }
 
   private void arithmetic() {
@@ -217,7 +228,7 @@ final class Functions {
         0,
         ANY,
         a ->
-            Expressions.array(a.all().stream()).stream()
+            Expressions.array(a.all().stream(), a.context()).stream()
                 .map(Values::text)
                 .collect(Collectors.joining()));
     total("$toLower", 1, 1, a -> shifted(a.get(0), 'A', 'a'));
@@ -259,9 +270,7 @@ final class Functions {
         2,
         a -> {
           Code.BAD_VALUE.unless(!a.text(1).isEmpty(), "$split requires a non-empty separator");
-          return Expressions.array(
-              Stream.of(a.text(0).split(Pattern.quote(a.text(1)), Values.DOCUMENT_BYTES_MAX / 8))
-                  .map(Values::of));
+          return Expressions.array(parts(a.text(0), a.text(1)).map(Values::of), a.context());
         });
     strict(
         "$indexOfCP",
@@ -279,7 +288,23 @@ final class Functions {
         "input regex options",
         a ->
             !Values.isNothing(a.get(0))
-                && Filters.regex(a.get(1), a.get(2)).test(a.get(0).asString()));
+                && new Filters(a.context()).regex(a.get(1), a.get(2)).test(a.get(0).asString()));
+  }
+
+  /// Splits a text lazily, so that too many parts are refused before they exist.
+  private static Stream<String> parts(String text, String separator) {
+    AtomicInteger next = new AtomicInteger();
+    return LazyStreams.stream(
+        () -> {
+          int from = next.get();
+          if (from > text.length()) {
+            return null;
+          }
+          int found = text.indexOf(separator, from);
+          int to = found < 0 ? text.length() : found;
+          next.set(to + separator.length());
+          return text.substring(from, to);
+        });
   }
 
   private static boolean isBoundary(byte[] utf8, int at) {

@@ -85,9 +85,7 @@ final class Grouping implements Pipeline.Stage {
                   });
           for (int i = 0; i < columns.size(); i++) {
             BsonValue value = columns.get(i).value().of(document);
-            if (group.get(i).add(value)) {
-              context.memory().hold(value);
-            }
+            context.memory().reserve(group.get(i).add(value));
           }
         });
     return groups.entrySet().stream()

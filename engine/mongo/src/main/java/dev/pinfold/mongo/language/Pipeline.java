@@ -24,6 +24,10 @@ public record Pipeline(
     Context context, BiFunction<String, Selection, Stream<BsonDocument>> collections) {
   private static final int STAGES_MAX = 200;
 
+  /// Limits on sub-pipelines, which bound the depth of the call stack.
+  private static final int ALL_STAGES_MAX = 500;
+  private static final int NESTING_MAX = 20;
+
   /// A compiled stage.
   public interface Stage extends UnaryOperator<Stream<BsonDocument>> {}
 
@@ -87,6 +91,9 @@ public record Pipeline(
   public Stage compile(List<BsonValue> stages) {
     Code.FAILED_TO_PARSE.unless(
         stages.size() <= STAGES_MAX, "a pipeline can have at most " + STAGES_MAX + " stages");
+    Code.FAILED_TO_PARSE.unless(
+        total(stages, 0) <= ALL_STAGES_MAX,
+        "a pipeline and its sub-pipelines can have at most " + ALL_STAGES_MAX + " stages together");
     List<Stage> all =
         IntStream.range(0, stages.size())
             .mapToObj(
@@ -103,6 +110,26 @@ public record Pipeline(
       }
       return documents;
     };
+  }
+
+  /// Counts stages, including those of sub-pipelines.
+  private static int total(List<BsonValue> stages, int depth) {
+    Code.FAILED_TO_PARSE.unless(
+        depth <= NESTING_MAX,
+        "sub-pipelines can be nested at most " + NESTING_MAX + " levels deep");
+    return stages.size()
+        + stages.stream()
+            .flatMap(
+                stage ->
+                    switch (Values.onlyName(stage)) {
+                      case "$facet" -> argument(stage).asDocument().values().stream();
+                      case "$lookup", "$unionWith" ->
+                          Stream.of(Values.at(argument(stage), List.of("pipeline")));
+                      default -> Stream.<BsonValue>empty();
+                    })
+            .filter(BsonValue::isArray)
+            .mapToInt(inner -> total(inner.asArray(), depth + 1))
+            .sum();
   }
 
   private Stage stage(String name, BsonValue given, List<BsonValue> rest) {
@@ -148,7 +175,7 @@ public record Pipeline(
             name.equals("$lookup")
                 ? lookup(Fields.of(name, given, "from as localField foreignField let pipeline"))
                 : reshaping(name, given, context);
-        yield documents -> documents.map(each);
+        yield documents -> documents.map(each).map(context.memory()::carry);
       }
     };
   }
@@ -197,10 +224,7 @@ public record Pipeline(
       facets.forEach(
           (name, stages) ->
               made.put(
-                  name,
-                  context
-                      .memory()
-                      .hold(Expressions.array(compile(stages.asArray()).apply(all.stream())))));
+                  name, Expressions.array(compile(stages.asArray()).apply(all.stream()), context)));
       return Stream.of(made);
     };
   }
@@ -232,14 +256,17 @@ public record Pipeline(
                     Values.document("$in", keys.isEmpty() ? List.of(BsonNull.VALUE) : keys));
         stages.addFirst(Values.document("$match", any));
       }
-      long held = context.memory().held();
-      try (Stream<BsonDocument> found =
-          new Pipeline(context.binding(given.document("let"), document), collections)
-              .run(from, stages)) {
-        return Values.with(document, as, Expressions.array(found));
-      } finally {
-        context.memory().releaseTo(held);
-      }
+      return context
+          .memory()
+          .scoped(
+              () -> {
+                Context inner =
+                    context.binding(given.document("let"), context.memory().hold(document));
+                try (Stream<BsonDocument> found =
+                    new Pipeline(inner, collections).run(from, stages)) {
+                  return Values.with(document, as, Expressions.array(found, context));
+                }
+              });
     };
   }
 }

@@ -71,7 +71,7 @@ public final class Projection implements UnaryOperator<BsonDocument> {
     leaves(
         "",
         given,
-        (path, value) -> projection.add(path, new Computed(Expressions.compile(value, context))));
+        (path, value) -> projection.add(path, new Computed(Expressions.nested(value, context))));
     return projection;
   }
 
@@ -135,7 +135,7 @@ public final class Projection implements UnaryOperator<BsonDocument> {
   private Expression computed(String path, BsonValue given) {
     BsonValue condition = Values.at(given, List.of("$elemMatch"));
     if (filter == null || Values.isMissing(condition)) {
-      return Expressions.compile(given, context);
+      return Expressions.nested(given, context);
     }
     Predicate<BsonValue> matches = new Filters(context).element(condition.asDocument(), false);
     return document ->
@@ -169,8 +169,9 @@ public final class Projection implements UnaryOperator<BsonDocument> {
   public BsonDocument apply(BsonDocument document) {
     BsonValue kept = keep(top, narrowing == null ? document : narrowing.apply(document));
     if (top.computes()) {
-      kept = compute(top, kept, document);
-      Values.size(kept);
+      BsonValue computed = context.memory().scoped(() -> compute(top, kept, document));
+      Values.size(computed);
+      return computed.asDocument();
     }
     return kept.asDocument();
   }
@@ -196,9 +197,11 @@ public final class Projection implements UnaryOperator<BsonDocument> {
   }
 
   /// @param value a copy made by [#keep], which may be modified
-  private static BsonValue compute(Below rules, BsonValue value, BsonDocument whole) {
+  private BsonValue compute(Below rules, BsonValue value, BsonDocument whole) {
     if (value instanceof BsonArray array) {
-      return Expressions.array(array.stream().map(each -> compute(rules, each, whole)));
+      return Expressions.array(
+          array.stream().map(each -> context.memory().scoped(() -> compute(rules, each, whole))),
+          context);
     }
     BsonDocument made = value.isDocument() ? value.asDocument() : new BsonDocument();
     rules

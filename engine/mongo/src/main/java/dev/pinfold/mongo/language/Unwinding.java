@@ -2,11 +2,13 @@ package dev.pinfold.mongo.language;
 
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Fields;
+import dev.pinfold.mongo.values.MemoryBudget;
 import dev.pinfold.mongo.values.Values;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -26,12 +28,17 @@ record Unwinding(Fields given, Context context) implements Pipeline.Stage {
     Iterator<BsonDocument> source = documents.iterator();
     AtomicReference<Iterator<BsonDocument>> made =
         new AtomicReference<>(Collections.emptyIterator());
+    AtomicLong held = new AtomicLong();
     return LazyStreams.stream(
         () -> {
           context.tick().run();
           Iterator<BsonDocument> some = Objects.requireNonNull(made.get());
           while (!some.hasNext() && source.hasNext()) {
-            some = unwound(source.next(), path).iterator();
+            context.memory().releaseTo(context.memory().held() - held.getAndSet(0));
+            BsonDocument document = source.next();
+            held.set(MemoryBudget.sizeOf(document));
+            context.memory().reserve(held.get());
+            some = unwound(document, path).iterator();
             made.set(some);
           }
           return some.hasNext() ? some.next() : null;

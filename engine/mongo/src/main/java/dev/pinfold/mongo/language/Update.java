@@ -169,7 +169,7 @@ public final class Update {
 
   /// Returns the updated document.
   public BsonDocument apply(BsonDocument before) {
-    return apply(before, false);
+    return context.memory().scoped(() -> apply(before, false));
   }
 
   private BsonDocument apply(BsonDocument before, boolean inserts) {

@@ -157,8 +157,9 @@ final class UpdateTree {
                           : new UpdateTree(
                               matching.stream().flatMap(tree -> tree.steps.stream()).toList(),
                               depth + 1);
-                  return merged.apply(element, run);
-                }));
+                  return run.context().memory().scoped(() -> merged.apply(element, run));
+                }),
+        run.context());
   }
 
   private BsonValue applyToPositions(BsonArray array, Run run) {
@@ -176,8 +177,9 @@ final class UpdateTree {
             Code.BAD_VALUE.unless(
                 position - array.size() < PADDING_MAX,
                 "the index is too far past the end of the array");
-            copy.addAll(
-                Collections.nCopies(Math.max(0, position + 1 - copy.size()), BsonNull.VALUE));
+            int padding = Math.max(0, position + 1 - copy.size());
+            run.context().memory().reserve((long) padding * Long.BYTES);
+            copy.addAll(Collections.nCopies(padding, BsonNull.VALUE));
             copy.set(position, Values.orNull(changed));
           }
         });

@@ -43,6 +43,9 @@ record Pushdown(Schema schema, Collation collation, BooleanSupplier hasIds) {
   private static final int PATHS_MAX = 8;
   private static final int TEXT_MAX = 1_000;
 
+  /// A longer `$in` is evaluated by a scan, because the engine needs much memory for each value.
+  private static final int IN_VALUES_MAX = 50_000;
+
   /// Above this, an equal double and long may have different encodings.
   private static final double EXACT_MAX = 0x1p53;
 
@@ -137,7 +140,9 @@ record Pushdown(Schema schema, Collation collation, BooleanSupplier hasIds) {
   }
 
   private Stream<Filter> among(Path path, BsonArray values, List<SchemaNode> nodes) {
-    if (values.isEmpty() || !values.stream().allMatch(value -> isEqual(value, nodes))) {
+    if (values.isEmpty()
+        || values.size() > IN_VALUES_MAX
+        || !values.stream().allMatch(value -> isEqual(value, nodes))) {
       return Stream.empty();
     }
     List<Filter> parts =

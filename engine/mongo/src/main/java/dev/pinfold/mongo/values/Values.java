@@ -8,13 +8,18 @@ import org.bson.BsonArray;
 import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
 import org.bson.BsonDateTime;
+import org.bson.BsonDbPointer;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
+import org.bson.BsonJavaScript;
+import org.bson.BsonJavaScriptWithScope;
 import org.bson.BsonNull;
 import org.bson.BsonNumber;
+import org.bson.BsonRegularExpression;
 import org.bson.BsonString;
+import org.bson.BsonSymbol;
 import org.bson.BsonType;
 import org.bson.BsonUndefined;
 import org.bson.BsonValue;
@@ -181,6 +186,20 @@ public final class Values {
     }
   }
 
+  /// Returns the number of characters or bytes in a value that is neither a document nor an array.
+  static int length(BsonValue value) {
+    return switch (value) {
+      case BsonString text -> text.getValue().length();
+      case BsonBinary binary -> binary.getData().length;
+      case BsonSymbol symbol -> symbol.getSymbol().length();
+      case BsonRegularExpression regex -> regex.getPattern().length() + regex.getOptions().length();
+      case BsonJavaScript code -> code.getCode().length();
+      case BsonJavaScriptWithScope code -> code.getCode().length() + size(code.getScope());
+      case BsonDbPointer pointer -> pointer.getNamespace().length();
+      default -> 0;
+    };
+  }
+
   /// Estimates the encoded size of a value.
   ///
   /// @throws CommandException if the value is far larger or deeper than a document may be
@@ -202,9 +221,7 @@ public final class Values {
           size = size(element, size, depth + 1);
         }
       }
-      case BsonString text -> size += text.getValue().length();
-      case BsonBinary binary -> size += binary.getData().length;
-      default -> {}
+      default -> size += length(value);
     }
     Code.B_S_O_N_OBJECT_TOO_LARGE.unless(
         size <= 2 * DOCUMENT_BYTES_MAX, "a value exceeds the maximum document size");
