@@ -116,12 +116,17 @@ final class DemoDaemon implements AutoCloseable {
   }
 
   @Override
-  public void close() throws IOException, InterruptedException {
+  public void close() throws IOException {
     Process running = process;
     if (running != null) {
       running.getOutputStream().close();
-      if (!running.waitFor(STOP_TIMEOUT)) {
-        running.destroyForcibly().waitFor();
+      try {
+        if (!running.waitFor(STOP_TIMEOUT)) {
+          running.destroyForcibly().waitFor();
+        }
+      } catch (InterruptedException _) {
+        // Its input is closed, so the daemon stops without being waited for.
+        Thread.currentThread().interrupt();
       }
     }
   }

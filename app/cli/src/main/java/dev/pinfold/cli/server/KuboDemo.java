@@ -177,7 +177,7 @@ final class KuboDemo implements AutoCloseable {
 
   /// Stops the daemons. If this fails, they stop when the process exits.
   @Override
-  public void close() throws IOException, InterruptedException {
+  public void close() throws IOException {
     for (DemoDaemon daemon : daemons) {
       daemon.close();
     }
