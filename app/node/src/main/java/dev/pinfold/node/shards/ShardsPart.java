@@ -54,7 +54,7 @@ public final class ShardsPart implements Part {
     // Unlike /v1/shards, this route responds while the shard directory is unavailable.
     List<Finding> findings =
         new ArrayList<>(
-            server.ask("/v1/alerts", SUBJECT, "pinfold cluster status", ShardsPart::judge));
+            server.ask("/v1/alerts", SUBJECT, "pinfold cluster shards", ShardsPart::judge));
     if (shards.tls() != null) {
       findings.add(CertificateCheck.examine(SUBJECT, "node", shards.tls(), now));
     }
