@@ -168,9 +168,7 @@ public record MoveState(
           Instant.parse(json.required("operations").asText()));
     } catch (IOException | IllegalArgumentException e) {
       throw new ProblemException(
-          Problem.of(
-              Problem.Kind.CORRUPT, "invalid_record", "the migration state is corrupt"),
-          e);
+          Problem.of(Problem.Kind.CORRUPT, "invalid_record", "the migration state is corrupt"), e);
     }
   }
 }
