@@ -116,7 +116,7 @@ final class KuboContentTest {
   void clientThatDisconnectsIsNotBlamedOnTheDaemon() {
     InputStream broken =
         new InputStream() {
-          private int left = 100_000;
+          private int left = 1_000;
 
           @Override
           public int read() throws IOException {
@@ -124,6 +124,12 @@ final class KuboContentTest {
               throw new IOException("the sender is gone");
             }
             return 'x';
+          }
+
+          @Override
+          public int read(byte[] bytes, int offset, int length) throws IOException {
+            bytes[offset] = (byte) read();
+            return 1;
           }
         };
     ProblemException failure = failure(kubo, "", file(broken));

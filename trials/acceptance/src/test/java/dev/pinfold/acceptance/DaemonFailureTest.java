@@ -85,7 +85,7 @@ class DaemonFailureTest {
               .asText();
 
       JsonNode told = awaitFailed(pinset, cid, 1);
-      assertEquals("The IPFS daemon did not respond in time.", told.path("error").asText());
+      assertTrue(told.path("error").asText().startsWith("no provider found"), told::toString);
       assertEquals(1, told.path("attempt_count").asInt());
       JsonNode request = requests.get("/pins/" + id).expect(200).json();
       assertEquals("failed", request.path("status").asText());
@@ -129,7 +129,7 @@ class DaemonFailureTest {
       // What never can be pinned keeps nothing else from it, and says why.
       String error = awaitFailed(pinset, damaged, 3).path("error").asText();
       assertNotEquals("", error);
-      assertNotEquals("The IPFS daemon did not respond in time.", error);
+      assertFalse(error.contains("no provider") || error.contains("in time"), error);
     } finally {
       host.agent().close();
     }

@@ -278,7 +278,7 @@ public final class Uploads implements AutoCloseable {
     round.finish();
   }
 
-  /// One pass over the records.
+  /// One scan of all records.
   private final class Round {
 
     private final String daemonId;

@@ -113,7 +113,8 @@ public final class IpfsProxy {
         exchange -> command.run(pins, exchange, Arguments.paths(exchange, inPath)));
   }
 
-  /// Treats every forwarded command as a write, because the proxy cannot tell which are read-only.
+  /// Treats every forwarded command as a write, because the proxy does not know which are
+  /// read-only.
   /// A preflight request has no credentials and is exempt.
   private void pass(Exchange exchange) {
     boolean asks = exchange.method().equals("OPTIONS");

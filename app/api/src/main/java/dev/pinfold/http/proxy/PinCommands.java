@@ -31,13 +31,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// `ipfs pin add`, `rm`, `update` and `ls`, of the cluster's pins.
+/// Handles `ipfs pin add`, `rm`, `update` and `ls` on the cluster's pins.
 final class PinCommands {
 
   private static final String JSON = "application/json";
   private static final byte[] KEYS = "{\"Keys\":{\n".getBytes(UTF_8);
 
-  /// The most clients that list all pins at once.
+  /// The maximum number of concurrent full listings.
   private static final int STREAMS_MAX = 16;
 
   private final PinService service;
@@ -45,8 +45,8 @@ final class PinCommands {
   private final Function<Exchange, Owner> owners;
   private final Function<String, Cid> resolver;
 
-  /// @param owners whose pins a client changes
-  /// @param resolver finds the CID that a path leads to
+  /// @param owners returns the owner of a request's pins
+  /// @param resolver resolves a path to a CID
   PinCommands(
       PinService service, Function<Exchange, Owner> owners, Function<String, Cid> resolver) {
     this.service = service;
@@ -79,7 +79,7 @@ final class PinCommands {
     answer(exchange, cids);
   }
 
-  /// The operation of each CID of a request, in turn.
+  /// Supplies the idempotent operation for each CID of a request, in order.
   private static Supplier<@Nullable Operation> operations(Exchange exchange, Owner owner) {
     AtomicInteger part = new AtomicInteger();
     return () -> IdempotencyKey.relayed(exchange, owner.number(), part.getAndIncrement());
@@ -99,7 +99,7 @@ final class PinCommands {
     answer(exchange, cids);
   }
 
-  /// Pins the second path as the first is, then unpins that one.
+  /// Pins the second path with the options of the first. With `unpin`, it replaces the first.
   void update(Exchange exchange, List<String> paths) {
     if (paths.size() < 2) {
       String missing = paths.isEmpty() ? "from-path" : "to-path";
@@ -162,7 +162,7 @@ final class PinCommands {
     return resolver.apply(path.startsWith("/") ? path : "/ipfs/" + path);
   }
 
-  /// Each CID once, as many at a time as are changed together.
+  /// Removes duplicates, and splits the CIDs into batches that the store accepts.
   private static List<List<Cid>> batches(List<Cid> cids) {
     List<Cid> all = List.copyOf(new LinkedHashSet<>(cids));
     List<List<Cid>> batches = new ArrayList<>();
@@ -174,11 +174,11 @@ final class PinCommands {
 
   // ---- the list
 
-  /// What is listed.
+  /// The filter of a listing.
   ///
-  /// @param mode the only one that is; null for both
-  /// @param none whether nothing is: the cluster does not know what is pinned through others
-  /// @param part of the names
+  /// @param mode the mode to list; null for both
+  /// @param none whether the result is empty, because the cluster does not track indirect pins
+  /// @param part a substring that names must contain
   private record Listed(@Nullable PinMode mode, boolean none, boolean named, String part) {
 
     static Listed of(Query query) {
@@ -279,8 +279,8 @@ final class PinCommands {
             }));
   }
 
-  /// One object with all pins. They are written as an object each, and their braces are then
-  /// changed into what stands between the members of one.
+  /// Streams all pins as one JSON object. Each pin is first written as its own object, whose braces
+  /// are then replaced with field separators.
   private void all(Exchange exchange, Listed listed) {
     exchange.stream(
         JSON,
@@ -311,7 +311,7 @@ final class PinCommands {
         });
   }
 
-  /// Makes members of lines with an object each.
+  /// Turns lines of single-field objects into fields of one object, in place.
   private static void join(byte[] lines, boolean first) {
     int start = 0;
     for (int i = 0; i < lines.length; i++) {

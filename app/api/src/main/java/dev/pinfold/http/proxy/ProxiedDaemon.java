@@ -25,7 +25,7 @@ public final class ProxiedDaemon implements AutoCloseable {
   /// A request to the daemon.
   ///
   /// @param target the encoded path and query
-  /// @param body null if there is none
+  /// @param body null for a request without a body
   /// @param length the length of the body, or -1 if it is unknown
   record Call(
       String method,

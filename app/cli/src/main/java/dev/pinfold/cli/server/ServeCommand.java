@@ -86,7 +86,7 @@ public final class ServeCommand implements Callable<Integer> {
     }
   }
 
-  /// Runs the server until it fails or is told to stop.
+  /// Runs the server until it fails or receives a shutdown request.
   ///
   /// @return the failure that requires a restart; null after a shutdown request
   private @Nullable Problem serve(Output output) throws InterruptedException {
