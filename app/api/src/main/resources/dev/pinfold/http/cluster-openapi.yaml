@@ -240,9 +240,9 @@ paths:
       description: |-
         With `wrap-with-directory` the root is the wrapping directory. Otherwise each top-level file and
         directory is a root, up to 10,000. Roots are pinned with the options of `POST /pins/{cid}`. They
-        stay pinned on the daemon until an allocated peer has them.
+        stay pinned on the daemon until the allocated peers have them. `mode` is always `recursive`.
 
-        `progress`, `nocopy`, `hidden` and `recursive` have the daemon's meaning.
+        `progress`, `nocopy`, `hidden`, `recursive`, `inline` and `inline-limit` have the daemon's meaning.
       parameters:
         - name: stream-channels
           in: query

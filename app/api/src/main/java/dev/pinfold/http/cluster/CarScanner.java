@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 final class CarScanner extends InputStream {
 
   /// Enough for a part's headers and a CAR header with the most roots that an upload may have.
-  private static final int PREFIX_BYTES_MAX = 160 << 10;
+  private static final int PREFIX_BYTES_MAX = 512 << 10;
 
   private static final Pattern BOUNDARY = parameter("boundary");
   private static final Pattern FILE_NAME = parameter("filename");

@@ -141,8 +141,8 @@ public final class UploadHandler {
       throw Failure.of(
               501,
               "no_ipfs_daemon",
-              "uploads need an IPFS daemon, and none is configured: set ipfs.add-api, or add the"
-                  + " content to a daemon yourself and pin its CID")
+              "cannot add content because no IPFS daemon is configured: set ipfs.add-api, or add"
+                  + " the content to a daemon yourself and pin its CID")
           .raise();
     }
     return uploads;

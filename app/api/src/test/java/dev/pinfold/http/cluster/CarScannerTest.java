@@ -45,7 +45,7 @@ class CarScannerTest {
     byte[] body =
         ("--b c\r\nContent-Disposition: form-data; name=file; filename=\"100%\"\r\n\r\n"
                 + new String(header(ONE), ISO_8859_1)
-                + "\n--b\n\n--".repeat(50_000)
+                + "\n--b\n\n--".repeat(100_000)
                 + "\r\n--b c\nContent-Disposition: form-data; filename=a%20b\n\n"
                 + new String(version2(header(TWO)), ISO_8859_1)
                 + "\n--b c--")
