@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 final class Client {
   private static final System.Logger LOG = System.getLogger(Client.class.getName());
 
+  /// Storing a command's documents takes about this multiple of the heap that decoding it does.
+  private static final int WRITE_AMPLIFICATION = 3;
+
   /// The timeout for transferring a message, and the idle timeout before authentication.
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
@@ -91,8 +94,10 @@ final class Client {
       await(false);
       try {
         if (length > Uploads.SMALL_BYTES) {
+          long decoded = message.heapBytes();
           memory.await(
-              message.heapBytes(),
+              decoded,
+              decoded * WRITE_AMPLIFICATION,
               () -> Code.HOST_UNREACHABLE.unless(!socket.isClosed(), "the connection was closed"));
         }
       } catch (CommandException e) {

@@ -106,9 +106,32 @@ final class MemoryLimitsTest {
     assertTrue(alice.tryReserve(POOL_BYTES / 4 * 3));
     assertFalse(new MemoryBudget(pool, "alice").tryReserve(POOL_BYTES / 8));
     assertTrue(new MemoryBudget(pool, "bob").tryReserve(POOL_BYTES / 8));
-    assertThrows(CommandException.class, new MemoryBudget(pool, "alice")::park);
-    alice.close();
-    new MemoryBudget(pool, "alice").park();
+    MemoryBudget cursor = new MemoryBudget(pool, "alice");
+    cursor.reserve(1_000);
+    // A running command does not prevent a small cursor, but other cursors do.
+    cursor.park(() -> 0);
+    assertThrows(CommandException.class, () -> cursor.park(alice::held));
+  }
+
+  @Test
+  void largeMessagesRunOneAtATime() {
+    try (MemoryBudget first = new MemoryBudget(pool, "alice")) {
+      first.await(POOL_BYTES / 4, POOL_BYTES, () -> {});
+      Runnable waits =
+          () -> {
+            throw Code.MAX_TIME_M_S_EXPIRED.of("had to wait");
+          };
+      MemoryBudget second = new MemoryBudget(pool, "alice");
+      assertEquals(
+          Code.MAX_TIME_M_S_EXPIRED,
+          assertThrows(
+                  CommandException.class, () -> second.await(POOL_BYTES / 4, POOL_BYTES, waits))
+              .code());
+      assertEquals(
+          Code.EXCEEDED_MEMORY_LIMIT,
+          assertThrows(CommandException.class, () -> second.await(POOL_BYTES, POOL_BYTES, waits))
+              .code());
+    }
   }
 
   @Test

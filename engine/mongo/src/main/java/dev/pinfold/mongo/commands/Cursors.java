@@ -83,7 +83,12 @@ final class Cursors {
                     < OF_ONE_MAX);
     Code.EXCEEDED_MEMORY_LIMIT.unless(hasRoom, "too many cursors are open: close some");
     request.memory.reserve(CURSOR_BYTES + MemoryBudget.sizeOf(request.command.all()));
-    request.memory.park();
+    request.memory.park(
+        () ->
+            cursors.values().stream()
+                .filter(each -> each.isOf(request))
+                .mapToLong(each -> each.request.memory.held())
+                .sum());
     long id = ids.incrementAndGet();
     request.lives = true;
     cursors.put(id, cursor);

@@ -69,6 +69,9 @@ record Output(Request request, Pipeline pipeline) {
                   transaction.insert(into, List.of(document));
                 }
               });
+      if (!merges) {
+        request.catalog().ensure(into);
+      }
       transaction.commit(null);
     }
     return Stream.empty();

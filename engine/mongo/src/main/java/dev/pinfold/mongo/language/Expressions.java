@@ -162,6 +162,7 @@ final class Expressions {
                           .map(Fields.of(name, given, "if then else")::value)
                           .toList()),
               context);
+      case "$getField" -> Functions.ALL.compile(name, withInput(given), context);
       case "$switch" -> choice(Fields.of(name, given, "branches default"), context);
       case "$let" -> let(Fields.of(name, given, "vars in"), context);
       case "$map" -> loop(Fields.of(name, given, "input as in"), "in", context);
@@ -169,6 +170,13 @@ final class Expressions {
       case "$reduce" -> reduce(Fields.of(name, given, "input initialValue in"), context);
       default -> Functions.ALL.compile(name, given, context);
     };
+  }
+
+  /// Expands the short form of `$getField`, which names a field of the current document.
+  private static BsonValue withInput(BsonValue given) {
+    return given.isDocument() && !Values.isOperator(given)
+        ? given
+        : Values.document("field", given, "input", "$$CURRENT");
   }
 
   private static Expression condition(BsonValue given, Context context) {

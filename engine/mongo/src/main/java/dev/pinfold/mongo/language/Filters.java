@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 public record Filters(Context context) {
   private static final Set<String> OF_DOCUMENTS = Set.of("$and", "$or", "$nor", "$expr");
 
+  /// The fields of a DBRef, which are not operators.
+  private static final Set<String> OF_REFERENCES = Set.of("$ref", "$id", "$db");
+
   private static final Pattern REPETITION = Pattern.compile("[{,](\\d{1,5}),?}");
   private static final Pattern UNICODE_CLASS = Pattern.compile("\\\\[pP]");
   private static final int INSTRUCTIONS_MAX = 10_000;
@@ -47,9 +50,14 @@ public record Filters(Context context) {
   }
 
   public Predicate<BsonDocument> compile(BsonValue filter) {
+    return compile(filter, false);
+  }
+
+  /// @param inElement whether the filter tests an array element, which may be a DBRef
+  private Predicate<BsonDocument> compile(BsonValue filter, boolean inElement) {
     List<Predicate<BsonDocument>> all =
         filter.asDocument().entrySet().stream()
-            .map(member -> member(member.getKey(), member.getValue()))
+            .map(member -> member(member.getKey(), member.getValue(), inElement))
             .toList();
     return all.size() == 1
         ? all.getFirst()
@@ -82,8 +90,8 @@ public record Filters(Context context) {
         : null;
   }
 
-  private Predicate<BsonDocument> member(String name, BsonValue given) {
-    if (!name.startsWith("$")) {
+  private Predicate<BsonDocument> member(String name, BsonValue given, boolean inElement) {
+    if (!name.startsWith("$") || (inElement && OF_REFERENCES.contains(name))) {
       List<String> path = Values.path(name);
       Condition condition = condition(given);
       return document -> condition.holds(PathResolver.ends(document, path), true);
@@ -94,7 +102,8 @@ public record Filters(Context context) {
       case "$and", "$or", "$nor" -> {
         Code.BAD_VALUE.unless(
             given.isArray() && !given.asArray().isEmpty(), name + " requires a non-empty array");
-        List<Predicate<BsonDocument>> parts = given.asArray().stream().map(this::compile).toList();
+        List<Predicate<BsonDocument>> parts =
+            given.asArray().stream().map(part -> compile(part, inElement)).toList();
         yield name.equals("$and")
             ? document -> parts.stream().allMatch(part -> part.test(document))
             : document ->
@@ -111,13 +120,15 @@ public record Filters(Context context) {
   /// Returns whether a condition on an array element tests the element itself, not its fields.
   static boolean isOnValue(BsonValue given) {
     return !given.isDocument()
-        || (Values.isOperator(given) && !OF_DOCUMENTS.contains(given.asDocument().getFirstKey()));
+        || (Values.isOperator(given)
+            && !OF_DOCUMENTS.contains(given.asDocument().getFirstKey())
+            && !OF_REFERENCES.contains(given.asDocument().getFirstKey()));
   }
 
   /// Compiles a test of one array element, as `$elemMatch` and `$pull` use it.
   Predicate<BsonValue> element(BsonValue given, boolean opens) {
     if (!isOnValue(given)) {
-      Predicate<BsonDocument> filter = compile(given);
+      Predicate<BsonDocument> filter = compile(given, true);
       return value -> value.isDocument() && filter.test(value.asDocument());
     }
     Condition condition = condition(given);

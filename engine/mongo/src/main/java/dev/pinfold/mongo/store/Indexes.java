@@ -182,7 +182,7 @@ public record Indexes(Catalog catalog) {
             (path, kind) -> {
               Code.CANNOT_CREATE_INDEX.unless(
                   (kind.isNumber() || kind.equals(Values.of("hashed"))) && !path.contains("$"),
-                  "text, geospatial and wildcard indexes are not supported");
+                  "text, geospatial and wildcard indexes, and indexes on a DBRef, are not supported");
               Code.CANNOT_CREATE_INDEX.unless(
                   !index.flag("unique")
                       || Values.path(path).stream()

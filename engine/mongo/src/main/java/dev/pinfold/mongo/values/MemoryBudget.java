@@ -3,6 +3,7 @@ package dev.pinfold.mongo.values;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -90,13 +91,17 @@ public final class MemoryBudget implements AutoCloseable {
     }
   }
 
-  /// Charges bytes, waiting for other operations to release memory if that can help.
+  /// Charges memory for a message, waiting for other operations to release some if that can help.
   ///
+  /// @param least the bytes without which the message must be refused
+  /// @param peak the bytes that running it may take. They are charged up to two thirds of a user's
+  /// share, so that very large messages run one at a time.
   /// @param tick is called while waiting, and throws to cancel
-  public void await(long bytes, Runnable tick) {
+  public void await(long least, long peak, Runnable tick) {
+    long share = Math.min(BYTES_MAX, pool.shareMax());
+    long bytes = Math.max(least, Math.min(peak, share / 3 * 2));
     for (long start = System.nanoTime(); !tryReserve(bytes); ) {
-      if (held() + bytes > Math.min(BYTES_MAX, pool.shareMax())
-          || System.nanoTime() - start > PATIENCE.toNanos()) {
+      if (least > share || System.nanoTime() - start > PATIENCE.toNanos()) {
         throw exceeded();
       }
       tick.run();
@@ -167,7 +172,7 @@ public final class MemoryBudget implements AutoCloseable {
 
   /// Returns whether this budget draws on the pool while its user holds more than is free.
   public synchronized boolean isShort() {
-    return drawn > 0 && !pool.isModest(user, 0);
+    return drawn > 0 && !pool.isModest(user);
   }
 
   /// Ends the allowance, for a budget that outlives its command.
@@ -176,11 +181,13 @@ public final class MemoryBudget implements AutoCloseable {
     settle();
   }
 
-  /// Retains the budget for an idle cursor. Fails if the user's other operations already hold more
-  /// than is free, so that idle cursors leave room for running commands.
-  public synchronized void park() {
+  /// Retains the budget for an idle cursor. Fails if memory is short and the user's other cursors
+  /// hold more than half of a share, so that idle cursors leave room for running commands.
+  ///
+  /// @param idle returns the bytes that the user's other cursors hold
+  public void park(LongSupplier idle) {
     retain();
-    if (!pool.isModest(user, drawn)) {
+    if (isShort() && idle.getAsLong() > pool.shareMax() / 2) {
       throw exceeded();
     }
   }

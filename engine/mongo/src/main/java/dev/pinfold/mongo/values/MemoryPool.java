@@ -41,8 +41,8 @@ public final class MemoryPool {
         });
   }
 
-  /// Returns whether a user, apart from the given bytes, holds no more than is free.
-  synchronized boolean isModest(String user, long except) {
-    return byUser.getOrDefault(user, 0L) - except <= free;
+  /// Returns whether a user holds no more than is free.
+  synchronized boolean isModest(String user) {
+    return byUser.getOrDefault(user, 0L) <= free;
   }
 }
