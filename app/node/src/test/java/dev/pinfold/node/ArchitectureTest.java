@@ -77,7 +77,8 @@ class ArchitectureTest {
         below, PRODUCTION.stream().map(JavaClass::getPackageName).collect(Collectors.toSet()));
   }
 
-  /// `Restore` is an offline command, and `ClusterMember` runs the Raft member itself.
+  /// `Restore` is an offline command, and `ClusterMember` runs the Raft member itself. The
+  /// member's metrics and status must outlive a part, which ends with a leader term.
   @Test
   @DisplayName("the core names no optional part")
   void optionalParts() {

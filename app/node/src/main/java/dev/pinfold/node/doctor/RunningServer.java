@@ -52,6 +52,27 @@ public final class RunningServer {
     return findings;
   }
 
+  /// Reports the firing alerts of one source in `GET /v1/alerts`.
+  /// @param quiet the finding if there are none
+  public List<Finding> alerts(String source, String command, String quiet, String advice) {
+    return ask("/v1/alerts", source, command, answer -> firing(answer, source, quiet, advice));
+  }
+
+  private static List<Finding> firing(
+      JsonValue answer, String source, String quiet, String advice) {
+    List<Finding> findings = new ArrayList<>();
+    for (JsonValue each : answer.asObject().required("alerts").asElements()) {
+      Function<String, String> alert = field -> each.asObject().required(field).asText();
+      if (alert.apply("source").equals(source)) {
+        String message = alert.apply("message");
+        String rule = (alert.apply("name") + " " + alert.apply("subject")).strip();
+        findings.add(
+            Finding.warning(source, message.isEmpty() ? "alert " + rule : message, advice));
+      }
+    }
+    return findings.isEmpty() ? List.of(Finding.ok(source, quiet)) : findings;
+  }
+
   /// Requests `path` and adds the findings. Returns whether the request succeeded.
   private boolean request(
       String path,

@@ -3,7 +3,6 @@ package dev.pinfold.node.shards;
 import dev.pinfold.http.Routes;
 import dev.pinfold.http.admin.Alert;
 import dev.pinfold.http.admin.ShardsResource;
-import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.ShardsConfig;
 import dev.pinfold.node.doctor.CertificateCheck;
@@ -20,6 +19,7 @@ import java.util.List;
 public final class ShardsPart implements Part {
 
   private static final String SUBJECT = "shards";
+  private static final String MANUAL = "see docs/operations/sharding.md";
 
   @Override
   public Routes<?> routes() {
@@ -51,24 +51,13 @@ public final class ShardsPart implements Part {
     if (shards == null) {
       return List.of();
     }
-    // Unlike /v1/shards, this route responds while the shard directory is unavailable.
+    // Unlike /v1/shards, the alerts can be read while the shard directory is unavailable.
     List<Finding> findings =
         new ArrayList<>(
-            server.ask("/v1/alerts", SUBJECT, "pinfold cluster shards", ShardsPart::judge));
+            server.alerts(SUBJECT, "pinfold cluster shards", "no shard alert is firing", MANUAL));
     if (shards.tls() != null) {
       findings.add(CertificateCheck.examine(SUBJECT, "node", shards.tls(), now));
     }
     return findings;
-  }
-
-  /// @param answer the response to `GET /v1/alerts`
-  static List<Finding> judge(JsonValue answer) {
-    List<Finding> findings =
-        answer.asObject().required("alerts").asElements().stream()
-            .filter(alert -> alert.asObject().required("source").asText().equals(SUBJECT))
-            .map(alert -> alert.asObject().required("message").asText())
-            .map(message -> Finding.warning(SUBJECT, message, "see docs/operations/sharding.md"))
-            .toList();
-    return findings.isEmpty() ? List.of(Finding.ok(SUBJECT, "no shard alert is firing")) : findings;
   }
 }

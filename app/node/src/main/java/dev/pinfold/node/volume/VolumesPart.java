@@ -40,9 +40,11 @@ public final class VolumesPart implements Part {
     };
   }
 
-  /// Returns nothing, because the `pinfold zfs` commands check the volumes.
   @Override
   public List<Finding> examine(NodeConfig config, RunningServer server, Instant now) {
-    return List.of();
+    String advice = "run `pinfold zfs alerts`, and see docs/operations/zfs-monitoring.md";
+    return config.volumes().file() == null
+        ? List.of()
+        : server.alerts("volumes", "pinfold zfs status", "no volume alert is firing", advice);
   }
 }

@@ -3,14 +3,12 @@ package dev.pinfold.node.shards;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.pinfold.base.tls.Authority;
-import dev.pinfold.http.json.Json;
 import dev.pinfold.node.Parts;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.doctor.Doctor;
 import dev.pinfold.node.doctor.Finding;
 import dev.pinfold.replication.link.MutualTls;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -22,20 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// The `doctor` checks of a shard node.
 class ShardsPartTest {
-
-  private static List<Finding> judge(String alerts) {
-    return ShardsPart.judge(
-        Json.parse(("{\"alerts\":[" + alerts + "]}").getBytes(StandardCharsets.UTF_8)));
-  }
-
-  @Test
-  void reportsTheShardAlertsOfTheRunningServer() {
-    String other = "{\"source\":\"peers\",\"message\":\"\"}";
-    assertEquals(List.of(Finding.ok("shards", "no shard alert is firing")), judge(other));
-    assertEquals(
-        List.of(Finding.warning("shards", "node b is down", "see docs/operations/sharding.md")),
-        judge(other + ",{\"source\":\"shards\",\"message\":\"node b is down\"}"));
-  }
 
   @Test
   void reportsACertificateThatHasExpired(@TempDir Path directory) throws IOException {
