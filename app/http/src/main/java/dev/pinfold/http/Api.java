@@ -204,7 +204,7 @@ public final class Api {
     RequestPermit permit = new RequestPermit(sharer(principal, match.path()), inFlight, memory);
     Exchange exchange =
         new Exchange(transport, progress.requestId, Query.parse(transport.rawQuery()), permit);
-    exchange.matched(match.path());
+    exchange.matched(match.path(), match.route().body());
     exchange.sharedFor(sharedFor);
     try (TimeLimit limit = TimeLimit.of(transport.header(TimeLimit.HEADER))) {
       try {

@@ -34,6 +34,7 @@ public final class Exchange {
   private @Nullable Principal principal;
   private Supplier<Principal> authentication = this::principal;
   private PathMatch match = PathMatch.NONE;
+  private BodyLimit limit = BodyLimit.NONE;
   private int status;
   private Duration sharedFor = Duration.ZERO;
   private @Nullable CacheHeaders cacheHeaders;
@@ -52,8 +53,9 @@ public final class Exchange {
     authentication = again;
   }
 
-  void matched(PathMatch found) {
+  void matched(PathMatch found, BodyLimit declared) {
     match = found;
+    limit = declared;
   }
 
   /// Returns the response status, or 0 before the response starts.
@@ -168,17 +170,21 @@ public final class Exchange {
     return transport.remoteAddress();
   }
 
-  /// Reads the whole body, up to the listener's size limit.
-  /// @throws FailureException 413 if it is too large, 408 on timeout, 400 if it is malformed
-  public byte[] bytes() {
-    return bytes(transport.bodyBytesMax());
+  /// Returns the route's body limit.
+  /// @throws IllegalStateException if the route declares another form
+  public BodyLimit bodyLimit(BodyLimit.Form form) {
+    if (limit.form() != form) {
+      throw new IllegalStateException("The route " + route() + " declares no " + form + " body");
+    }
+    return limit;
   }
 
-  /// Reads the whole body, up to `bytesMax` instead of the listener's limit. The request does not
-  /// count as in flight while the body arrives.
+  /// Reads the whole body. The request does not count as in flight while the body arrives.
   /// @throws FailureException 413 if it is too large, 408 on timeout, 400 if it is malformed, 503
   ///     if the in-flight limit is reached afterwards
-  public byte[] bytes(int bytesMax) {
+  public byte[] bytes() {
+    int declared = bodyLimit(BodyLimit.Form.WHOLE).bytesMax();
+    int bytesMax = declared == 0 ? transport.bodyBytesMax() : declared;
     if (transport.contentLength() > bytesMax) {
       throw tooLong(bytesMax);
     }
@@ -214,6 +220,7 @@ public final class Exchange {
   /// Returns the body as a stream of unlimited length.
   /// The listener's read timeout applies to each read.
   public InputStream body() {
+    bodyLimit(BodyLimit.Form.STREAMED);
     BodyStream stream = new BodyStream(transport);
     body = stream;
     return stream;
@@ -232,9 +239,8 @@ public final class Exchange {
   }
 
   /// Returns the body as a stream of any number of lines.
-  /// @param lineBytesMax the maximum length of one line
-  public Lines lines(int lineBytesMax) {
-    return new Lines(transport, lineBytesMax);
+  public Lines lines() {
+    return new Lines(transport, bodyLimit(BodyLimit.Form.LINES).bytesMax());
   }
 
   /// Sets a response header.
@@ -243,7 +249,7 @@ public final class Exchange {
     transport.setHeader(header.name(), header.value());
   }
 
-  /// Adds a response header, cacheHeaders others with the same name.
+  /// Adds a response header, keeping others with the same name.
   public void addHeader(String name, String value) {
     Header header = new Header(name, value);
     transport.addHeader(header.name(), header.value());

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/// An immutable table that declares each route once, with its access level, forwarding policy and
-/// handler.
+/// An immutable table that declares each route once, with its access level, forwarding policy, body
+/// limit and handler.
 ///
 /// ```java
 /// static final Routes<PinApi> ROUTES =
 ///     new Routes<PinApi>()
 ///         .add("GET /pins", READ, FOLLOWER, api -> api::list)
-///         .add("POST /pins/{cid}", PIN, OPERATION, api -> api::pin);
+///         .add("POST /pins/{cid}", PIN, OPERATION, kib(16), api -> api::pin);
 /// ```
 ///
 /// A table is a constant, because a cluster member must forward requests even while it has no
@@ -22,13 +22,27 @@ public final class Routes<T> {
 
   private final Map<Route, Function<T, Handler>> table = new LinkedHashMap<>();
 
-  /// Returns this table with one more route. A GET route also serves HEAD.
-  /// @param name see [Route#name]
+  /// Returns this table with one more GET route, which also serves HEAD and ignores any body.
+  /// @throws IllegalArgumentException for any other method, which must declare a body limit
   public Routes<T> add(
       String name, Access access, ForwardingPolicy forwarding, Function<T, Handler> handler) {
+    if (!name.startsWith("GET ")) {
+      throw new IllegalArgumentException("The route declares no body limit: " + name);
+    }
+    return add(name, access, forwarding, BodyLimit.NONE, handler);
+  }
+
+  /// Returns this table with one more route.
+  /// @param name see [Route#name]
+  public Routes<T> add(
+      String name,
+      Access access,
+      ForwardingPolicy policy,
+      BodyLimit body,
+      Function<T, Handler> of) {
     Routes<T> longer = new Routes<>();
     longer.table.putAll(table);
-    if (longer.table.put(new Route(name, access, forwarding), handler) != null) {
+    if (longer.table.put(new Route(name, access, policy, body), of) != null) {
       throw new IllegalArgumentException("Duplicate route: " + name);
     }
     return longer;

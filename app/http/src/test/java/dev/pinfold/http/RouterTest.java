@@ -93,9 +93,9 @@ class RouterTest {
       String method, String path, ForwardingPolicy policy) {
     List<Route> routes =
         List.of(
-            new Route("GET /pins/{cid}", Access.READ, ForwardingPolicy.FOLLOWER),
-            new Route("POST /pins/{cid}", Access.PIN, ForwardingPolicy.OPERATION),
-            new Route("POST /pins/recover", Access.PIN, ForwardingPolicy.ONCE));
+            new Route("GET /pins/{cid}", Access.READ, ForwardingPolicy.FOLLOWER, BodyLimit.NONE),
+            new Route("POST /pins/{cid}", Access.PIN, ForwardingPolicy.OPERATION, BodyLimit.NONE),
+            new Route("POST /pins/recover", Access.PIN, ForwardingPolicy.ONCE, BodyLimit.NONE));
     assertEquals(policy, Router.policies(routes).apply(new MemoryTransport(method, path)));
   }
 }

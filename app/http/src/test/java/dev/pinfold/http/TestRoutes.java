@@ -6,7 +6,11 @@ public final class TestRoutes {
   private Routes<TestRoutes> routes = new Routes<>();
 
   private TestRoutes add(String name, Access access, Handler handler) {
-    routes = routes.add(name, access, ForwardingPolicy.ONCE, _ -> handler);
+    return add(name, access, BodyLimit.CONFIGURED, handler);
+  }
+
+  private TestRoutes add(String name, Access access, BodyLimit body, Handler handler) {
+    routes = routes.add(name, access, ForwardingPolicy.ONCE, body, _ -> handler);
     return this;
   }
 
@@ -20,6 +24,10 @@ public final class TestRoutes {
 
   public TestRoutes post(String pattern, Handler handler) {
     return add("POST " + pattern, Access.ADMINISTER, handler);
+  }
+
+  public TestRoutes post(String pattern, BodyLimit body, Handler handler) {
+    return add("POST " + pattern, Access.ADMINISTER, body, handler);
   }
 
   public TestRoutes put(String pattern, Handler handler) {

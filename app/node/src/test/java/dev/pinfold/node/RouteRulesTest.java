@@ -1,19 +1,26 @@
 package dev.pinfold.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.pinfold.http.Access;
+import dev.pinfold.http.BodyLimit;
 import dev.pinfold.http.ForwardingPolicy;
+import dev.pinfold.http.Handler;
 import dev.pinfold.http.Route;
+import dev.pinfold.http.Routes;
 import dev.pinfold.http.auth.Right;
 import dev.pinfold.node.role.RoleApis;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/// Checks the route declarations of all APIs against the rules for permissions and failover. A
-/// route that is an exception to a safe default must be listed here.
+/// Checks the route declarations of all APIs against the rules for permissions, bodies and
+/// failover. A route that is an exception to a safe default must be listed here.
 class RouteRulesTest {
+
+  private static final List<String> APIS = List.of("admin", "cluster", "ipfs-proxy", "pinning");
 
   /// Returns the routes that an API declares.
   static List<Route> declared(String api) {
@@ -22,7 +29,7 @@ class RouteRulesTest {
 
   /// Returns the matching routes of all APIs, sorted, as in `admin GET /v1/pins`.
   private static List<String> routes(Predicate<Route> condition) {
-    return List.of("admin", "cluster", "ipfs-proxy", "pinning").stream()
+    return APIS.stream()
         .flatMap(
             api -> declared(api).stream().filter(condition).map(route -> api + " " + route.name()))
         .sorted()
@@ -79,6 +86,77 @@ class RouteRulesTest {
         admin POST /v1/session
         """,
         route -> route.access().admitsOwners());
+  }
+
+  /// Each line gives the form, the maximum bytes and the maximum lines. Clients rely on them.
+  @Test
+  void theseRoutesReadABody() {
+    List<String> limits = new ArrayList<>();
+    for (String api : APIS) {
+      for (Route route : declared(api)) {
+        BodyLimit body = route.body();
+        if (!body.equals(BodyLimit.NONE)) {
+          limits.add(
+              "%s %s %s %s %s"
+                  .formatted(api, route.name(), body.form(), body.bytesMax(), body.linesMax()));
+        }
+      }
+    }
+    assertEquals(
+        """
+        admin DELETE /v1/owners/{owner}/pins/{cid} WHOLE 262144 0
+        admin PATCH /v1/move WHOLE 4096 0
+        admin PATCH /v1/owners/{name} WHOLE 16384 0
+        admin PATCH /v1/requests/{id} WHOLE 262144 0
+        admin POST /v1/import STREAMED 0 0
+        admin POST /v1/jobs WHOLE 2097152 0
+        admin POST /v1/move WHOLE 4096 0
+        admin POST /v1/owners WHOLE 16384 0
+        admin POST /v1/owners/{name}/hand-over WHOLE 16384 0
+        admin POST /v1/owners/{name}/tokens WHOLE 16384 0
+        admin POST /v1/owners/{owner}/bulk/pin LINES 131072 0
+        admin POST /v1/owners/{owner}/bulk/status LINES 131072 0
+        admin POST /v1/owners/{owner}/bulk/unpin LINES 131072 0
+        admin POST /v1/peers/{peer}/acks LINES 65536 1000
+        admin POST /v1/peers/{peer}/drift LINES 65536 1000
+        admin POST /v1/requests WHOLE 262144 0
+        admin POST /v1/tokens WHOLE 16384 0
+        admin PUT /v1/cluster/members/{name} WHOLE 4096 0
+        admin PUT /v1/owners/{owner}/pins/{cid} WHOLE 262144 0
+        admin PUT /v1/peers/{peer} WHOLE 262144 0
+        cluster POST /add STREAMED 0 0
+        cluster POST /peers WHOLE 65536 0
+        ipfs-proxy * * STREAMED 0 0
+        ipfs-proxy POST /api/v0/add STREAMED 0 0
+        ipfs-proxy POST /api/v0/block/put STREAMED 0 0
+        ipfs-proxy POST /api/v0/dag/import STREAMED 0 0
+        ipfs-proxy POST /api/v0/dag/put STREAMED 0 0
+        ipfs-proxy POST /api/v0/pin/add WHOLE 0 0
+        ipfs-proxy POST /api/v0/pin/add/{arg...} WHOLE 0 0
+        ipfs-proxy POST /api/v0/pin/ls WHOLE 0 0
+        ipfs-proxy POST /api/v0/pin/ls/{arg...} WHOLE 0 0
+        ipfs-proxy POST /api/v0/pin/rm WHOLE 0 0
+        ipfs-proxy POST /api/v0/pin/rm/{arg...} WHOLE 0 0
+        ipfs-proxy POST /api/v0/pin/update WHOLE 0 0
+        ipfs-proxy POST /api/v0/pin/update/{arg...} WHOLE 0 0
+        ipfs-proxy POST /api/v0/repo/stat STREAMED 0 0
+        pinning POST /bulk/pins LINES 65536 0
+        pinning POST /bulk/statuses LINES 65536 0
+        pinning POST /bulk/unpins LINES 65536 0
+        pinning POST /pins WHOLE 1048576 0
+        pinning POST /pins/{requestid} WHOLE 1048576 0
+        """
+            .lines()
+            .toList(),
+        limits.stream().sorted().toList());
+  }
+
+  @Test
+  void aWriteWithoutABodyLimitCannotBeDeclared() {
+    Routes<Handler> routes = new Routes<>();
+    assertThrows(
+        IllegalArgumentException.class,
+        () -> routes.add("POST /x", Access.PIN, ForwardingPolicy.ONCE, handler -> handler));
   }
 
   @Test

@@ -5,11 +5,16 @@ import static dev.pinfold.http.Access.OWNER_PIN;
 import static dev.pinfold.http.Access.OWNER_READ;
 import static dev.pinfold.http.Access.PIN;
 import static dev.pinfold.http.Access.READ;
+import static dev.pinfold.http.BodyLimit.NONE;
+import static dev.pinfold.http.BodyLimit.STREAM;
+import static dev.pinfold.http.BodyLimit.kib;
+import static dev.pinfold.http.BodyLimit.lines;
 import static dev.pinfold.http.ForwardingPolicy.FOLLOWER;
 import static dev.pinfold.http.ForwardingPolicy.ONCE;
 import static dev.pinfold.http.ForwardingPolicy.OPERATION;
 import static dev.pinfold.http.ForwardingPolicy.RETRY;
 
+import dev.pinfold.http.BodyLimit;
 import dev.pinfold.http.Routes;
 import dev.pinfold.model.Priority;
 import dev.pinfold.pins.PinStore;
@@ -28,70 +33,83 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 public final class AdminApi {
 
+  /// An agent sends at most 1,000 reports in a request.
+  private static final BodyLimit REPORTS = new BodyLimit(BodyLimit.Form.LINES, 64 << 10, 1_000);
+
   /// All routes except those of optional parts, whose resources declare their own. The handlers of
   /// `OWNER_` routes restrict an owner through [Scope].
   public static final Routes<AdminApi> ROUTES =
       LocalResource.ROUTES
-          .<AdminApi>within(api -> api.front)
-          .add("GET /v1/owners", READ, RETRY, api -> api.owners::list)
-          .add("POST /v1/owners", ADMINISTER, ONCE, api -> api.owners::create)
-          .add("GET /v1/owners/{name}", OWNER_READ, RETRY, api -> api.owners::get)
-          .add("PATCH /v1/owners/{name}", ADMINISTER, ONCE, api -> api.owners::change)
-          .add("DELETE /v1/owners/{name}", ADMINISTER, ONCE, api -> api.owners::remove)
-          .add("POST /v1/owners/{name}/hand-over", ADMINISTER, ONCE, api -> api.owners::handOver)
-          .add("GET /v1/owners/{name}/tokens", READ, RETRY, api -> api.tokens::list)
-          .add("POST /v1/owners/{name}/tokens", ADMINISTER, ONCE, api -> api.tokens::issue)
-          .add("GET /v1/tokens", READ, RETRY, api -> api.tokens::listOfServer)
-          .add("POST /v1/tokens", ADMINISTER, ONCE, api -> api.tokens::issueForServer)
-          .add("DELETE /v1/tokens/{id}", ADMINISTER, ONCE, api -> api.tokens::revoke)
-          .add("GET /v1/peers", READ, RETRY, api -> api.peers::list)
-          .add("GET /v1/peers/{peer}", READ, RETRY, api -> api.peers::get)
-          .add("PUT /v1/peers/{peer}", PIN, RETRY, api -> api.agent::heartbeat)
-          .add("DELETE /v1/peers/{peer}", ADMINISTER, ONCE, api -> api.peers::remove)
-          .add("GET /v1/peers/{peer}/work", PIN, RETRY, api -> api.agent::work)
-          .add("POST /v1/peers/{peer}/acks", PIN, RETRY, api -> api.agent::acknowledge)
-          .add("GET /v1/peers/{peer}/placements", READ, RETRY, api -> api.agent::placements)
-          .add("POST /v1/peers/{peer}/drift", PIN, RETRY, api -> api.agent::drift)
-          .add("GET /v1/pins", OWNER_READ, FOLLOWER, api -> api.pins::list)
-          .add("GET /v1/placements", READ, RETRY, api -> api.pins::unsettled)
-          .add("GET /v1/pins/count", OWNER_READ, FOLLOWER, api -> api.pins::count)
-          .add("GET /v1/pins/{cid}", OWNER_READ, FOLLOWER, api -> api.pins::get)
-          .add("GET /v1/pins/{cid}/events", OWNER_READ, FOLLOWER, api -> api.pins::events)
-          .add("POST /v1/pins/{cid}/recover", OWNER_PIN, ONCE, api -> api.pins::recover)
-          .add("GET /v1/owners/{owner}/pins/{cid}", READ, FOLLOWER, api -> api.owned::get)
-          .add("PUT /v1/owners/{owner}/pins/{cid}", PIN, OPERATION, api -> api.owned::put)
-          .add("DELETE /v1/owners/{owner}/pins/{cid}", PIN, OPERATION, api -> api.owned::delete)
-          .add("GET /v1/session", OWNER_READ, RETRY, api -> api.session::get)
-          .add("POST /v1/session", OWNER_READ, RETRY, api -> api.session::begin)
-          .add("DELETE /v1/session", OWNER_READ, RETRY, api -> api.session::end)
-          .add("POST /v1/requests", OWNER_PIN, OPERATION, api -> api.requests::add)
-          .add("PATCH /v1/requests/{id}", OWNER_PIN, OPERATION, api -> api.requests::change)
-          .add("DELETE /v1/requests/{id}", OWNER_PIN, OPERATION, api -> api.requests::remove)
-          .add("GET /v1/jobs", OWNER_READ, RETRY, api -> api.jobs::list)
-          .add("POST /v1/jobs", OWNER_PIN, ONCE, api -> api.jobs::begin)
-          .add("GET /v1/jobs/{id}", OWNER_READ, RETRY, api -> api.jobs::get)
-          .add("POST /v1/jobs/{id}/stop", OWNER_PIN, RETRY, api -> api.jobs::stop)
-          .add("GET /v1/overview", READ, RETRY, api -> api.overview::counts)
-          .add("GET /v1/history", READ, RETRY, api -> api.overview::history)
-          .add("GET /v1/alerts", READ, RETRY, api -> api.alerts::list)
-          .add("POST /v1/owners/{owner}/bulk/pin", PIN, ONCE, api -> api.bulk::pin)
-          .add("POST /v1/owners/{owner}/bulk/unpin", PIN, ONCE, api -> api.bulk::unpin)
-          .add("POST /v1/owners/{owner}/bulk/status", READ, RETRY, api -> api.bulk::status)
-          .add("POST /v1/import", PIN, ONCE, api -> api.imports::run)
-          .add("GET /v1/export", READ, FOLLOWER, api -> api.exports::export)
-          .add("GET /v1/changes", READ, RETRY, api -> api.changes::changes)
-          .add("GET /v1/statistics", READ, RETRY, api -> api.changes::statistics)
-          .add("GET /v1/move", READ, RETRY, api -> api.move::status)
-          .add("POST /v1/move", ADMINISTER, ONCE, api -> api.move::begin)
-          .add("PATCH /v1/move", ADMINISTER, ONCE, api -> api.move::limit)
-          .add("POST /v1/move/pause", ADMINISTER, ONCE, api -> api.move::pause)
-          .add("POST /v1/move/resume", ADMINISTER, ONCE, api -> api.move::resume)
-          .add("POST /v1/move/switch", ADMINISTER, ONCE, api -> api.move::switchOver)
-          .add("POST /v1/move/back", ADMINISTER, ONCE, api -> api.move::back)
-          .add("POST /v1/move/finalise", ADMINISTER, ONCE, api -> api.move::finalise)
-          .add("POST /v1/move/abort", ADMINISTER, ONCE, api -> api.move::abort)
-          .add("GET /v1/state", ADMINISTER, FOLLOWER, api -> api.state::export)
-          .add("GET /v1/events", READ, FOLLOWER, api -> api.events::list);
+          .<AdminApi>within(a -> a.front)
+          .add("GET /v1/owners", READ, RETRY, a -> a.owners::list)
+          .add("POST /v1/owners", ADMINISTER, ONCE, kib(16), a -> a.owners::create)
+          .add("GET /v1/owners/{name}", OWNER_READ, RETRY, a -> a.owners::get)
+          .add("PATCH /v1/owners/{name}", ADMINISTER, ONCE, kib(16), a -> a.owners::change)
+          .add("DELETE /v1/owners/{name}", ADMINISTER, ONCE, NONE, a -> a.owners::remove)
+          .add(
+              "POST /v1/owners/{name}/hand-over",
+              ADMINISTER,
+              ONCE,
+              kib(16),
+              a -> a.owners::handOver)
+          .add("GET /v1/owners/{name}/tokens", READ, RETRY, a -> a.tokens::list)
+          .add("POST /v1/owners/{name}/tokens", ADMINISTER, ONCE, kib(16), a -> a.tokens::issue)
+          .add("GET /v1/tokens", READ, RETRY, a -> a.tokens::listOfServer)
+          .add("POST /v1/tokens", ADMINISTER, ONCE, kib(16), a -> a.tokens::issueForServer)
+          .add("DELETE /v1/tokens/{id}", ADMINISTER, ONCE, NONE, a -> a.tokens::revoke)
+          .add("GET /v1/peers", READ, RETRY, a -> a.peers::list)
+          .add("GET /v1/peers/{peer}", READ, RETRY, a -> a.peers::get)
+          .add("PUT /v1/peers/{peer}", PIN, RETRY, kib(256), a -> a.agent::heartbeat)
+          .add("DELETE /v1/peers/{peer}", ADMINISTER, ONCE, NONE, a -> a.peers::remove)
+          .add("GET /v1/peers/{peer}/work", PIN, RETRY, a -> a.agent::work)
+          .add("POST /v1/peers/{peer}/acks", PIN, RETRY, REPORTS, a -> a.agent::acknowledge)
+          .add("GET /v1/peers/{peer}/placements", READ, RETRY, a -> a.agent::placements)
+          .add("POST /v1/peers/{peer}/drift", PIN, RETRY, REPORTS, a -> a.agent::drift)
+          .add("GET /v1/pins", OWNER_READ, FOLLOWER, a -> a.pins::list)
+          .add("GET /v1/placements", READ, RETRY, a -> a.pins::unsettled)
+          .add("GET /v1/pins/count", OWNER_READ, FOLLOWER, a -> a.pins::count)
+          .add("GET /v1/pins/{cid}", OWNER_READ, FOLLOWER, a -> a.pins::get)
+          .add("GET /v1/pins/{cid}/events", OWNER_READ, FOLLOWER, a -> a.pins::events)
+          .add("POST /v1/pins/{cid}/recover", OWNER_PIN, ONCE, NONE, a -> a.pins::recover)
+          .add("GET /v1/owners/{owner}/pins/{cid}", READ, FOLLOWER, a -> a.owned::get)
+          .add("PUT /v1/owners/{owner}/pins/{cid}", PIN, OPERATION, kib(256), a -> a.owned::put)
+          .add(
+              "DELETE /v1/owners/{owner}/pins/{cid}",
+              PIN,
+              OPERATION,
+              kib(256),
+              a -> a.owned::delete)
+          .add("GET /v1/session", OWNER_READ, RETRY, a -> a.session::get)
+          .add("POST /v1/session", OWNER_READ, RETRY, NONE, a -> a.session::begin)
+          .add("DELETE /v1/session", OWNER_READ, RETRY, NONE, a -> a.session::end)
+          .add("POST /v1/requests", OWNER_PIN, OPERATION, kib(256), a -> a.requests::add)
+          .add("PATCH /v1/requests/{id}", OWNER_PIN, OPERATION, kib(256), a -> a.requests::change)
+          .add("DELETE /v1/requests/{id}", OWNER_PIN, OPERATION, NONE, a -> a.requests::remove)
+          .add("GET /v1/jobs", OWNER_READ, RETRY, a -> a.jobs::list)
+          .add("POST /v1/jobs", OWNER_PIN, ONCE, kib(2048), a -> a.jobs::begin)
+          .add("GET /v1/jobs/{id}", OWNER_READ, RETRY, a -> a.jobs::get)
+          .add("POST /v1/jobs/{id}/stop", OWNER_PIN, RETRY, NONE, a -> a.jobs::stop)
+          .add("GET /v1/overview", READ, RETRY, a -> a.overview::counts)
+          .add("GET /v1/history", READ, RETRY, a -> a.overview::history)
+          .add("GET /v1/alerts", READ, RETRY, a -> a.alerts::list)
+          .add("POST /v1/owners/{owner}/bulk/pin", PIN, ONCE, lines(128), a -> a.bulk::pin)
+          .add("POST /v1/owners/{owner}/bulk/unpin", PIN, ONCE, lines(128), a -> a.bulk::unpin)
+          .add("POST /v1/owners/{owner}/bulk/status", READ, RETRY, lines(128), a -> a.bulk::status)
+          .add("POST /v1/import", PIN, ONCE, STREAM, a -> a.imports::run)
+          .add("GET /v1/export", READ, FOLLOWER, a -> a.exports::export)
+          .add("GET /v1/changes", READ, RETRY, a -> a.changes::changes)
+          .add("GET /v1/statistics", READ, RETRY, a -> a.changes::statistics)
+          .add("GET /v1/move", READ, RETRY, a -> a.move::status)
+          .add("POST /v1/move", ADMINISTER, ONCE, kib(4), a -> a.move::begin)
+          .add("PATCH /v1/move", ADMINISTER, ONCE, kib(4), a -> a.move::limit)
+          .add("POST /v1/move/pause", ADMINISTER, ONCE, NONE, a -> a.move::pause)
+          .add("POST /v1/move/resume", ADMINISTER, ONCE, NONE, a -> a.move::resume)
+          .add("POST /v1/move/switch", ADMINISTER, ONCE, NONE, a -> a.move::switchOver)
+          .add("POST /v1/move/back", ADMINISTER, ONCE, NONE, a -> a.move::back)
+          .add("POST /v1/move/finalise", ADMINISTER, ONCE, NONE, a -> a.move::finalise)
+          .add("POST /v1/move/abort", ADMINISTER, ONCE, NONE, a -> a.move::abort)
+          .add("GET /v1/state", ADMINISTER, FOLLOWER, a -> a.state::export)
+          .add("GET /v1/events", READ, FOLLOWER, a -> a.events::list);
 
   private final LocalResource front;
   private final SessionResource session;

@@ -43,9 +43,7 @@ import org.jspecify.annotations.Nullable;
 /// All routes but the heartbeat return 404 for a peer that is not registered.
 final class AgentResource {
 
-  private static final int HEARTBEAT_BYTES_MAX = 256 << 10;
-  private static final int LINES_MAX = 1_000;
-  private static final int LINE_BYTES_MAX = 64 << 10;
+  private static final int PAGE_MAX = 1_000;
   private static final int CID_CHARS_MAX = 2_048;
   private static final int ERROR_CHARS_MAX = 1_000;
   private static final int WORK = 64;
@@ -74,7 +72,7 @@ final class AgentResource {
 
   void heartbeat(Exchange exchange) {
     String peer = PeersResource.id(exchange);
-    Members body = Members.body(exchange, HEARTBEAT_BYTES_MAX);
+    Members body = Members.body(exchange);
     Heartbeat heartbeat = Heartbeat.read(peer, body, clock.instant());
     Duration interval = work.heartbeat(heartbeat.peer(), heartbeat.session());
     String collection = collections.heartbeat(peer, heartbeat.collection());
@@ -202,8 +200,7 @@ final class AgentResource {
 
   void acknowledge(Exchange exchange) {
     String peer = PeersResource.known(exchange, peers);
-    List<Command.Acknowledge> told =
-        Ndjson.all(exchange, LINES_MAX, LINE_BYTES_MAX, line -> acknowledgement(peer, line));
+    List<Command.Acknowledge> told = Ndjson.all(exchange, line -> acknowledgement(peer, line));
     List<Outcome> outcomes = work.acknowledge(told);
     outcomes.forEach(AgentResource::check);
     answer(
@@ -232,7 +229,7 @@ final class AgentResource {
                   "$.state", word, "pinning, pinned, failed, unpinning or unpinned");
         };
     String error =
-        members.text(state == Observation.PINNING ? "waiting" : "error", "", LINE_BYTES_MAX);
+        members.text(state == Observation.PINNING ? "waiting" : "error", "", Integer.MAX_VALUE);
     line.required("epoch");
     return new Command.Acknowledge(
         cid(members),
@@ -279,7 +276,7 @@ final class AgentResource {
 
   void placements(Exchange exchange) {
     Parameters parameters = Parameters.of(exchange, "max", "after", "status");
-    int max = (int) parameters.number("max", LINES_MAX, 1, LINES_MAX);
+    int max = (int) parameters.number("max", PAGE_MAX, 1, PAGE_MAX);
     Set<PlacementStatus> statuses = statuses(parameters);
     String after = parameters.text("after");
     String peer = PeersResource.known(exchange, peers);
@@ -357,8 +354,6 @@ final class AgentResource {
     List<Command.Verify> found =
         Ndjson.all(
             exchange,
-            LINES_MAX,
-            LINE_BYTES_MAX,
             line -> {
               line.required("held");
               Members members = Members.of(line);

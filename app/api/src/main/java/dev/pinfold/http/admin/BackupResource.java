@@ -2,6 +2,7 @@ package dev.pinfold.http.admin;
 
 import static dev.pinfold.http.Access.ADMINISTER;
 import static dev.pinfold.http.Access.READ;
+import static dev.pinfold.http.BodyLimit.NONE;
 import static dev.pinfold.http.ForwardingPolicy.ONCE;
 import static dev.pinfold.http.ForwardingPolicy.RETRY;
 
@@ -27,8 +28,8 @@ public record BackupResource(
   public static final Routes<BackupResource> ROUTES =
       new Routes<BackupResource>()
           .add("GET /v1/backup", READ, RETRY, api -> api::status)
-          .add("POST /v1/backup/verify", ADMINISTER, ONCE, api -> api::verify)
-          .add("POST /v1/backup/release-unpins", ADMINISTER, ONCE, api -> api::releaseUnpins);
+          .add("POST /v1/backup/verify", ADMINISTER, ONCE, NONE, api -> api::verify)
+          .add("POST /v1/backup/release-unpins", ADMINISTER, ONCE, NONE, api -> api::releaseUnpins);
 
   void status(Exchange exchange) {
     Parameters.of(exchange);

@@ -37,8 +37,6 @@ import org.jspecify.annotations.Nullable;
 /// stream.
 final class BulkResource {
 
-  private static final int LINE_BYTES_MAX = 128 << 10;
-
   private final PinService service;
   private final Owners owners;
   private final PinSpecJson wishes;
@@ -131,7 +129,7 @@ final class BulkResource {
         Ndjson.CONTENT_TYPE,
         WhenEmpty.EMPTY_BODY,
         sink -> {
-          try (LineBatches batches = LineBatches.of(exchange.lines(LINE_BYTES_MAX), linesMax)) {
+          try (LineBatches batches = LineBatches.of(exchange.lines(), linesMax)) {
             for (List<Line> batch = batches.next(); !batch.isEmpty(); batch = batches.next()) {
               exchange.principalNow();
               answer(exchange, owners.require(name), key, step, batch).forEach(sink::item);

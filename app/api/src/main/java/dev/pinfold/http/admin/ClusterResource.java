@@ -2,6 +2,8 @@ package dev.pinfold.http.admin;
 
 import static dev.pinfold.http.Access.ADMINISTER;
 import static dev.pinfold.http.Access.READ;
+import static dev.pinfold.http.BodyLimit.NONE;
+import static dev.pinfold.http.BodyLimit.kib;
 import static dev.pinfold.http.ForwardingPolicy.RETRY;
 
 import dev.pinfold.base.Problem;
@@ -29,12 +31,11 @@ public record ClusterResource(@Nullable Membership membership, Audit audit) {
   public static final Routes<ClusterResource> ROUTES =
       LOCAL
           .<ClusterResource>within(api -> api::require)
-          .add("PUT /v1/cluster/members/{name}", ADMINISTER, RETRY, api -> api::add)
-          .add("DELETE /v1/cluster/members/{name}", ADMINISTER, RETRY, api -> api::remove)
-          .add("POST /v1/cluster/transfer", ADMINISTER, RETRY, api -> api::transfer)
-          .add("POST /v1/cluster/compare", ADMINISTER, RETRY, api -> api::compare);
+          .add("PUT /v1/cluster/members/{name}", ADMINISTER, RETRY, kib(4), api -> api::add)
+          .add("DELETE /v1/cluster/members/{name}", ADMINISTER, RETRY, NONE, api -> api::remove)
+          .add("POST /v1/cluster/transfer", ADMINISTER, RETRY, NONE, api -> api::transfer)
+          .add("POST /v1/cluster/compare", ADMINISTER, RETRY, NONE, api -> api::compare);
 
-  private static final int BODY_BYTES_MAX = 4_096;
   private static final int ADDRESS_MAX = 300;
 
   private Membership require() {
@@ -56,8 +57,7 @@ public record ClusterResource(@Nullable Membership membership, Audit audit) {
 
   void add(Exchange exchange) {
     Parameters.of(exchange);
-    String address =
-        Members.body(exchange, BODY_BYTES_MAX).only("address").required("address", ADDRESS_MAX);
+    String address = Members.body(exchange).only("address").required("address", ADDRESS_MAX);
     require().add(exchange.path("name"), address);
     done(exchange, "added " + exchange.path("name") + "=" + address);
   }

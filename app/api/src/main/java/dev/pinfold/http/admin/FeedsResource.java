@@ -3,6 +3,7 @@ package dev.pinfold.http.admin;
 import static dev.pinfold.http.Access.ADMINISTER;
 import static dev.pinfold.http.Access.OWNER_READ;
 import static dev.pinfold.http.Access.READ;
+import static dev.pinfold.http.BodyLimit.NONE;
 import static dev.pinfold.http.ForwardingPolicy.RETRY;
 
 import dev.pinfold.feeds.Row;
@@ -29,10 +30,10 @@ public record FeedsResource(Feeds feeds, Services services, Audit audit) {
           .add("GET /v1/feeds", READ, RETRY, api -> api::list)
           .add("GET /v1/feeds/{name}", READ, RETRY, api -> api::get)
           .add("GET /v1/feeds/{name}/refused", READ, RETRY, api -> api::refused)
-          .add("POST /v1/feeds/{name}/pause", ADMINISTER, RETRY, api -> api::pause)
-          .add("POST /v1/feeds/{name}/resume", ADMINISTER, RETRY, api -> api::resume)
-          .add("POST /v1/feeds/{name}/check", ADMINISTER, RETRY, api -> api::check)
-          .add("POST /v1/feeds/{name}/rebuild", ADMINISTER, RETRY, api -> api::rebuild)
+          .add("POST /v1/feeds/{name}/pause", ADMINISTER, RETRY, NONE, api -> api::pause)
+          .add("POST /v1/feeds/{name}/resume", ADMINISTER, RETRY, NONE, api -> api::resume)
+          .add("POST /v1/feeds/{name}/check", ADMINISTER, RETRY, NONE, api -> api::check)
+          .add("POST /v1/feeds/{name}/rebuild", ADMINISTER, RETRY, NONE, api -> api::rebuild)
           .add(
               "GET /v1/search",
               OWNER_READ,

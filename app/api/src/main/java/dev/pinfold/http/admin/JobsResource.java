@@ -18,7 +18,6 @@ import java.util.stream.Stream;
 /// Serves the routes that start, show and stop jobs. An owner sees only its own jobs.
 record JobsResource(Jobs jobs, Owners owners, EditJson edits, Audit audit) {
 
-  private static final int BODY_BYTES_MAX = 2 << 20;
   private static final int FILTER_KEPT = 500;
   private static final int PAGE = 100;
 
@@ -29,7 +28,7 @@ record JobsResource(Jobs jobs, Owners owners, EditJson edits, Audit audit) {
     if (only != null) {
       only.checkMayWrite();
     }
-    Members body = Members.body(exchange, BODY_BYTES_MAX);
+    Members body = Members.body(exchange);
     Order order = new OrderJson(body, scope, edits).read();
     if (body.bool("dry_run", false)) {
       PinStore.Tally tally = jobs.count(order.selection());

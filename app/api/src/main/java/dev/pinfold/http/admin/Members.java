@@ -1,6 +1,7 @@
 package dev.pinfold.http.admin;
 
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.http.BodyLimit;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.Failure;
 import dev.pinfold.http.FailureException;
@@ -31,13 +32,14 @@ final class Members {
   }
 
   /// Parses the request body, which must be an object.
-  static Members body(Exchange exchange, int bytesMax) {
+  static Members body(Exchange exchange) {
+    int bytesMax = exchange.bodyLimit(BodyLimit.Form.WHOLE).bytesMax();
     JsonLimits usual = JsonLimits.DEFAULT;
     JsonLimits limits =
         bytesMax <= usual.bytesMax()
             ? usual
             : new JsonLimits(bytesMax, usual.depthMax(), usual.textCharsMax());
-    return new Members(Json.parse(exchange.bytes(bytesMax), limits).asObject());
+    return new Members(Json.parse(exchange.bytes(), limits).asObject());
   }
 
   /// Parses a body, treating an empty one as an empty object.

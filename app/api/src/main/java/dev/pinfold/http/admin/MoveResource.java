@@ -16,7 +16,6 @@ import java.util.function.Consumer;
 /// Serves the routes that migrate all pins from the active store to another one.
 final class MoveResource {
 
-  private static final int BODY_BYTES_MAX = 4 << 10;
   private static final int NAME_CHARS_MAX = 32;
   private static final int RATE_MAX = 1_000_000_000;
 
@@ -40,7 +39,7 @@ final class MoveResource {
   }
 
   void begin(Exchange exchange) {
-    Members body = Members.body(exchange, BODY_BYTES_MAX).only("to", "rate", "dry_run");
+    Members body = Members.body(exchange).only("to", "rate", "dry_run");
     String to = body.required("to", NAME_CHARS_MAX);
     int rate = (int) body.number("rate", 0, 0, RATE_MAX);
     if (body.bool("dry_run", false)) {
@@ -64,7 +63,7 @@ final class MoveResource {
 
   /// Sets the rate limit of the migration.
   void limit(Exchange exchange) {
-    Members body = Members.body(exchange, BODY_BYTES_MAX).only("rate");
+    Members body = Members.body(exchange).only("rate");
     body.object().required("rate");
     int rate = (int) body.number("rate", 0, 0, RATE_MAX);
     tell(exchange, "rate " + rate, move -> move.limit(rate));

@@ -1,6 +1,7 @@
 package dev.pinfold.http.admin;
 
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.http.BodyLimit;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.Failure;
 import dev.pinfold.http.FailureException;
@@ -22,9 +23,9 @@ final class Ndjson {
   /// Reads all lines of a body. One invalid line rejects the whole request.
   /// @throws FailureException 400 with the number of the invalid line, or 413 if there are too many
   ///     lines
-  static <T> List<T> all(
-      Exchange exchange, int linesMax, int lineBytesMax, Function<JsonObject, T> reader) {
-    Lines lines = exchange.lines(lineBytesMax);
+  static <T> List<T> all(Exchange exchange, Function<JsonObject, T> reader) {
+    int linesMax = exchange.bodyLimit(BodyLimit.Form.LINES).linesMax();
+    Lines lines = exchange.lines();
     List<T> read = new ArrayList<>();
     while (lines.hasNext()) {
       byte[] line = lines.next();

@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 /// the response is 412 with both versions. Version 0 means that no request exists.
 final class OwnedPinsResource {
 
-  private static final int BODY_BYTES_MAX = 256 << 10;
   private static final Pattern VERSION = Pattern.compile("\"?([0-9]{1,18})\"?");
 
   private final PinService service;
@@ -74,7 +73,7 @@ final class OwnedPinsResource {
     Parameters.of(exchange);
     Owner owner = owner(exchange);
     Cid cid = PinsResource.cid(exchange);
-    byte[] body = exchange.bytes(BODY_BYTES_MAX);
+    byte[] body = exchange.bytes();
     PinSpec spec = wishes.read(Members.optionalBody(body));
     Wish wish =
         new Wish(cid, spec, true, operation(exchange, owner, body), expectedVersion(exchange));
@@ -88,7 +87,7 @@ final class OwnedPinsResource {
         new Withdrawal(
             PinsResource.cid(exchange),
             null,
-            operation(exchange, owner, exchange.bytes(BODY_BYTES_MAX)),
+            operation(exchange, owner, exchange.bytes()),
             expectedVersion(exchange));
     finish(exchange, service.release(owner, List.of(withdrawal)).getFirst());
   }

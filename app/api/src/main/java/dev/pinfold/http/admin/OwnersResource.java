@@ -21,7 +21,6 @@ import java.util.Map;
 /// Serves the routes for owners and their quotas.
 final class OwnersResource {
 
-  private static final int BODY_BYTES_MAX = 16 << 10;
   static final int NAME_CHARS_MAX = 64;
   private static final long PINS_MAX = 1_000_000_000_000L;
   private static final int REQUESTS_MAX = 1_000_000;
@@ -41,7 +40,7 @@ final class OwnersResource {
   }
 
   void create(Exchange exchange) {
-    Members body = Members.body(exchange, BODY_BYTES_MAX);
+    Members body = Members.body(exchange);
     body.only("name", "pins_max", "requests_per_second");
     String name = body.required("name", NAME_CHARS_MAX);
     if (name.equals(".") || name.equals("..")) {
@@ -97,7 +96,7 @@ final class OwnersResource {
   }
 
   void change(Exchange exchange) {
-    Members body = Members.body(exchange, BODY_BYTES_MAX);
+    Members body = Members.body(exchange);
     body.only("pins_max", "requests_per_second", "suspended");
     Owner changed = change(exchange, body);
     exchange.json(Json.document(json -> whole(changed, json)));
@@ -147,7 +146,7 @@ final class OwnersResource {
   }
 
   void handOver(Exchange exchange) {
-    Members body = Members.body(exchange, BODY_BYTES_MAX).only("to");
+    Members body = Members.body(exchange).only("to");
     String name = exchange.path("name");
     Departure begun = departures.handOver(name, body.required("to", NAME_CHARS_MAX));
     audit.note(

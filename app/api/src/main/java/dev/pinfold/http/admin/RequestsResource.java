@@ -23,12 +23,10 @@ import org.jspecify.annotations.Nullable;
 /// Serves individual pin requests by ID, whichever API created them.
 record RequestsResource(Services services, EditJson edits) {
 
-  private static final int BODY_BYTES_MAX = 256 << 10;
-
   /// Creates the owner's keyed request, unless it already exists.
   void add(Exchange exchange) {
     Scope scope = scope(exchange);
-    Members body = Members.body(exchange, BODY_BYTES_MAX).only("owner", "cid", "change");
+    Members body = Members.body(exchange).only("owner", "cid", "change");
     Owner owner = scope.owner(body.required("owner", OwnersResource.NAME_CHARS_MAX));
     PinSpec spec = edits.within(body, scope).apply(PinSpec.DEFAULT);
     Operation operation = IdempotencyKey.relayed(exchange, owner.number(), 0);
@@ -43,7 +41,7 @@ record RequestsResource(Services services, EditJson edits) {
 
   void change(Exchange exchange) {
     Scope scope = scope(exchange);
-    SpecEdit edit = edits.read(Members.body(exchange, BODY_BYTES_MAX), scope);
+    SpecEdit edit = edits.read(Members.body(exchange), scope);
     applyOnce(
         exchange,
         scope,

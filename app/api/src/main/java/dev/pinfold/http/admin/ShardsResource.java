@@ -2,6 +2,7 @@ package dev.pinfold.http.admin;
 
 import static dev.pinfold.http.Access.ADMINISTER;
 import static dev.pinfold.http.Access.READ;
+import static dev.pinfold.http.BodyLimit.NONE;
 import static dev.pinfold.http.ForwardingPolicy.ONCE;
 import static dev.pinfold.http.ForwardingPolicy.RETRY;
 
@@ -24,10 +25,10 @@ public record ShardsResource(@Nullable Shards shards, Audit audit) {
       new Routes<ShardsResource>()
           .add("GET /v1/shards", READ, RETRY, api -> api::status)
           .add("GET /v1/shards/plan", READ, RETRY, api -> api::plan)
-          .add("POST /v1/shards/plan", ADMINISTER, ONCE, api -> api::apply)
-          .add("POST /v1/shards/{shard}/split", ADMINISTER, ONCE, api -> api::split)
-          .add("PUT /v1/shards/nodes/{name}/drain", ADMINISTER, ONCE, api -> api::drain)
-          .add("DELETE /v1/shards/nodes/{name}/drain", ADMINISTER, ONCE, api -> api::keep);
+          .add("POST /v1/shards/plan", ADMINISTER, ONCE, NONE, api -> api::apply)
+          .add("POST /v1/shards/{shard}/split", ADMINISTER, ONCE, NONE, api -> api::split)
+          .add("PUT /v1/shards/nodes/{name}/drain", ADMINISTER, ONCE, NONE, api -> api::drain)
+          .add("DELETE /v1/shards/nodes/{name}/drain", ADMINISTER, ONCE, NONE, api -> api::keep);
   private static final int PAGE = 100;
   private static final int PAGE_MAX = 10_000;
 

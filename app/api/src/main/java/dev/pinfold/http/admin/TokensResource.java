@@ -21,7 +21,6 @@ import java.util.stream.Stream;
 /// is created.
 final class TokensResource {
 
-  private static final int BODY_BYTES_MAX = 16 << 10;
   private static final int LABEL_CHARS_MAX = 255;
   private static final List<Right> OF_OWNERS = List.of(Right.READ, Right.PIN);
   private static final List<Right> OF_SERVER = List.of(Right.READ, Right.PIN, Right.ADMINISTER);
@@ -41,7 +40,7 @@ final class TokensResource {
 
   void issue(Exchange exchange) {
     Owner owner = owners.require(exchange.path("name"));
-    Members body = Members.optionalBody(exchange.bytes(BODY_BYTES_MAX));
+    Members body = Members.optionalBody(exchange.bytes());
     body.only("label", "right", "expires_at", "expires_in");
     String label = body.text("label", "", LABEL_CHARS_MAX);
     String right = body.has("right") ? right(body, OF_OWNERS) : null;
@@ -51,7 +50,7 @@ final class TokensResource {
   }
 
   void issueForServer(Exchange exchange) {
-    Members body = Members.body(exchange, BODY_BYTES_MAX);
+    Members body = Members.body(exchange);
     body.only("label", "right", "expires_at", "expires_in");
     issued(
         exchange,

@@ -2,6 +2,7 @@ package dev.pinfold.http.admin;
 
 import static dev.pinfold.http.Access.ADMINISTER;
 import static dev.pinfold.http.Access.READ;
+import static dev.pinfold.http.BodyLimit.NONE;
 import static dev.pinfold.http.ForwardingPolicy.ONCE;
 import static dev.pinfold.http.ForwardingPolicy.RETRY;
 
@@ -25,7 +26,7 @@ public record VolumesResource(
   public static final Routes<VolumesResource> ROUTES =
       new Routes<VolumesResource>()
           .add("GET /v1/checkpoints", READ, RETRY, api -> api::list)
-          .add("POST /v1/checkpoints", ADMINISTER, ONCE, api -> api::make)
+          .add("POST /v1/checkpoints", ADMINISTER, ONCE, NONE, api -> api::make)
           .add("GET /v1/volumes", READ, RETRY, api -> api::status);
 
   void status(Exchange exchange) {

@@ -4,6 +4,9 @@ import static dev.pinfold.http.Access.ADMINISTER;
 import static dev.pinfold.http.Access.OPEN;
 import static dev.pinfold.http.Access.PIN;
 import static dev.pinfold.http.Access.READ;
+import static dev.pinfold.http.BodyLimit.NONE;
+import static dev.pinfold.http.BodyLimit.STREAM;
+import static dev.pinfold.http.BodyLimit.kib;
 import static dev.pinfold.http.ForwardingPolicy.FOLLOWER;
 import static dev.pinfold.http.ForwardingPolicy.ONCE;
 import static dev.pinfold.http.ForwardingPolicy.OPERATION;
@@ -79,54 +82,59 @@ public final class ClusterApi {
   /// The routes. Users have all permissions, but a suspended user may only read.
   public static final Routes<ClusterApi> ROUTES =
       new Routes<ClusterApi>()
-          .add("GET /", OPEN, RETRY, api -> GREETING.linking(api.console))
+          .add("GET /", OPEN, RETRY, a -> GREETING.linking(a.console))
           .add("GET /health", OPEN, RETRY, _ -> exchange -> exchange.empty(204))
           // Distinguishes Pinfold from IPFS Cluster.
           .add("GET /health/live", OPEN, RETRY, _ -> exchange -> exchange.empty(204))
           .add("GET /openapi.yaml", OPEN, RETRY, _ -> ApiDescription.of("cluster"))
-          .add("POST /token", READ, RETRY, api -> api.token)
-          .add("GET /id", READ, RETRY, api -> api.clusterPeers::id)
-          .add("GET /version", READ, RETRY, api -> api.clusterPeers::version)
-          .add("GET /peers", READ, RETRY, api -> api.clusterPeers::list)
-          .add("POST /peers", ADMINISTER, ONCE, api -> api.changing(api.clusterPeers::add))
+          .add("POST /token", READ, RETRY, NONE, a -> a.token)
+          .add("GET /id", READ, RETRY, a -> a.clusterPeers::id)
+          .add("GET /version", READ, RETRY, a -> a.clusterPeers::version)
+          .add("GET /peers", READ, RETRY, a -> a.clusterPeers::list)
+          .add("POST /peers", ADMINISTER, ONCE, kib(64), a -> a.changing(a.clusterPeers::add))
           .add(
               "DELETE /peers/{peer}",
               ADMINISTER,
               ONCE,
-              api -> api.changing(api.clusterPeers::remove))
-          .add("GET /health/graph", READ, RETRY, api -> api.clusterPeers::graph)
-          .add("GET /health/alerts", READ, RETRY, api -> api.clusterPeers::alerts)
-          .add("GET /health/bandwidth", READ, RETRY, api -> api.clusterPeers::bandwidth)
-          .add("GET /monitor/metrics", READ, RETRY, api -> api.clusterPeers::metricNames)
-          .add("GET /monitor/metrics/{name}", READ, RETRY, api -> api.clusterPeers::metrics)
+              NONE,
+              a -> a.changing(a.clusterPeers::remove))
+          .add("GET /health/graph", READ, RETRY, a -> a.clusterPeers::graph)
+          .add("GET /health/alerts", READ, RETRY, a -> a.clusterPeers::alerts)
+          .add("GET /health/bandwidth", READ, RETRY, a -> a.clusterPeers::bandwidth)
+          .add("GET /monitor/metrics", READ, RETRY, a -> a.clusterPeers::metricNames)
+          .add("GET /monitor/metrics/{name}", READ, RETRY, a -> a.clusterPeers::metrics)
           .add(
               "POST /ipfs/gc",
               ADMINISTER,
               ONCE,
-              api -> api.changing(api.clusterPeers::collectGarbage))
+              NONE,
+              a -> a.changing(a.clusterPeers::collectGarbage))
           .add(
               "POST /add",
               PIN,
               ONCE,
-              api -> api.changing(e -> api.uploadHandler.add(e, () -> api.owner(e))))
-          .add("GET /allocations", READ, FOLLOWER, api -> translatingErrors(api::allocations))
-          .add("GET /allocations/{cid}", READ, FOLLOWER, api -> translatingErrors(api::allocation))
-          .add("GET /pins", READ, FOLLOWER, api -> translatingErrors(api::statuses))
-          .add("GET /pins/{cid}", READ, FOLLOWER, api -> translatingErrors(api::status))
-          .add("POST /pins/recover", PIN, ONCE, api -> api.changing(api::recoverAll))
-          .add("POST /pins/{cid}/recover", PIN, ONCE, api -> api.changing(api::recover))
-          .add("POST /pins/{cid}", PIN, OPERATION, api -> api.changing(e -> api.pin(e, cid(e))))
-          .add("DELETE /pins/{cid}", PIN, OPERATION, api -> api.changing(e -> api.unpin(e, cid(e))))
+              STREAM,
+              a -> a.changing(e -> a.uploadHandler.add(e, () -> a.owner(e))))
+          .add("GET /allocations", READ, FOLLOWER, a -> translatingErrors(a::allocations))
+          .add("GET /allocations/{cid}", READ, FOLLOWER, a -> translatingErrors(a::allocation))
+          .add("GET /pins", READ, FOLLOWER, a -> translatingErrors(a::statuses))
+          .add("GET /pins/{cid}", READ, FOLLOWER, a -> translatingErrors(a::status))
+          .add("POST /pins/recover", PIN, ONCE, NONE, a -> a.changing(a::recoverAll))
+          .add("POST /pins/{cid}/recover", PIN, ONCE, NONE, a -> a.changing(a::recover))
+          .add("POST /pins/{cid}", PIN, OPERATION, NONE, a -> a.changing(e -> a.pin(e, cid(e))))
+          .add("DELETE /pins/{cid}", PIN, OPERATION, NONE, a -> a.changing(e -> a.unpin(e, cid(e))))
           .add(
               "POST /pins/{keyType:ipfs|ipns|ipld}/{path...}",
               PIN,
               OPERATION,
-              api -> api.changing(e -> api.pin(e, api.resolve(e))))
+              NONE,
+              a -> a.changing(e -> a.pin(e, a.resolve(e))))
           .add(
               "DELETE /pins/{keyType:ipfs|ipns|ipld}/{path...}",
               PIN,
               OPERATION,
-              api -> api.changing(e -> api.unpin(e, api.resolve(e))));
+              NONE,
+              a -> a.changing(e -> a.unpin(e, a.resolve(e))));
 
   private final PinService service;
   private final PinStreams streams;

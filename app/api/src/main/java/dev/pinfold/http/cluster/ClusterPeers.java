@@ -30,7 +30,6 @@ final class ClusterPeers {
 
   private static final String JSON = "application/json";
   private static final String RPC = "/ipfscluster/1.0/rpc";
-  private static final int BODY_MAX = 64 << 10;
   private static final Duration METRIC_LIFE = Duration.ofSeconds(30);
 
   private final Peers peers;
@@ -140,7 +139,7 @@ final class ClusterPeers {
   void add(Exchange exchange) {
     String text;
     try {
-      JsonValue body = Json.parse(exchange.bytes(BODY_MAX));
+      JsonValue body = Json.parse(exchange.bytes());
       text = body instanceof JsonValue.JsonObject object ? object.required("peer_id").asText() : "";
     } catch (ProblemException e) {
       throw Failure.of(400, "invalid_body", "error decoding request body").raise();

@@ -29,9 +29,6 @@ import java.util.function.Supplier;
 /// The owner is looked up for each batch, because its permissions may change during a long stream.
 final class BulkPins {
 
-  /// The maximum size of a line.
-  static final int LINE_BYTES_MAX = 64 << 10;
-
   static final String CONTENT_TYPE = "application/x-ndjson";
 
   private final PinService service;
@@ -199,7 +196,7 @@ final class BulkPins {
     // A short line asks for a request with all its metadata.
     int linesMax = tells ? PinStreams.PINS : LineBatches.LINES_MAX;
     exchange.hold(tells ? PinStreams.HELD_BYTES : PinStreams.CHANGING_BYTES);
-    try (LineBatches batches = LineBatches.of(exchange.lines(LINE_BYTES_MAX), linesMax)) {
+    try (LineBatches batches = LineBatches.of(exchange.lines(), linesMax)) {
       exchange.stream(
           CONTENT_TYPE,
           WhenEmpty.EMPTY_BODY,

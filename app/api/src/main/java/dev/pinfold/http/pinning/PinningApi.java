@@ -3,6 +3,9 @@ package dev.pinfold.http.pinning;
 import static dev.pinfold.http.Access.OPEN;
 import static dev.pinfold.http.Access.PIN;
 import static dev.pinfold.http.Access.READ;
+import static dev.pinfold.http.BodyLimit.NONE;
+import static dev.pinfold.http.BodyLimit.kib;
+import static dev.pinfold.http.BodyLimit.lines;
 import static dev.pinfold.http.ForwardingPolicy.FOLLOWER;
 import static dev.pinfold.http.ForwardingPolicy.ONCE;
 import static dev.pinfold.http.ForwardingPolicy.OPERATION;
@@ -18,7 +21,6 @@ import dev.pinfold.http.auth.Principal;
 import dev.pinfold.http.exchange.PinStreams;
 import dev.pinfold.http.idempotency.IdempotencyKey;
 import dev.pinfold.http.json.Json;
-import dev.pinfold.http.json.JsonLimits;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.Priority;
 import dev.pinfold.model.RequestId;
@@ -53,26 +55,33 @@ public final class PinningApi {
   /// The routes, for an API with [dev.pinfold.http.ErrorShape#pinningService].
   public static final Routes<PinningApi> ROUTES =
       new Routes<PinningApi>()
-          .add("GET /", OPEN, RETRY, api -> GREETING.linking(api.console))
+          .add("GET /", OPEN, RETRY, a -> GREETING.linking(a.console))
           .add("GET /health", OPEN, RETRY, _ -> exchange -> exchange.empty(204))
           .add("GET /health/live", OPEN, RETRY, _ -> exchange -> exchange.empty(204))
           .add("GET /openapi.yaml", OPEN, RETRY, _ -> ApiDescription.of("pinning"))
-          .add("GET /pins", READ, FOLLOWER, api -> refusing(api::list))
-          .add("POST /pins", PIN, OPERATION, api -> refusing(api::add))
-          .add("GET /pins/{requestid}", READ, FOLLOWER, api -> refusing(api::get))
-          .add("POST /pins/{requestid}", PIN, OPERATION, api -> refusing(api::replace))
-          .add("DELETE /pins/{requestid}", PIN, OPERATION, api -> refusing(api::delete))
-          .add("POST /bulk/pins", PIN, ONCE, api -> refusing(e -> api.bulk.pin(e, api.writing(e))))
+          .add("GET /pins", READ, FOLLOWER, a -> refusing(a::list))
+          .add("POST /pins", PIN, OPERATION, kib(1024), a -> refusing(a::add))
+          .add("GET /pins/{requestid}", READ, FOLLOWER, a -> refusing(a::get))
+          .add("POST /pins/{requestid}", PIN, OPERATION, kib(1024), a -> refusing(a::replace))
+          .add("DELETE /pins/{requestid}", PIN, OPERATION, NONE, a -> refusing(a::delete))
+          .add(
+              "POST /bulk/pins",
+              PIN,
+              ONCE,
+              lines(64),
+              a -> refusing(e -> a.bulk.pin(e, a.writing(e))))
           .add(
               "POST /bulk/unpins",
               PIN,
               ONCE,
-              api -> refusing(e -> api.bulk.unpin(e, api.writing(e))))
+              lines(64),
+              a -> refusing(e -> a.bulk.unpin(e, a.writing(e))))
           .add(
               "POST /bulk/statuses",
               READ,
               RETRY,
-              api -> refusing(e -> api.bulk.tell(e, () -> api.owner(e.principalNow()))));
+              lines(64),
+              a -> refusing(e -> a.bulk.tell(e, () -> a.owner(e.principalNow()))));
 
   private final PinService service;
   private final Owners owners;
@@ -166,7 +175,7 @@ public final class PinningApi {
   }
 
   private PinObject body(Exchange exchange) {
-    return PinObject.read(Json.parse(exchange.bytes(JsonLimits.DEFAULT.bytesMax())), highest);
+    return PinObject.read(Json.parse(exchange.bytes()), highest);
   }
 
   private static @Nullable Operation operation(

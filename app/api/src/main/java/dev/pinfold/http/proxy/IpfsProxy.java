@@ -2,6 +2,9 @@ package dev.pinfold.http.proxy;
 
 import static dev.pinfold.http.Access.ADMINISTER;
 import static dev.pinfold.http.Access.OPEN;
+import static dev.pinfold.http.BodyLimit.CONFIGURED;
+import static dev.pinfold.http.BodyLimit.NONE;
+import static dev.pinfold.http.BodyLimit.STREAM;
 import static dev.pinfold.http.ForwardingPolicy.ONCE;
 import static dev.pinfold.http.ForwardingPolicy.OPERATION;
 import static dev.pinfold.http.ForwardingPolicy.RETRY;
@@ -67,21 +70,28 @@ public final class IpfsProxy {
     return routes
         // Served on every API, so that probes can recognize Pinfold.
         .add("GET /health/live", OPEN, ONCE, _ -> exchange -> exchange.empty(204))
-        .add("POST /api/v0/add", ADMINISTER, ONCE, api -> api.changing(api.content::add))
-        .add("POST /api/v0/block/put", ADMINISTER, ONCE, api -> api.changing(api.content::putBlock))
-        .add("POST /api/v0/dag/put", ADMINISTER, ONCE, api -> api.changing(api.content::putNode))
+        .add("POST /api/v0/add", ADMINISTER, ONCE, STREAM, a -> a.changing(a.content::add))
+        .add(
+            "POST /api/v0/block/put",
+            ADMINISTER,
+            ONCE,
+            STREAM,
+            a -> a.changing(a.content::putBlock))
+        .add("POST /api/v0/dag/put", ADMINISTER, ONCE, STREAM, a -> a.changing(a.content::putNode))
         .add(
             "POST /api/v0/dag/import",
             ADMINISTER,
             ONCE,
-            api -> api.changing(api.content::importCar))
-        .add("POST /api/v0/repo/stat", ADMINISTER, ONCE, api -> api.repo::stat)
+            STREAM,
+            a -> a.changing(a.content::importCar))
+        .add("POST /api/v0/repo/stat", ADMINISTER, ONCE, STREAM, a -> a.repo::stat)
         .add(
             "POST /api/v0/repo/gc",
             ADMINISTER,
             ONCE,
-            api -> api.changing(api.forwarder.guarded(api.repo::collect)))
-        .add(Route.ANY, ADMINISTER, ONCE, api -> api::pass);
+            NONE,
+            a -> a.changing(a.forwarder.guarded(a.repo::collect)))
+        .add(Route.ANY, ADMINISTER, ONCE, STREAM, a -> a::pass);
   }
 
   private Owner owner(Exchange exchange) {
@@ -102,10 +112,10 @@ public final class IpfsProxy {
 
   /// Declares a pin command, whose first argument may be part of the URL path.
   private static Routes<IpfsProxy> withPinCommand(
-      Routes<IpfsProxy> routes, String name, ForwardingPolicy forwarding, PinCommand command) {
+      Routes<IpfsProxy> routes, String name, ForwardingPolicy policy, PinCommand command) {
     return routes
-        .add(name, ADMINISTER, forwarding, api -> api.pinCommand(command, false))
-        .add(name + "/{arg...}", ADMINISTER, forwarding, api -> api.pinCommand(command, true));
+        .add(name, ADMINISTER, policy, CONFIGURED, a -> a.pinCommand(command, false))
+        .add(name + "/{arg...}", ADMINISTER, policy, CONFIGURED, a -> a.pinCommand(command, true));
   }
 
   private Handler pinCommand(PinCommand command, boolean inPath) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.http.BodyLimit;
 import dev.pinfold.http.Lines;
 import dev.pinfold.http.TestRoutes;
 import java.io.IOException;
@@ -29,9 +30,10 @@ class BodyTest {
         .post("/ignored", e -> e.empty(204))
         .post(
             "/lines",
+            new BodyLimit(BodyLimit.Form.LINES, 100, 0),
             exchange -> {
               StringBuilder answer = new StringBuilder();
-              Lines lines = exchange.lines(100);
+              Lines lines = exchange.lines();
               while (lines.hasNext()) {
                 answer.append(new String(lines.next(), UTF_8)).append('@').append(lines.number());
                 answer.append(' ');
@@ -365,6 +367,15 @@ class BodyTest {
   }
 
   @Test
+  void aHandlerCannotReadABodyThatItsRouteDoesNotDeclare() throws Exception {
+    try (Served served =
+            Served.routes(routes -> routes.post("/", BodyLimit.NONE, e -> e.json(e.bytes())));
+        RawClient client = served.connect()) {
+      assertEquals(500, client.send(post("/", "{}")).answer().status());
+    }
+  }
+
+  @Test
   void aLineIsReadBeforeTheNextOneIsSent() throws Exception {
     BlockingQueue<String> read = new LinkedBlockingQueue<>();
     try (Served served =
@@ -372,9 +383,10 @@ class BodyTest {
                 routes ->
                     routes.post(
                         "/lines",
+                        new BodyLimit(BodyLimit.Form.LINES, 100, 0),
                         exchange -> {
                           exchange
-                              .lines(100)
+                              .lines()
                               .forEachRemaining(line -> read.add(new String(line, UTF_8)));
                           exchange.empty(204);
                         }));
