@@ -47,8 +47,8 @@ final class Acknowledger {
     while (true) {
       outbox.awaitAny();
       // Waits for more results only if they are about to come.
-      if (alone == 0 && outbox.size() < batch && table.hasQuickWork()) {
-        Thread.sleep(options.times().gather());
+      if (alone == 0 && outbox.size() < batch) {
+        table.awaitLull(options.times().gather());
       }
       List<Acknowledgement> taken = outbox.take(alone > 0 ? 1 : batch);
       try {

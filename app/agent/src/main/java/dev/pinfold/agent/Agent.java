@@ -119,7 +119,7 @@ public final class Agent implements AutoCloseable {
     this.acknowledger =
         new Acknowledger(
             options, coordinator, table, outbox, fetcher, backoff(random), server, counters);
-    this.sizes = new SizeMeter(options, daemon, coordinator, outbox, watch);
+    this.sizes = new SizeMeter(options, daemon, coordinator, table, outbox, watch);
     this.worker = new Worker(daemon, dialer, table, outbox, watch, sizes, canaries, counters);
     this.supervisor = new Supervisor(times, daemon, table, outbox, dialer);
     this.swarm =

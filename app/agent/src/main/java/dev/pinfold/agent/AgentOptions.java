@@ -99,7 +99,7 @@ public record AgentOptions(
     public static final Times DEFAULT =
         new Times(
             Duration.ofSeconds(30),
-            Duration.ofMillis(20),
+            Duration.ofMillis(80),
             Duration.ofMinutes(1),
             Duration.ofSeconds(2),
             Duration.ofHours(1),

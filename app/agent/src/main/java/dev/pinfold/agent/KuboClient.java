@@ -304,7 +304,7 @@ public final class KuboClient implements AutoCloseable {
   }
 
   /// Pins CIDs in order without fetching anything, and stops at the first missing block. Fails with
-  /// `daemon_timeout` after one to two seconds. Like [#pinAdd], it replaces existing pins.
+  /// `daemon_timeout` after little more than a second. Like [#pinAdd], it replaces existing pins.
   void pinLocal(List<String> cids, boolean recursive) {
     RpcCall call =
         RpcCall.once("pin/add")

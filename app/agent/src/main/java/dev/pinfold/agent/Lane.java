@@ -87,6 +87,11 @@ final class Lane {
     return slotsByOwner.getOrDefault(item.owner(), 0);
   }
 
+  /// Returns the number of occupied slots.
+  int size() {
+    return running.size();
+  }
+
   boolean hasFreeSlot() {
     return running.size() < slots;
   }

@@ -9,18 +9,19 @@ import java.util.concurrent.CompletableFuture;
 
 /// Pins content that the daemon already has, without using the network.
 ///
-/// CIDs that arrive while a call is in flight share the next call, which halves the daemon's CPU
-/// time per pin. A CID that arrives alone is sent immediately. Calls have a short timeout, and the
+/// CIDs that arrive while a call is in flight share the next call, which saves the daemon
+/// the cost of a request per pin. A CID that arrives alone is sent immediately. Calls have a short
+/// timeout, and the
 /// members of a failed batch are retried individually, so one large or missing DAG does not delay
 /// the others for long.
 ///
 /// Thread-safe.
 final class LocalPins {
 
-  static final int BATCH_MAX = 32;
+  static final int BATCH_MAX = 16;
 
-  /// The daemon syncs to disk for each pin. A second call keeps it busy during a round trip.
-  private static final int CALLS_MAX = 2;
+  /// The daemon syncs to disk for each pin. Concurrent calls keep it busy in between.
+  private static final int CALLS_MAX = 6;
 
   enum Result {
     PINNED,

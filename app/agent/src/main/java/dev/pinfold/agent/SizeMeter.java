@@ -33,11 +33,15 @@ final class SizeMeter {
   /// Lets a batch accumulate, and keeps the measurement away from the report of the pin itself.
   private static final Duration GATHER = Duration.ofMillis(250);
 
+  /// How long measuring is put off during a burst of pins.
+  private static final Duration YIELD_MAX = Duration.ofSeconds(10);
+
   private record Unsized(String cid, long epoch, boolean recursive) {}
 
   private final AgentOptions options;
   private final KuboClient daemon;
   private final Coordinator coordinator;
+  private final WorkTable table;
   private final Outbox outbox;
   private final DaemonMonitor watch;
   private final BlockingQueue<Unsized> queue = new LinkedBlockingQueue<>(QUEUE_MAX);
@@ -48,11 +52,13 @@ final class SizeMeter {
       AgentOptions options,
       KuboClient daemon,
       Coordinator coordinator,
+      WorkTable table,
       Outbox outbox,
       DaemonMonitor watch) {
     this.options = options;
     this.daemon = daemon;
     this.coordinator = coordinator;
+    this.table = table;
     this.outbox = outbox;
     this.watch = watch;
   }
@@ -74,6 +80,7 @@ final class SizeMeter {
       if (first != null) {
         if (queue.size() < BATCH_MAX) {
           Thread.sleep(GATHER);
+          table.awaitLull(YIELD_MAX);
         }
         measure(drain(first));
       } else if (scanNeeded.getAndSet(false)) {

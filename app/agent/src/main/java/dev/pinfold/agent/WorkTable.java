@@ -21,13 +21,14 @@ import org.jspecify.annotations.Nullable;
 /// 3. Of two items for a CID, the one with the later epoch wins.
 final class WorkTable {
 
-  /// Enough for [LocalPins] to fill one batch while another is in flight.
-  private static final int LOCAL_SLOTS = 3 * LocalPins.BATCH_MAX;
+  /// Enough for [LocalPins] to fill further batches while others are in flight.
+  private static final int LOCAL_SLOTS = 8 * LocalPins.BATCH_MAX;
 
   /// A search costs the daemon little, and may last minutes.
   private static final int SEARCHES_PER_TRANSFER = 12;
 
   private static final int DOUBLINGS_MAX = 10;
+  private static final Duration LULL_POLL = Duration.ofMillis(5);
 
   private final int capacity;
   private final Consumer<Run> worker;
@@ -243,9 +244,19 @@ final class WorkTable {
     return runs.stream().filter(run -> run.stopped() == null).toList();
   }
 
-  /// Returns whether work is in progress that usually finishes within milliseconds.
-  synchronized boolean hasQuickWork() {
-    return runs.stream().anyMatch(run -> run.stage == Stage.LOCAL || run.stage == Stage.UNPIN);
+  /// Waits while several items are in progress that usually finish within milliseconds. A single
+  /// one
+  /// does not count, because it may be the one whose result the caller is handling.
+  void awaitLull(Duration timeout) throws InterruptedException {
+    Deadline deadline = Deadline.in(timeout);
+    // Polls, because a notification for each finished item would cost more.
+    while (quickRuns() > 1 && !deadline.passed()) {
+      Thread.sleep(LULL_POLL);
+    }
+  }
+
+  private synchronized int quickRuns() {
+    return local.size() + unpins.size();
   }
 
   synchronized Heartbeat.InFlight inFlight(int unacknowledged) {

@@ -114,7 +114,7 @@ final class PinningPart {
     sendAll(server.clusterPort(), cids, PinningPart::pin);
     try (RawHttp admin = new RawHttp(server.adminPort())) {
       String unfinished = "/v1/peers/" + PEER + "/placements?status=queued,pinning,failed&max=1";
-      await(20, () -> !admin.ask("GET", unfinished, "", "").orThrow().contains("cid"));
+      await(50, () -> !admin.ask("GET", unfinished, "", "").orThrow().contains("cid"));
       double rate = pins * 1e9 / (System.nanoTime() - start);
       if (!Set.copyOf(kubo.pins()).containsAll(cids)) {
         throw new IllegalStateException("the daemon lacks pins that are reported as pinned");
