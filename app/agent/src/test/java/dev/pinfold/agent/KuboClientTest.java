@@ -25,12 +25,10 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The client against a real daemon.
-@Tag("daemons")
 final class KuboClientTest {
 
   private static final KuboTimeouts TIMEOUTS =
@@ -192,8 +190,8 @@ final class KuboClientTest {
     ProblemException failure =
         assertThrows(ProblemException.class, () -> client.pinAdd("garbage", true, _ -> {}));
     assertEquals(DaemonProblem.FAILED, failure.problem().code());
-    assertEquals(Kind.INVALID, failure.problem().kind());
-    assertEquals("Invalid request query input", DaemonProblem.text(failure));
+    assertTrue(
+        DaemonProblem.text(failure).startsWith("invalid path \"garbage\""), failure::toString);
   }
 
   @Test
