@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
+import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -70,8 +71,35 @@ public final class KuboContent {
           });
     } catch (ProblemException e) {
       upload.throwIfFailed();
+      byte[] head = upload.head();
+      if (head != null && DaemonProblem.is(e, DaemonProblem.UNREACHABLE)) {
+        throw classified(rejectionOf(call, contentType, head, e));
+      }
       throw classified(e);
     }
+  }
+
+  /// Finds out whether a failed connection was a rejection. When Kubo rejects a large upload, it
+  /// resets the connection, which can discard its response. This repeats the call with only the
+  /// head of the body, which pins nothing, and whose response is not lost.
+  ///
+  /// @return the daemon's rejection, or `failure` if it objects only to the missing rest
+  private ProblemException rejectionOf(
+      RpcCall call, String contentType, byte[] head, ProblemException failure) {
+    boolean stores = call.command().equals("add") && !call.query().contains("only-hash=");
+    try {
+      rpc.lines(
+          stores ? call.with("only-hash", "true") : call,
+          new DaemonHttp.Upload(contentType, new ByteArrayInputStream(head)),
+          Deadline.in(timeouts.quick()),
+          _ -> {});
+    } catch (ProblemException e) {
+      if (DaemonProblem.is(e, DaemonProblem.FAILED) && !DaemonProblem.text(e).contains("EOF")) {
+        return e;
+      }
+      failure.addSuppressed(e);
+    }
+    return failure;
   }
 
   /// Resolves a path such as `/ipns/example.org/docs` to a CID. A path that ends inside a DAG node

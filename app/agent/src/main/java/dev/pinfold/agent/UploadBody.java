@@ -2,6 +2,7 @@ package dev.pinfold.agent;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,10 @@ import org.jspecify.annotations.Nullable;
 /// Reads fail after the call has ended.
 final class UploadBody extends InputStream {
 
+  /// Small enough for the daemon to read all of it even if it rejects the request.
+  private static final int HEAD_BYTES = 32 << 10;
+
+  private final ByteArrayOutputStream head = new ByteArrayOutputStream();
   private final InputStream body;
   private final Deadline deadline;
   private volatile boolean ended;
@@ -33,7 +38,11 @@ final class UploadBody extends InputStream {
     }
     deadline.extend();
     try {
-      return body.read(bytes, offset, length);
+      int count = body.read(bytes, offset, length);
+      if (count > 0) {
+        head.write(bytes, offset, Math.min(count, HEAD_BYTES - head.size()));
+      }
+      return count;
     } catch (IOException e) {
       remember(
           new ProblemException(
@@ -48,6 +57,11 @@ final class UploadBody extends InputStream {
       remember(e);
       throw e;
     }
+  }
+
+  /// Returns the first bytes of a large body, or null if the body is small.
+  byte @Nullable [] head() {
+    return head.size() == HEAD_BYTES ? head.toByteArray() : null;
   }
 
   private void remember(RuntimeException cause) {

@@ -22,6 +22,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
 /// Uploads and path resolution against Kubo, including failures in the middle of a call.
@@ -94,7 +95,8 @@ final class KuboContentTest {
     assertEquals(1, lines.size());
   }
 
-  @Test
+  /// Repeated, because the daemon's connection reset overtakes its response only sometimes.
+  @RepeatedTest(30)
   void rejectionBeforeTheEndOfTheBodyIsReported() {
     ProblemException failure = failure(kubo, "hash=nonsense", file(endless()));
     assertEquals("unrecognized hash function: \"nonsense\"", DaemonProblem.text(failure));
