@@ -1,6 +1,8 @@
 package dev.pinfold.base;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.concurrent.FutureTask;
@@ -15,42 +17,42 @@ class MemoryPoolTest {
 
   @Test
   void eachClientLeavesAQuarterOfWhatWasFree() {
-    assertThat(pool.tryReserve("a", 1201)).isFalse();
-    assertThat(pool.tryReserve("a", 1200)).isTrue();
-    assertThat(pool.tryReserve("a", 1)).isFalse();
-    assertThat(pool.tryReserve("b", 301)).isFalse();
-    assertThat(pool.tryReserve("b", 300)).isTrue();
-    assertThat(pool.tryReserve("c", Long.MAX_VALUE)).isFalse();
-    assertThat(pool.reserved()).isEqualTo(1500);
+    assertFalse(pool.tryReserve("a", 1201));
+    assertTrue(pool.tryReserve("a", 1200));
+    assertFalse(pool.tryReserve("a", 1));
+    assertFalse(pool.tryReserve("b", 301));
+    assertTrue(pool.tryReserve("b", 300));
+    assertFalse(pool.tryReserve("c", Long.MAX_VALUE));
+    assertEquals(1500, pool.reserved());
   }
 
   @Test
   void aWaitingClientDelaysNobodyAndIsServedAfterARelease() throws Exception {
-    assertThat(pool.tryReserve("a", 1200)).isTrue();
+    assertTrue(pool.tryReserve("a", 1200));
     FutureTask<Boolean> waiting = new FutureTask<>(() -> pool.tryReserve("a", 600, LONG));
     Thread thread = Thread.ofPlatform().start(waiting);
     while (thread.getState() != Thread.State.TIMED_WAITING) {
-      Thread.yield();
+      Thread.sleep(1);
     }
-    assertThat(pool.tryReserve("b", 100, LONG)).isTrue();
+    assertTrue(pool.tryReserve("b", 100, LONG));
 
     pool.release("a", 1200);
 
-    assertThat(waiting.get(1, TimeUnit.MINUTES)).isTrue();
-    assertThat(pool.reserved()).isEqualTo(700);
+    assertTrue(waiting.get(1, TimeUnit.MINUTES));
+    assertEquals(700, pool.reserved());
   }
 
   @Test
   void aFailedWaitReservesNothing() {
-    assertThat(pool.tryReserve("a", 1201, LONG)).isFalse();
+    assertFalse(pool.tryReserve("a", 1201, LONG));
     pool.charge("a", 1500);
-    assertThat(pool.tryReserve("a", 1, Duration.ofMillis(1))).isFalse();
+    assertFalse(pool.tryReserve("a", 1, Duration.ofMillis(1)));
     Thread.currentThread().interrupt();
-    assertThat(pool.tryReserve("a", 1, LONG)).isFalse();
-    assertThat(Thread.interrupted()).isTrue();
+    assertFalse(pool.tryReserve("a", 1, LONG));
+    assertTrue(Thread.interrupted());
 
     pool.release("a", 1500);
 
-    assertThat(pool.reserved()).isZero();
+    assertEquals(0, pool.reserved());
   }
 }
