@@ -6,7 +6,8 @@ import java.time.Instant;
 ///
 /// @param owner the number of the owner who caused the event, or 0
 /// @param peer the peer on which the event occurred, or an empty string
-/// @param details an error or a description of the change; may be empty
+/// @param details an error, a description of the change, or the id of a released or expired
+///     request; may be empty
 public record PinEvent(Instant at, Kind kind, int owner, String peer, String details) {
 
   /// An event that an owner caused.

@@ -149,7 +149,7 @@ final class RequestRules {
     }
     List<PinEvent> events = new ArrayList<>();
     PinEvent.Kind kind = expiredBy == null ? PinEvent.Kind.RELEASED : PinEvent.Kind.EXPIRED;
-    events.add(PinEvent.by(release.owner(), kind, now));
+    events.add(new PinEvent(now, kind, release.owner(), "", request.id().toString()));
     Pin after =
         PlacementRules.place(
             left,

@@ -59,6 +59,12 @@ public final class AuditLog {
       String requestId,
       @Nullable String owner,
       String details) {
+    add(kind.word(), caller, requestId, owner, details);
+  }
+
+  /// Records a change whose kind is not an [AuditEvent.Kind].
+  public void add(
+      String kind, String caller, String requestId, @Nullable String owner, String details) {
     Instant now = clock.instant().truncatedTo(ChronoUnit.MICROS);
     // Several may be of one microsecond.
     String id = id(now) + String.format("%08x", random.nextInt());
@@ -66,7 +72,7 @@ public final class AuditLog {
         JSON.createObjectNode()
             .put("id", id)
             .put("at", now.toString())
-            .put("kind", kind.word())
+            .put("kind", kind)
             .put("caller", caller)
             .put("request", requestId)
             .put("details", details);

@@ -46,6 +46,8 @@ public final class PinService {
   private final Arrivals arrivals;
   private final Retentions retentions;
   private final LongAdder pinned = new LongAdder();
+  private final QuotaEvents quotaEvents = new QuotaEvents();
+  private volatile @Nullable ContentFilter filter;
 
   public PinService(
       PinStore store, Peers peers, ServiceSettings settings, Clock clock, SecureRandom random) {
@@ -67,6 +69,27 @@ public final class PinService {
   /// Returns the peers that cannot serve content now.
   public Outages outages() {
     return peers.outages();
+  }
+
+  /// Returns the channel for reporting exceeded quotas.
+  public QuotaEvents quotaEvents() {
+    return quotaEvents;
+  }
+
+  /// Rejects all further commands that would pin content which `chosen` rejects.
+  public void filter(ContentFilter chosen) {
+    filter = chosen;
+  }
+
+  /// Checks a path before a daemon resolves it.
+  ///
+  /// @throws ProblemException the rejection of the [filter][#filter]
+  public void checkPath(String path) {
+    ContentFilter current = filter;
+    Problem rejection = current == null ? null : current.rejection(path);
+    if (rejection != null) {
+      throw new ProblemException(rejection);
+    }
   }
 
   Arrivals arrivals() {
@@ -225,6 +248,9 @@ public final class PinService {
     for (Submission submission : submissions) {
       Outcome first = submission.operation() == null ? null : before.next();
       outcomes.add(first == null ? exceeded : first);
+    }
+    if (outcomes.contains(exceeded)) {
+      quotaEvents.report(owner, "pins", quotas.used(owner), owner.quota().pinsMax());
     }
     return outcomes;
   }
@@ -460,6 +486,20 @@ public final class PinService {
             .toList());
   }
 
+  /// Removes all requests on a pin, including retentions and those of suspended owners.
+  ///
+  /// @return an outcome for each request; refused as `not_pinned` if it was already removed
+  public List<Outcome> evict(Pin pin) {
+    return apply(
+        pin.requests().stream()
+            .map(
+                ref ->
+                    Submission.of(
+                        new Command.Release(
+                            pin.cid(), ref.owner(), ref.id(), peers.allocator(), null, null)))
+            .toList());
+  }
+
   /// Removes expired requests.
   ///
   /// @return their number
@@ -513,8 +553,29 @@ public final class PinService {
     return pinned.sum();
   }
 
-  /// Applies commands, and wakes the peers that have new work by them.
+  /// Applies the commands that pass the content filter. Every change to a pin comes through here.
   List<Outcome> apply(List<Submission> submissions) {
+    ContentFilter current = filter;
+    return current == null
+        ? write(submissions)
+        : submit(submissions, submission -> admit(current, submission), this::write);
+  }
+
+  /// Retentions are exempt, so that an owner can replace rejected content.
+  private static Submission admit(ContentFilter filter, Submission submission) {
+    Command command = submission.command();
+    boolean fetches =
+        command instanceof Command.Recover
+            || (command instanceof Command.Want want && !want.id().isRetention());
+    Problem rejection = fetches ? filter.rejection(command.cid()) : null;
+    if (rejection != null) {
+      throw new ProblemException(rejection);
+    }
+    return submission;
+  }
+
+  /// Applies commands, and wakes the peers that have new work by them.
+  private List<Outcome> write(List<Submission> submissions) {
     List<Outcome> outcomes = store.apply(submissions);
     peers.recordMissing();
     Set<String> woken = new HashSet<>();

@@ -68,7 +68,7 @@ final class Quotas {
         .with("allowed", owner.quota().pinsMax());
   }
 
-  private long used(Owner owner) {
+  long used(Owner owner) {
     long used = 0;
     for (long counted : store.requestCounts(owner.number()).values()) {
       used += counted;

@@ -3,6 +3,7 @@ package dev.pinfold.pins.documents;
 import dev.pinfold.documents.value.ValueReader;
 import dev.pinfold.documents.value.ValueWriter;
 import dev.pinfold.pins.PinEvent;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,8 +16,14 @@ import java.util.List;
 /// ```
 final class EventsDocument {
 
-  /// The most events of a CID.
+  /// The most events of a CID, apart from recent removals.
   static final int EVENTS_MAX = 50;
+
+  /// Removals of requests leave no other trace, so up to this many outlast the limit above for
+  /// [#REMOVALS_KEPT]. Readers of the change feed then still find them.
+  private static final int REMOVALS_MAX = 200;
+
+  private static final Duration REMOVALS_KEPT = Duration.ofHours(1);
 
   /// Member with the time of the pin's removal.
   static final String GONE = "gone";
@@ -28,7 +35,7 @@ final class EventsDocument {
     out.beginObject();
     out.name("events").beginArray();
     long last = 0;
-    for (PinEvent event : events.subList(Math.max(0, events.size() - EVENTS_MAX), events.size())) {
+    for (PinEvent event : kept(events)) {
       out.beginArray();
       last = event.at().toEpochMilli();
       out.integer(last);
@@ -43,6 +50,24 @@ final class EventsDocument {
       out.name(GONE).integer(last);
     }
     out.end();
+  }
+
+  private static List<PinEvent> kept(List<PinEvent> events) {
+    int surplus = events.size() - EVENTS_MAX;
+    if (surplus <= 0) {
+      return events;
+    }
+    Instant oldest = events.getLast().at().minus(REMOVALS_KEPT);
+    List<PinEvent> kept = new ArrayList<>();
+    for (PinEvent event : events.subList(0, surplus)) {
+      if ((event.kind() == PinEvent.Kind.RELEASED || event.kind() == PinEvent.Kind.EXPIRED)
+          && event.at().isAfter(oldest)) {
+        kept.add(event);
+      }
+    }
+    kept.subList(0, Math.max(0, kept.size() - REMOVALS_MAX)).clear();
+    kept.addAll(events.subList(surplus, events.size()));
+    return kept;
   }
 
   static List<PinEvent> decode(ValueReader document) {

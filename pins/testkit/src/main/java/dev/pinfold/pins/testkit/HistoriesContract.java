@@ -94,6 +94,20 @@ abstract class HistoriesContract extends ContractSection {
     assertEquals("failure 399", events.getFirst().details());
   }
 
+  @Test
+  void aRemovalNamesItsRequestAndOutlastsAHundredOtherEvents() {
+    done(keyed(ALICE, CID, ONE, ON_A));
+    var removed = made(keyed(BOB, CID, ONE, ON_A));
+    done(release(BOB, CID, ON_A));
+    for (int i = 0; i < 100; i++) {
+      done(new Command.Acknowledge(CID, "a", epoch(), Observation.FAILED, "failure " + i, 0));
+    }
+    assertTrue(
+        store
+            .events(CID, 1_000)
+            .contains(new PinEvent(START, Kind.RELEASED, BOB, "", removed.id().toString())));
+  }
+
   private long epoch() {
     return placement(CID, "a").epoch();
   }
