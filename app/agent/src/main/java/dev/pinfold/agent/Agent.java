@@ -120,7 +120,9 @@ public final class Agent implements AutoCloseable {
         new Acknowledger(
             options, coordinator, table, outbox, fetcher, backoff(random), server, counters);
     this.sizes = new SizeMeter(options, daemon, coordinator, table, outbox, watch);
-    this.worker = new Worker(daemon, dialer, table, outbox, watch, sizes, canaries, counters);
+    this.worker =
+        new Worker(
+            options.mayUnpin(), daemon, dialer, table, outbox, watch, sizes, canaries, counters);
     this.supervisor = new Supervisor(times, daemon, table, outbox, dialer);
     this.swarm =
         new SwarmConnector(

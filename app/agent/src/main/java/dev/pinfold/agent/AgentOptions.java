@@ -8,16 +8,29 @@ import java.util.Map;
 /// @param peer the id under which the server knows the peer
 /// @param name the peer's display name
 /// @param tags the peer's allocation tags
+/// @param mayUnpin false to fail every unpin and leave the content pinned
 public record AgentOptions(
     String peer,
     String name,
     String agentVersion,
     Map<String, String> tags,
     Limits limits,
-    Times times) {
+    Times times,
+    boolean mayUnpin) {
 
   public AgentOptions {
     tags = Map.copyOf(tags);
+  }
+
+  /// Creates the options of an agent that may unpin.
+  public AgentOptions(
+      String peer,
+      String name,
+      String agentVersion,
+      Map<String, String> tags,
+      Limits limits,
+      Times times) {
+    this(peer, name, agentVersion, tags, limits, times, true);
   }
 
   /// Returns the default options for a peer.
@@ -27,12 +40,12 @@ public record AgentOptions(
 
   /// Returns a copy with different limits.
   public AgentOptions with(Limits other) {
-    return new AgentOptions(peer, name, agentVersion, tags, other, times);
+    return new AgentOptions(peer, name, agentVersion, tags, other, times, mayUnpin);
   }
 
   /// Returns a copy with different timing.
   public AgentOptions with(Times other) {
-    return new AgentOptions(peer, name, agentVersion, tags, limits, other);
+    return new AgentOptions(peer, name, agentVersion, tags, limits, other, mayUnpin);
   }
 
   /// Limits on concurrency and memory.

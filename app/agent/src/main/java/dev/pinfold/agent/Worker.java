@@ -1,6 +1,7 @@
 package dev.pinfold.agent;
 
 import dev.pinfold.agent.Acknowledgement.State;
+import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
 import java.lang.System.Logger;
@@ -15,6 +16,7 @@ final class Worker {
   /// An item during which the daemon goes down more often than this is assumed to be the cause.
   private static final int OUTAGES_MAX = 3;
 
+  private final boolean mayUnpin;
   private final KuboClient daemon;
   private final LocalPins localPins;
   private final OriginDialer dialer;
@@ -27,6 +29,7 @@ final class Worker {
   private final Seldom throttle = new Seldom();
 
   Worker(
+      boolean mayUnpin,
       KuboClient daemon,
       OriginDialer dialer,
       WorkTable table,
@@ -35,6 +38,7 @@ final class Worker {
       SizeMeter sizes,
       Canaries canaries,
       Counter.Board counters) {
+    this.mayUnpin = mayUnpin;
     this.daemon = daemon;
     this.localPins = new LocalPins(daemon);
     this.dialer = dialer;
@@ -95,6 +99,13 @@ final class Worker {
         yield null;
       }
       case UNPIN -> {
+        if (!mayUnpin) {
+          throw new ProblemException(
+              Problem.of(
+                  Problem.Kind.CONFLICT,
+                  "unpin_disabled",
+                  "ipfs unpinning is disallowed by configuration on this peer"));
+        }
         canaries.remove(item.cid());
         daemon.pinRm(item.cid());
         yield null;

@@ -343,6 +343,26 @@ paths:
               schema:
                 type: string
 
+  /token:
+    post:
+      x-pinfold-addition: true
+      tags:
+        - service
+      operationId: createToken
+      summary: Exchange a user's password for a token
+      description: As in IPFS Cluster. Only for the users in `pinning.credentials-file`.
+      responses:
+        '200':
+          description: A bearer token that is valid until the password changes.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [token]
+                properties:
+                  token:
+                    type: string
+
   /health:
     get:
       x-pinfold-addition: true

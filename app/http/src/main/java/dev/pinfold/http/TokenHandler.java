@@ -17,14 +17,15 @@ public final class TokenHandler implements Handler {
 
   @Override
   public void handle(Exchange exchange) {
-    if (tokens == null) {
+    String user = exchange.principal().user();
+    if (tokens == null || user == null) {
       throw Failure.of(401, "unauthorized", "unauthorized").raise();
     }
     String token;
     try {
-      token = tokens.issue(exchange.principal().owner());
+      token = tokens.issue(user);
     } catch (IllegalArgumentException e) {
-      // The caller has no password to sign with, for example because it used an opaque token.
+      // A configuration reload has just removed the user.
       throw Failure.of(401, "unauthorized", "unauthorized").raise();
     }
     exchange.json(Json.document(out -> out.beginObject().text("token", token).endObject()));

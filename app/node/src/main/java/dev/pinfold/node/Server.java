@@ -47,6 +47,8 @@ public final class Server implements AutoCloseable {
           "cluster.credentials",
           "cluster.credentials-file",
           "cluster.owner",
+          "cluster.shared-owner",
+          "pinning.credentials-file",
           "admin.token-file",
           "log.level",
           "log.format",

@@ -2,6 +2,7 @@ package dev.pinfold.node;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.http.Access;
 import dev.pinfold.http.auth.Right;
@@ -77,6 +78,10 @@ class RightsTest {
 
     static Caller stranger(String who, @Nullable String authorization) {
       return new Caller(who, authorization, Right.NONE, "401");
+    }
+
+    boolean hasToken() {
+      return authorization != null && authorization.startsWith("Bearer ");
     }
 
     static Caller bearer(String who, Tokens.Issued token, Right may, String refusal) {
@@ -173,6 +178,11 @@ class RightsTest {
       for (Caller caller : callers) {
         boolean isAllowed = caller.may().compareTo(route.getValue()) >= 0;
         String answer = ask(api, route.getKey(), caller.authorization());
+        if (route.getKey().equals("POST /token") && caller.hasToken()) {
+          // A signed token has all of a user's permissions, so it requires the user's password.
+          assertTrue(answer.startsWith("401"), caller.who() + ": " + answer);
+          continue;
+        }
         boolean isRefused = REFUSED.matcher(answer).find();
         if (isAllowed ? isRefused : !answer.contains(caller.refusal())) {
           wrong.add(caller.who() + ": " + route + ": " + answer);

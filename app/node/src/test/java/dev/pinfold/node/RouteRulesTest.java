@@ -59,6 +59,7 @@ class RouteRulesTest {
         admin POST /v1/session
         cluster POST /token
         pinning POST /bulk/statuses
+        pinning POST /token
         """,
         route -> !isGet(route) && route.access().needs() == Right.READ);
   }
@@ -202,6 +203,7 @@ class RouteRulesTest {
         ipfs-proxy POST /api/v0/pin/ls
         ipfs-proxy POST /api/v0/pin/ls/{arg...}
         pinning POST /bulk/statuses
+        pinning POST /token
         """,
         route -> route.forwarding() == ForwardingPolicy.RETRY && !isGet(route));
   }

@@ -16,6 +16,7 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.ApiDescription;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.Greeting;
+import dev.pinfold.http.Handler;
 import dev.pinfold.http.Routes;
 import dev.pinfold.http.auth.Principal;
 import dev.pinfold.http.exchange.PinStreams;
@@ -59,6 +60,7 @@ public final class PinningApi {
           .add("GET /health", OPEN, RETRY, _ -> exchange -> exchange.empty(204))
           .add("GET /health/live", OPEN, RETRY, _ -> exchange -> exchange.empty(204))
           .add("GET /openapi.yaml", OPEN, RETRY, _ -> ApiDescription.of("pinning"))
+          .add("POST /token", READ, RETRY, NONE, a -> a.tokens)
           .add("GET /pins", READ, FOLLOWER, a -> refusing(a::list))
           .add("POST /pins", PIN, OPERATION, kib(1024), a -> refusing(a::add))
           .add("GET /pins/{requestid}", READ, FOLLOWER, a -> refusing(a::get))
@@ -90,11 +92,13 @@ public final class PinningApi {
   private final BulkPins bulk;
   private final PageCounts counts;
   private final Priority highest;
+  private final Handler tokens;
   private final @Nullable URI console;
 
   /// @param delegates up to 20 multiaddresses that end in a peer ID; empty to use those of the live
   ///     peers
   /// @param highest the highest priority that owners may request
+  /// @param tokens serves `POST /token`
   /// @param console the console URL that `GET /` links to; null for no link
   /// @throws IllegalArgumentException if there are too many delegates, or one lacks a peer ID
   /// @throws ProblemException `invalid_multiaddr`
@@ -104,8 +108,10 @@ public final class PinningApi {
       Peers peers,
       List<String> delegates,
       Priority highest,
+      Handler tokens,
       @Nullable URI console,
       Clock clock) {
+    this.tokens = tokens;
     this.console = console;
     this.service = service;
     this.owners = owners;

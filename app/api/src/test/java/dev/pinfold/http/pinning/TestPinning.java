@@ -10,6 +10,7 @@ import dev.pinfold.http.Api;
 import dev.pinfold.http.ErrorShape;
 import dev.pinfold.http.Handled;
 import dev.pinfold.http.MemoryTransport;
+import dev.pinfold.http.TokenHandler;
 import dev.pinfold.http.auth.Authentication;
 import dev.pinfold.http.auth.Authenticator;
 import dev.pinfold.http.auth.Principal;
@@ -124,7 +125,9 @@ final class TestPinning implements AutoCloseable {
     owners = new Owners(registry, clock, random);
     peers = new Peers(registry, ServiceSettings.DEFAULT, clock);
     service = new PinService(store, peers, ServiceSettings.DEFAULT, clock, random);
-    pinning = new PinningApi(service, owners, peers, delegates, Priority.HIGH, null, clock);
+    pinning =
+        new PinningApi(
+            service, owners, peers, delegates, Priority.HIGH, new TokenHandler(null), null, clock);
     api =
         Api.named("pinning")
             .router(PinningApi.ROUTES.bind(pinning))

@@ -210,7 +210,7 @@ public final class Failures
   }
 
   /// Converts a file I/O error to a problem.
-  static Problem file(String name, IOException e) {
+  public static Problem file(String name, IOException e) {
     Problem problem =
         switch (e) {
           case NoSuchFileException _ ->

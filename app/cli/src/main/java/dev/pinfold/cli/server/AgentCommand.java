@@ -12,13 +12,17 @@ import dev.pinfold.base.tls.PemContext;
 import dev.pinfold.cli.command.Address;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.cli.command.HostName;
 import dev.pinfold.cli.command.TokenFile;
+import dev.pinfold.cli.servicejson.AgentSettings;
+import dev.pinfold.cli.servicejson.Omission;
 import dev.pinfold.node.config.LogConfig;
 import dev.pinfold.node.log.Logs;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -28,7 +32,9 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /// `pinfold agent`: runs the agent for one IPFS daemon until the process is stopped.
 @Command(
@@ -39,7 +45,8 @@ import picocli.CommandLine.Option;
       "Examples:",
       "  pinfold agent --server http://10.0.0.1:9096 --token-file token",
       "  pinfold agent --peer 12D3KooW... --tag region=eu",
-      "With --peer, the agent replaces the IPFS Cluster peer with that id and takes over the",
+      "  pinfold agent --from ~/.ipfs-cluster",
+      "With --from or --peer, the agent replaces an IPFS Cluster peer and takes over the",
       "imported pins allocated to it. Otherwise, it uses the daemon's peer id.",
       "The server, daemon and agent can be restarted in any order without losing work."
     })
@@ -57,6 +64,8 @@ public final class AgentCommand implements Callable<Integer> {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   @Mixin CommonOptions common = new CommonOptions();
+
+  @Spec CommandSpec spec = CommandSpec.create();
 
   @Option(
       names = "--server",
@@ -88,12 +97,29 @@ public final class AgentCommand implements Callable<Integer> {
   @Nullable Path ipfsAuthorizationFile;
 
   @Option(
+      names = "--from",
+      paramLabel = "DIR",
+      description = {
+        "Take the id, name, tags, daemon address and pin limits of the IPFS",
+        "Cluster peer in this directory. Other options take precedence."
+      })
+  @Nullable Path from;
+
+  @Option(
+      names = "--no-unpin",
+      description = "Never unpin from the daemon; report each unpin as failed.")
+  boolean noUnpin;
+
+  @Option(
       names = "--peer",
       paramLabel = "ID",
       description = "The peer id (default: the daemon's peer id).")
   @Nullable String peer;
 
-  @Option(names = "--name", paramLabel = "NAME", description = "The peer's display name.")
+  @Option(
+      names = "--name",
+      paramLabel = "NAME",
+      description = "The peer's display name (default: the host name).")
   @Nullable String name;
 
   @Option(
@@ -146,6 +172,9 @@ public final class AgentCommand implements Callable<Integer> {
     life.begin(common.interruption(), PATIENCE);
     // A long-running process should log recoveries as well as outages.
     Logs.apply(LogConfig.DEFAULT);
+    if (from != null) {
+      takeOver(AgentSettings.read(from, common.environment()));
+    }
     KuboTimeouts timeouts = KuboTimeouts.DEFAULT.withPinStall(Duration.ofSeconds(stallSeconds));
     Address daemon =
         ipfs.startsWith("/unix/") ? Address.of(ipfs) : Address.typed(ipfs, DAEMON_PORT);
@@ -180,7 +209,7 @@ public final class AgentCommand implements Callable<Integer> {
       AgentOptions options =
           new AgentOptions(
               id,
-              name == null ? id : name,
+              name == null ? HostName.shortName(id) : name,
               "pinfold",
               tags,
               new AgentOptions.Limits(
@@ -200,7 +229,8 @@ public final class AgentCommand implements Callable<Integer> {
                   Duration.ofSeconds(verifySeconds),
                   CLOSE,
                   times.pauseMin(),
-                  times.pauseMax()));
+                  times.pauseMax()),
+              !noUnpin);
       try (Agent agent =
           new Agent(options, kubo, coordinator, Clock.systemUTC(), new SecureRandom())) {
         agent.start();
@@ -221,6 +251,25 @@ public final class AgentCommand implements Callable<Integer> {
       }
     }
     return ExitCode.DONE.number();
+  }
+
+  /// Applies the settings of an IPFS Cluster peer to the options that were not given.
+  private void takeOver(AgentSettings settings) {
+    peer = peer == null ? settings.peer() : peer;
+    name = name == null ? settings.name() : name;
+    ipfs = unlessGiven("--ipfs", settings.ipfs(), ipfs);
+    pins = unlessGiven("--pins", settings.pins(), pins);
+    stallSeconds = unlessGiven("--stall", settings.stallSeconds(), stallSeconds);
+    noUnpin |= settings.unpinDisabled();
+    Map<String, String> merged = new HashMap<>(settings.tags());
+    merged.putAll(tags);
+    tags = merged;
+    Omission.report(settings.omissions()).forEach(common.output()::note);
+  }
+
+  private <T> T unlessGiven(String option, @Nullable T migrated, T current) {
+    boolean given = spec.commandLine().getParseResult().hasMatchedOption(option);
+    return given || migrated == null ? current : migrated;
   }
 
   /// Waits for the daemon and returns its peer id, or null if the process is asked to stop.

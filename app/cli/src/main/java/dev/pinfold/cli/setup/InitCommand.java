@@ -10,9 +10,12 @@ import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.PrivateFile;
 import dev.pinfold.cli.command.ProgramName;
 import dev.pinfold.cli.server.NodeOptions;
+import dev.pinfold.cli.servicejson.Omission;
+import dev.pinfold.cli.servicejson.ServerSettings;
 import dev.pinfold.node.config.ClientProfile;
 import dev.pinfold.node.config.Endpoint;
 import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.config.TlsConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -20,12 +23,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -44,6 +49,7 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  pinfold init pins.example.org",
       "  pinfold init pins.example.org 10.0.0.5 --tls",
+      "  pinfold init pins.example.org --from ~/.ipfs-cluster",
       "  pinfold init --config pins/pinfold.yaml --data /srv/pins",
       "Files are written to ./pinfold-server, or to /etc/pinfold if the package is"
           + " installed. Existing secrets and an existing CA are kept. To generate a new"
@@ -74,6 +80,14 @@ public final class InitCommand implements Callable<Integer> {
   @Option(names = "--tls", description = "Enable TLS with a generated CA and server certificate.")
   boolean tls;
 
+  @Option(
+      names = "--from",
+      paramLabel = "DIR",
+      description =
+          "Carry over the settings of the IPFS Cluster peer in this directory, and list those that"
+              + " have no counterpart. Other options take precedence.")
+  @Nullable Path from;
+
   @Override
   public Integer call() throws IOException {
     List<String> reached = names.isEmpty() ? List.of(ownName()) : names;
@@ -82,31 +96,73 @@ public final class InitCommand implements Callable<Integer> {
         throw common.usage("invalid host name or IP address: " + name);
       }
     }
+    ServerSettings migrated = from == null ? null : new ServerSettings(from, common.environment());
     Path file = file();
     Path folder = ServerFolder.folder(file);
     PrivateFile.folder(folder);
     Map<String, String> given = given(file);
     ServerFolder server = new ServerFolder(file);
-    server.writeSecrets();
+    server.writeToken();
+    Path credentials = writeCredentials(server, migrated);
     Set<String> all = new LinkedHashSet<>(reached);
     all.addAll(THIS_MACHINE);
     List<String> certificate =
         tls ? server.writeCertificate(List.copyOf(all), Instant.now()) : List.of();
     Map<String, String> asked = overrides();
-    Map<String, String> keys = server.keys(certificate, asked);
+    Map<String, String> more = migrated == null ? new LinkedHashMap<>() : server.write(migrated);
+    boolean ownCertificate = more.containsKey("cluster.tls.certificate-file");
+    more.putAll(asked);
+    Map<String, String> keys = server.keys(certificate, more);
     keys.keySet().removeIf(key -> given.containsKey(key) && !asked.containsKey(key));
     NodeConfig config = write(server, keys);
     ClientProfile profile =
         new ClientProfile(
-            here(config.cluster().endpoint()),
+            // The certificate of IPFS Cluster need not be valid for the loopback address.
+            ownCertificate && !names.isEmpty() && config.cluster().endpoint().isReachable()
+                ? url(config.cluster().endpoint(), reached.getFirst())
+                : here(config.cluster().endpoint()),
             here(config.admin().endpoint()),
-            server.credentials().toAbsolutePath().normalize(),
+            credentials == null ? null : credentials.toAbsolutePath().normalize(),
             server.token().toAbsolutePath().normalize(),
-            tls ? server.authority().toAbsolutePath().normalize() : null);
+            trusted(server, ownCertificate ? config.cluster().endpoint().tls() : null));
     Path profiles = ClientProfile.file(common.environment());
     String name = new ProfileFile(profiles).add(profile, String.valueOf(folder.getFileName()));
-    tell(new Written(file, server, config, reached.getFirst(), profiles, name));
+    tell(new Written(file, server, config, reached.getFirst(), profiles, name, migrated));
     return ExitCode.DONE.number();
+  }
+
+  /// Returns the file with the CLI's credentials for the cluster API, or null if it needs none.
+  private static @Nullable Path writeCredentials(
+      ServerFolder server, @Nullable ServerSettings migrated) throws IOException {
+    if (migrated == null) {
+      server.writeUser();
+      return server.credentials();
+    }
+    String credentials = migrated.credentials();
+    return credentials == null
+        ? null
+        : server.writeFile("migrated", ".credentials", credentials + "\n");
+  }
+
+  /// Returns the file with the certificates that the CLI must trust, or null without TLS.
+  private @Nullable Path trusted(ServerFolder server, @Nullable TlsConfig migrated)
+      throws IOException {
+    Path file = tls ? server.authority() : null;
+    if (migrated != null) {
+      Path own = migrated.certificateFile();
+      file =
+          file == null
+              ? own
+              : server.writeFile("trusted", ".pem", Files.readString(file) + Files.readString(own));
+    }
+    return file == null ? null : file.toAbsolutePath().normalize();
+  }
+
+  private static String url(Endpoint endpoint, String host) {
+    return (endpoint.tls() == null ? "http://" : "https://")
+        + (host.contains(":") ? "[" + host + "]" : host)
+        + ":"
+        + endpoint.listen().port();
   }
 
   /// The files and settings that were written.
@@ -116,14 +172,11 @@ public final class InitCommand implements Callable<Integer> {
       NodeConfig config,
       String name,
       Path profiles,
-      String profile) {
+      String profile,
+      @Nullable ServerSettings migrated) {
 
     String url(Endpoint endpoint) {
-      String host = name.contains(":") ? "[" + name + "]" : name;
-      return (endpoint.tls() == null ? "http://" : "https://")
-          + host
-          + ":"
-          + endpoint.listen().port();
+      return InitCommand.url(endpoint, name);
     }
   }
 
@@ -198,25 +251,34 @@ public final class InitCommand implements Callable<Integer> {
   private static String here(Endpoint endpoint) {
     String host = endpoint.listen().host();
     boolean isAnywhere = isAddress(host) && InetAddress.ofLiteral(host).isAnyLocalAddress();
-    String shown = isAnywhere ? "127.0.0.1" : host.contains(":") ? "[" + host + "]" : host;
-    return (endpoint.tls() == null ? "http://" : "https://")
-        + shown
-        + ":"
-        + endpoint.listen().port();
+    return url(endpoint, isAnywhere ? "127.0.0.1" : host);
   }
 
   private void tell(Written made) {
     Output output = common.output();
+    ServerSettings migrated = made.migrated();
     if (output.isJson()) {
       output.json(
           Json.object(
-              "configuration", made.file(),
-              "cluster", made.url(made.config().cluster().endpoint()),
-              "pinning", made.url(made.config().pinning().endpoint()),
-              "admin", made.url(made.config().admin().endpoint()),
-              "profiles", made.profiles(),
-              "profile", made.profile()));
+              "configuration",
+              made.file(),
+              "cluster",
+              made.url(made.config().cluster().endpoint()),
+              "pinning",
+              made.url(made.config().pinning().endpoint()),
+              "admin",
+              made.url(made.config().admin().endpoint()),
+              "profiles",
+              made.profiles(),
+              "profile",
+              made.profile(),
+              "not_carried_over",
+              migrated == null ? List.of() : migrated.omissions()));
       return;
+    }
+    if (migrated != null) {
+      Omission.report(migrated.omissions()).forEach(output::line);
+      output.line("");
     }
     lines(made).forEach(output::line);
   }
@@ -251,9 +313,18 @@ public final class InitCommand implements Callable<Integer> {
             + made.url(made.config().admin().endpoint())
             + " --token-file agent.token"
             + (tls ? " --ca authority.pem" : "")
-            + " --peer 12D3KooW...");
-    lines.add("Set --peer to the ID of that host's peer in the old cluster.");
+            + " --from ~/.ipfs-cluster");
+    lines.add("--from takes over that host's IPFS Cluster peer. Omit it on a new host.");
     lines.add("");
+    if (made.migrated() != null) {
+      lines.add("The APIs have the addresses and credentials that they had in IPFS Cluster.");
+      lines.add("While IPFS Cluster still runs on this machine, start the server on other ports.");
+      if (made.config().openToNetwork()) {
+        lines.add(
+            "Warning: as in IPFS Cluster, an API is open to the network without credentials.");
+      }
+      return lines;
+    }
     lines.add("Point clients of the old cluster to");
     lines.add("  " + made.url(made.config().cluster().endpoint()));
     lines.add(

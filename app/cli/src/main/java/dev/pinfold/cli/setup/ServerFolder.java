@@ -2,6 +2,7 @@ package dev.pinfold.cli.setup;
 
 import dev.pinfold.base.tls.Authority;
 import dev.pinfold.cli.command.PrivateFile;
+import dev.pinfold.cli.servicejson.ServerSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -51,11 +52,41 @@ record ServerFolder(Path configuration) {
     return configuration.resolveSibling("authority.key");
   }
 
-  /// Creates any missing secrets.
-  void writeSecrets() {
+  /// Creates the admin token, unless it exists.
+  void writeToken() {
     if (!Files.exists(token())) {
       write(token(), secret() + "\n");
     }
+  }
+
+  /// Writes a secret file and returns it. An existing file with other contents is kept, and the
+  /// new file gets a number.
+  Path writeFile(String name, String ending, String text) throws IOException {
+    Path file = configuration.resolveSibling(name + ending);
+    for (int i = 2; Files.exists(file); i++) {
+      if (Files.readString(file).equals(text)) {
+        return file;
+      }
+      file = configuration.resolveSibling(name + "-" + i + ending);
+    }
+    write(file, text);
+    return file;
+  }
+
+  /// Writes the files of a migrated configuration, and returns all of its keys.
+  Map<String, String> write(ServerSettings migrated) throws IOException {
+    Map<String, String> keys = new LinkedHashMap<>(migrated.keys());
+    for (Map.Entry<String, String> file : migrated.files().entrySet()) {
+      String key = file.getKey();
+      String name = key.replace("-file", "").replace('.', '-');
+      Path written = writeFile(name, key.contains(".tls.") ? ".pem" : ".yaml", file.getValue());
+      keys.put(key, written.getFileName().toString());
+    }
+    return keys;
+  }
+
+  /// Creates a user of the cluster API, unless one exists.
+  void writeUser() {
     if (!Files.exists(credentials())) {
       String password = secret();
       write(credentials(), USER + ":" + password + "\n");

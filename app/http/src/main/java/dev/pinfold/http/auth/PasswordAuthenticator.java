@@ -1,5 +1,6 @@
 package dev.pinfold.http.auth;
 
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Accepts basic authentication or a JWT signed with the password, like IPFS Cluster.
@@ -11,9 +12,17 @@ public final class PasswordAuthenticator implements Authenticator {
   private final Passwords passwords;
   private final SignedTokens tokens;
   private final Challenges challenges;
+  private final UnaryOperator<String> owners;
 
   /// @param realm the realm announced in 401 responses
   public PasswordAuthenticator(Passwords passwords, SignedTokens tokens, String realm) {
+    this(passwords, tokens, realm, UnaryOperator.identity());
+  }
+
+  /// @param owners maps a user to the owner that it acts as
+  public PasswordAuthenticator(
+      Passwords passwords, SignedTokens tokens, String realm, UnaryOperator<String> owners) {
+    this.owners = owners;
     this.passwords = passwords;
     this.tokens = tokens;
     this.challenges = new Challenges(realm);
@@ -24,16 +33,19 @@ public final class PasswordAuthenticator implements Authenticator {
     return switch (Authorization.parse(authorization)) {
       case Authorization.Basic basic ->
           passwords.match(basic.owner(), basic.password())
-              ? new Authentication.Granted(new Principal(basic.owner()))
+              ? granted(basic.owner())
               : challenges.wrongPassword();
       case Authorization.Bearer bearer -> {
-        String owner = tokens.verify(bearer.token());
-        yield owner == null
-            ? challenges.wrongToken()
-            : new Authentication.Granted(new Principal(owner));
+        String user = tokens.verify(bearer.token());
+        yield user == null ? challenges.wrongToken() : granted(user);
       }
       case Authorization.None _ -> challenges.nothingGiven("Bearer", "Basic");
     };
+  }
+
+  private Authentication granted(String user) {
+    return new Authentication.Granted(
+        new Principal(owners.apply(user), Right.ADMINISTER, false, user));
   }
 
   @Override

@@ -1,16 +1,24 @@
 package dev.pinfold.http.auth;
 
+import org.jspecify.annotations.Nullable;
+
 /// An authenticated caller.
 /// @param owner the name under which its pins are stored
 /// @param right its permission
 /// @param confined whether it is an owner on the admin API and restricted to its own data
-public record Principal(String owner, Right right, boolean confined) {
+/// @param user the user whose password authenticated the request; null for any other credentials
+public record Principal(String owner, Right right, boolean confined, @Nullable String user) {
 
   /// @throws IllegalArgumentException if the owner name is empty
   public Principal {
     if (owner.isEmpty()) {
       throw new IllegalArgumentException("The owner name must not be empty");
     }
+  }
+
+  /// Creates a principal that has no password.
+  public Principal(String owner, Right right, boolean confined) {
+    this(owner, right, confined, null);
   }
 
   /// Creates an unconfined principal.

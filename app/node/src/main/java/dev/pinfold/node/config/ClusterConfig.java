@@ -1,5 +1,6 @@
 package dev.pinfold.node.config;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -7,20 +8,25 @@ import org.jspecify.annotations.Nullable;
 /// The configuration of the IPFS Cluster REST API.
 /// @param credentials passwords by user name; null disables authentication
 /// @param owner the owner of pins created without credentials
+/// @param sharedOwner whether users with a password also act as `owner`
 public record ClusterConfig(
     Endpoint endpoint,
     @Nullable Map<String, Secret> credentials,
     String owner,
-    List<String> corsOrigins) {
+    boolean sharedOwner,
+    List<String> corsOrigins,
+    List<String> corsMethods,
+    List<String> corsHeaders) {
 
   public ClusterConfig {
     corsOrigins = List.copyOf(corsOrigins);
+    corsMethods = List.copyOf(corsMethods);
+    corsHeaders = List.copyOf(corsHeaders);
   }
 
   static ClusterConfig read(ConfigReader reader) {
     Map<String, Secret> credentials = reader.get(Settings.CLUSTER_CREDENTIALS);
-    Map<String, Secret> fromFile =
-        reader.load(Settings.CLUSTER_CREDENTIALS_FILE, SecretFiles::credentials);
+    Map<String, Secret> fromFile = users(reader, Settings.CLUSTER_CREDENTIALS_FILE);
     if (credentials != null && fromFile != null) {
       reader.wrong(
           Settings.CLUSTER_CREDENTIALS_FILE,
@@ -34,7 +40,21 @@ public record ClusterConfig(
         Endpoint.read(reader, Settings.CLUSTER),
         credentials == null ? fromFile : credentials,
         reader.get(Settings.CLUSTER_OWNER),
-        reader.get(Settings.CLUSTER_CORS_ORIGINS));
+        reader.get(Settings.CLUSTER_SHARED_OWNER),
+        reader.get(Settings.CLUSTER_CORS_ORIGINS),
+        reader.get(Settings.CLUSTER_CORS_METHODS),
+        reader.get(Settings.CLUSTER_CORS_HEADERS));
+  }
+
+  /// Reads the file of users that a key names. Returns null if the key is not set.
+  static @Nullable Map<String, Secret> users(ConfigReader reader, Setting<@Nullable Path> key) {
+    boolean shared = reader.get(Settings.CLUSTER_SHARED_OWNER);
+    return reader.load(key, file -> SecretFiles.credentials(file, !shared));
+  }
+
+  /// Returns the owner that a user with a password acts as.
+  public String ownerOf(String user) {
+    return sharedOwner ? owner : user;
   }
 
   /// Returns whether authentication is disabled.

@@ -10,7 +10,12 @@ final class CredentialsType implements ValueType<Map<String, Secret>> {
 
   private static final int USERS_MAX = 10_000;
 
-  private final ValueType<String> user = ValueTypes.owner();
+  private final boolean usersAreOwners;
+
+  /// @param usersAreOwners whether each user name must be a valid owner name
+  CredentialsType(boolean usersAreOwners) {
+    this.usersAreOwners = usersAreOwners;
+  }
 
   @Override
   public Map<String, Secret> read(ConfigValue value, Path base) {
@@ -26,7 +31,9 @@ final class CredentialsType implements ValueType<Map<String, Secret>> {
     Map<String, Secret> credentials = new LinkedHashMap<>();
     members.forEach(
         (name, password) -> {
-          user.read(new ConfigValue.Text(name, password.line()), base);
+          if (usersAreOwners || name.isEmpty()) {
+            ValueTypes.owner().read(new ConfigValue.Text(name, password.line()), base);
+          }
           if (!(password instanceof ConfigValue.Text(String text, _)) || text.isEmpty()) {
             throw new UnsuitableValueException("the user \"" + name + "\" has no password");
           }

@@ -21,6 +21,10 @@ final class ListenerRules {
       rules.checkReach(config.cluster().endpoint(), Settings.CLUSTER.listen(), credentials);
       rules.checkReach(config.ipfsProxy(), Settings.IPFS_PROXY.listen(), credentials);
     }
+    if (config.pinning().anonymous()) {
+      rules.checkReach(
+          config.pinning().endpoint(), Settings.PINNING.listen(), "pinning.anonymous: false");
+    }
     if (config.admin().isOpen() && reader.sound(Settings.ADMIN_TOKEN_FILE)) {
       rules.checkReach(config.admin().endpoint(), Settings.ADMIN.listen(), "admin.token-file");
     }

@@ -2,13 +2,22 @@ package dev.pinfold.node.config;
 
 import dev.pinfold.model.Priority;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /// The configuration of the IPFS Pinning Service API.
 /// @param delegates the multiaddrs returned to clients; empty to use those of the allocated peers
 /// @param corsOrigins the allowed CORS origins
 /// @param highestPriority the highest priority that owners may request
+/// @param credentials passwords by user name; null if only tokens are accepted
+/// @param anonymous whether requests without valid credentials are accepted
 public record PinningConfig(
-    Endpoint endpoint, List<String> delegates, List<String> corsOrigins, Priority highestPriority) {
+    Endpoint endpoint,
+    List<String> delegates,
+    List<String> corsOrigins,
+    Priority highestPriority,
+    @Nullable Map<String, Secret> credentials,
+    boolean anonymous) {
 
   /// The limit set by the specification.
   private static final int DELEGATES_MAX = 20;
@@ -30,6 +39,8 @@ public record PinningConfig(
         Endpoint.read(reader, Settings.PINNING),
         delegates,
         reader.get(Settings.PINNING_CORS_ORIGINS),
-        reader.get(Settings.PINNING_HIGHEST_PRIORITY));
+        reader.get(Settings.PINNING_HIGHEST_PRIORITY),
+        ClusterConfig.users(reader, Settings.PINNING_CREDENTIALS_FILE),
+        reader.get(Settings.PINNING_ANONYMOUS));
   }
 }

@@ -32,9 +32,10 @@ final class SecretFiles {
 
   /// Reads users and passwords from a YAML file.
   /// @throws UnsuitableValueException if the file is invalid or lists no users
-  static Map<String, Secret> credentials(Path file) {
+  static Map<String, Secret> credentials(Path file, boolean usersAreOwners) {
     try {
-      return new CredentialsType().read(YamlText.parse(text(file)), file.toAbsolutePath());
+      return new CredentialsType(usersAreOwners)
+          .read(YamlText.parse(text(file)), file.toAbsolutePath());
     } catch (YamlText.SyntaxException e) {
       throw new UnsuitableValueException(file + " has a syntax error on line " + e.line());
     } catch (UnsuitableValueException e) {

@@ -86,7 +86,7 @@ final class Settings {
   static final Setting<@Nullable Map<String, Secret>> CLUSTER_CREDENTIALS =
       KEYS.define(
           "cluster.credentials",
-          ValueTypes.protecting(new CredentialsType()),
+          ValueTypes.protecting(new CredentialsType(true)),
           "null",
           "Users and passwords for basic authentication. Each user acts as the owner with the"
               + " same name. null disables authentication.");
@@ -102,6 +102,14 @@ final class Settings {
           ValueTypes.owner(),
           "cluster",
           "Owner of the pins that are created without credentials.");
+  static final Setting<Boolean> CLUSTER_SHARED_OWNER =
+      KEYS.define(
+          "cluster.shared-owner",
+          ValueTypes.flag(),
+          "false",
+          "Let every user with a password act as cluster.owner, so that all users share one"
+              + " pinset, as in IPFS Cluster.");
+
   static final Setting<List<String>> CLUSTER_CORS_ORIGINS =
       KEYS.define(
           "cluster.cors-origins",
@@ -109,9 +117,39 @@ final class Settings {
           "[\"*\"]",
           "Origins that may call this API from a browser (CORS).");
 
+  static final Setting<List<String>> CLUSTER_CORS_METHODS =
+      KEYS.define(
+          "cluster.cors-methods",
+          ValueTypes.list(ValueTypes.httpToken()),
+          "[GET]",
+          "HTTP methods that those origins may use.");
+
+  static final Setting<List<String>> CLUSTER_CORS_HEADERS =
+      KEYS.define(
+          "cluster.cors-headers",
+          ValueTypes.list(ValueTypes.httpToken()),
+          "[]",
+          "Request headers that those origins may send, such as Authorization.");
+
   // ---- pinning
 
   static final EndpointSettings PINNING = endpoint("pinning", "127.0.0.1:9097");
+  static final Setting<@Nullable Path> PINNING_CREDENTIALS_FILE =
+      KEYS.define(
+          "pinning.credentials-file",
+          ValueTypes.protecting(ValueTypes.file()),
+          "null",
+          "YAML or JSON file with users and passwords that this API accepts in addition to"
+              + " tokens, as IPFS Cluster does. null accepts only tokens.");
+
+  static final Setting<Boolean> PINNING_ANONYMOUS =
+      KEYS.define(
+          "pinning.anonymous",
+          ValueTypes.flag(),
+          "false",
+          "Let requests without valid credentials act as cluster.owner, like an IPFS Cluster"
+              + " without credentials.");
+
   static final Setting<List<String>> PINNING_DELEGATES =
       KEYS.define(
           "pinning.delegates",
@@ -205,6 +243,22 @@ final class Settings {
           "[]",
           "Peer tags across which the replicas of a pin are spread, most important first."
               + " Within a tag value, peers with the most free space are preferred.");
+  static final Setting<List<String>> ALLOCATE_ONLY_TO =
+      KEYS.define(
+          "allocate-only-to",
+          ValueTypes.list(ValueTypes.peerId()),
+          "[]",
+          "IDs of the only peers that are chosen for pins with a replication factor. If empty,"
+              + " any peer can be chosen. Pins on all peers are not affected.");
+
+  static final Setting<List<String>> ALLOCATE_NEVER_TO =
+      KEYS.define(
+          "allocate-never-to",
+          ValueTypes.list(ValueTypes.peerId()),
+          "[]",
+          "IDs of peers that are never chosen for pins with a replication factor. They keep"
+              + " their current pins, and receive pins on all peers.");
+
   static final Setting<Duration> HEARTBEAT =
       KEYS.define(
           "heartbeat",

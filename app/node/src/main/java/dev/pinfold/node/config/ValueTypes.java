@@ -2,6 +2,7 @@ package dev.pinfold.node.config;
 
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Multiaddr;
+import dev.pinfold.pins.service.Peer;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
@@ -25,6 +26,7 @@ final class ValueTypes {
   private static final Pattern OWNER = Pattern.compile("[A-Za-z0-9._@-]{1,64}");
   private static final Pattern SHARD = Pattern.compile("[a-z0-9][a-z0-9_-]{0,62}");
   private static final Pattern TAG = Pattern.compile("\\S{1,255}");
+  private static final Pattern HTTP_TOKEN = Pattern.compile("[A-Za-z0-9_-]{1,128}");
   private static final Pattern HOST_NAME = Pattern.compile("[A-Za-z0-9_]([A-Za-z0-9._-]{0,252})");
   private static final Pattern ORIGIN = Pattern.compile("\\*|[a-z][a-z0-9+.-]*://[^/\\s]+");
 
@@ -71,6 +73,14 @@ final class ValueTypes {
   }
 
   /// The name of a peer tag, such as `tag:region` or `region`.
+  static ValueType<String> peerId() {
+    return scalar("a peer ID", Peer.IDS, (text, _) -> Peer.isId(text) ? text : null);
+  }
+
+  static ValueType<String> httpToken() {
+    return matching(HTTP_TOKEN, "a method or header name", "letters, digits, '-' and '_'");
+  }
+
   static ValueType<String> tag() {
     return matching(TAG, "a valid name", "1 to 255 characters without spaces");
   }

@@ -1,5 +1,7 @@
 package dev.pinfold.node.listen;
 
+import static java.util.stream.Collectors.toSet;
+
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Api;
@@ -14,6 +16,7 @@ import dev.pinfold.http.Router;
 import dev.pinfold.http.TokenHandler;
 import dev.pinfold.http.Transport;
 import dev.pinfold.http.auth.Authenticator;
+import dev.pinfold.http.auth.EitherAuthenticator;
 import dev.pinfold.http.auth.OpenAccess;
 import dev.pinfold.http.auth.PasswordAuthenticator;
 import dev.pinfold.http.auth.Passwords;
@@ -31,8 +34,8 @@ import dev.pinfold.pins.service.Token;
 import java.security.MessageDigest;
 import java.time.Clock;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -54,10 +57,14 @@ public final class Apis {
   private final RequestMemory memory;
   private final OwnerRateLimit rateLimit;
   private final ConfiguredUsers clusterUsers;
+  private final ConfiguredUsers pinningUsers;
   private final ConfiguredUsers operators;
 
   /// Null if the cluster API needs no authentication.
   private volatile @Nullable SignedTokens clusterTokens;
+
+  /// Null if the Pinning Service API has no users with passwords.
+  private volatile @Nullable SignedTokens pinningTokens;
 
   /// Looks up owners, tokens and sessions in the store. Each function returns null if there is no
   /// match.
@@ -82,6 +89,7 @@ public final class Apis {
     this.memory = budgets.memory();
     this.rateLimit = budgets.rates().at(this::allowed);
     this.clusterUsers = new ConfiguredUsers(clusterUsers(config.cluster()));
+    this.pinningUsers = new ConfiguredUsers(pinningUsers(config));
     this.operators = new ConfiguredUsers(operators(config.admin()));
   }
 
@@ -103,6 +111,7 @@ public final class Apis {
                   + " change its listen address."));
     }
     clusterUsers.replace(clusterUsers(changed.cluster()));
+    pinningUsers.replace(pinningUsers(changed));
     operators.replace(operators(changed.admin()));
   }
 
@@ -112,12 +121,36 @@ public final class Apis {
       clusterTokens = null;
       return new OpenAccess(new Principal(cluster.owner()));
     }
-    Map<String, String> plain = new HashMap<>();
-    credentials.forEach((user, secret) -> plain.put(user, secret.text()));
-    Passwords passwords = new Passwords(plain);
+    Passwords passwords = passwords(credentials);
     SignedTokens tokens = new SignedTokens(passwords, clock);
     clusterTokens = tokens;
-    return new PasswordAuthenticator(passwords, tokens, PasswordAuthenticator.CLUSTER_REALM);
+    return new PasswordAuthenticator(
+        passwords, tokens, PasswordAuthenticator.CLUSTER_REALM, cluster::ownerOf);
+  }
+
+  private Authenticator pinningUsers(NodeConfig current) {
+    Authenticator accepted = new TokenAuthenticator(this::onPinning, PINNING_REALM);
+    Map<String, Secret> credentials = current.pinning().credentials();
+    if (credentials == null) {
+      pinningTokens = null;
+    } else {
+      Passwords passwords = passwords(credentials);
+      SignedTokens tokens = new SignedTokens(passwords, clock);
+      pinningTokens = tokens;
+      Authenticator users =
+          new PasswordAuthenticator(passwords, tokens, PINNING_REALM, current.cluster()::ownerOf);
+      accepted = new EitherAuthenticator(users, accepted);
+    }
+    // Only a restart can disable authentication, so this reads the initial configuration.
+    return config.pinning().anonymous()
+        ? new EitherAuthenticator(accepted, new OpenAccess(new Principal(config.cluster().owner())))
+        : accepted;
+  }
+
+  private static Passwords passwords(Map<String, Secret> credentials) {
+    Map<String, String> plain = new HashMap<>();
+    credentials.forEach((user, secret) -> plain.put(user, secret.text()));
+    return new Passwords(plain);
   }
 
   private Authenticator operators(AdminConfig admin) {
@@ -142,6 +175,11 @@ public final class Apis {
     new TokenHandler(clusterTokens).handle(exchange);
   }
 
+  /// Serves `POST /token` of the Pinning Service API.
+  public void issuePinningToken(Exchange exchange) {
+    new TokenHandler(pinningTokens).handle(exchange);
+  }
+
   public Api cluster(Router routes) {
     return api(config.cluster().endpoint(), routes, ErrorShape.cluster(), clusterUsers)
         .cors(cors())
@@ -158,20 +196,19 @@ public final class Apis {
   }
 
   private Cors cors() {
-    Set<String> origins = new HashSet<>(config.cluster().corsOrigins());
-    Cors reading = Cors.READING;
-    return origins.isEmpty()
+    ClusterConfig cluster = config.cluster();
+    return cluster.corsOrigins().isEmpty()
         ? Cors.NONE
         : new Cors(
-            origins,
-            reading.methods(),
-            reading.requestHeaders(),
-            reading.exposedHeaders(),
-            reading.maxAgeSeconds());
+            Set.copyOf(cluster.corsOrigins()),
+            cluster.corsMethods().stream().map(m -> m.toUpperCase(Locale.ROOT)).collect(toSet()),
+            cluster.corsHeaders().stream().map(h -> h.toLowerCase(Locale.ROOT)).collect(toSet()),
+            Cors.READING.exposedHeaders(),
+            Cors.READING.maxAgeSeconds());
   }
 
   public Api pinning(Router routes) {
-    return api(config.pinning().endpoint(), routes, ErrorShape.pinningService(), ownersByToken())
+    return api(config.pinning().endpoint(), routes, ErrorShape.pinningService(), pinningUsers)
         .cors(Cors.withTokens(Set.copyOf(config.pinning().corsOrigins())))
         .rateLimit(rateLimit)
         .build();
@@ -207,7 +244,7 @@ public final class Apis {
     if (endpoint.equals(config.admin().endpoint())) {
       api = api(endpoint, own, ErrorShape.problemDetails(), operators);
     } else if (endpoint.equals(config.pinning().endpoint())) {
-      api = api(endpoint, own, ErrorShape.pinningService(), ownersByToken());
+      api = api(endpoint, own, ErrorShape.pinningService(), pinningUsers);
     } else {
       api =
           api(
@@ -217,10 +254,6 @@ public final class Apis {
               clusterUsers);
     }
     return api.relay(relay).build();
-  }
-
-  private Authenticator ownersByToken() {
-    return new TokenAuthenticator(this::onPinning, PINNING_REALM);
   }
 
   private Api.Builder api(

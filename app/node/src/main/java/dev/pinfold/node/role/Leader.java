@@ -17,9 +17,9 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,7 +63,7 @@ public record Leader(
     closing.add(
         "metrics", metrics.watch(store.pins(), services.peers(), services.owners(), store.mover()));
     SettingsWatch.look(config.given(), config.member(), services.registry(), services.audit());
-    ensureOwners(config.cluster(), services);
+    ensureOwners(config, services);
 
     // 3. The optional parts.
     List<Part.Running> running = new ArrayList<>();
@@ -104,9 +104,15 @@ public record Leader(
     return uploads;
   }
 
-  private static void ensureOwners(ClusterConfig cluster, Services services) {
-    Map<String, ?> credentials = cluster.credentials();
-    (credentials == null ? Set.of(cluster.owner()) : credentials.keySet())
+  private static void ensureOwners(NodeConfig config, Services services) {
+    ClusterConfig cluster = config.cluster();
+    if (cluster.isOpen() || config.pinning().anonymous()) {
+      services.owners().ensure(cluster.owner());
+    }
+    Stream.of(cluster.credentials(), config.pinning().credentials())
+        .filter(Objects::nonNull)
+        .flatMap(users -> users.keySet().stream())
+        .map(cluster::ownerOf)
         .forEach(services.owners()::ensure);
   }
 
@@ -138,7 +144,7 @@ public record Leader(
 
   /// Applies the owners and credentials of a reloaded configuration.
   public void take(NodeConfig changed) {
-    ensureOwners(changed.cluster(), services());
+    ensureOwners(changed, services());
     apis.policies().admit(changed);
   }
 }

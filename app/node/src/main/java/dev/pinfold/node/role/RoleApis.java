@@ -102,6 +102,7 @@ public record RoleApis(Apis policies, Map<String, Api> byName) {
                       services.peers(),
                       config.pinning().delegates(),
                       config.pinning().highestPriority(),
+                      apis::issuePinningToken,
                       config.admin().console(),
                       services.clock())));
       made.put(api.name(), api);

@@ -48,6 +48,7 @@ public record Store(
             config.admin().eventsKept(),
             clock,
             new SecureRandom());
+    services.peers().restrictAllocation(config.allocation()::allows);
     serving.onSwitch(services.work()::storeSwitched);
     return new Store(config, backends, mover, pins, services, caches.buckets());
   }

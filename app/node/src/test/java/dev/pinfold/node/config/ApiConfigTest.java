@@ -37,14 +37,19 @@ class ApiConfigTest {
             new Endpoint("cluster", true, new ListenAddress("127.0.0.1", 9094), null),
             null,
             "cluster",
-            List.of("*")),
+            false,
+            List.of("*"),
+            List.of("GET"),
+            List.of()),
         DEFAULTS.cluster());
     assertEquals(
         new PinningConfig(
             new Endpoint("pinning", true, new ListenAddress("127.0.0.1", 9097), null),
             List.of(),
             List.of(),
-            Priority.NORMAL),
+            Priority.NORMAL,
+            null,
+            false),
         DEFAULTS.pinning());
     assertEquals(
         new AdminConfig(
@@ -120,7 +125,10 @@ class ApiConfigTest {
             new Endpoint("cluster", false, new ListenAddress("0.0.0.0", 1), both),
             Map.of("ada", new Secret("007"), "bob", new Secret("y")),
             "everyone",
-            List.of("https://example.org")),
+            false,
+            List.of("https://example.org"),
+            List.of("GET"),
+            List.of()),
         config.cluster());
     assertFalse(config.cluster().isOpen());
     assertEquals(
@@ -129,7 +137,9 @@ class ApiConfigTest {
             List.of(
                 "/dns4/ipfs.example.org/tcp/4001/p2p/12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA"),
             List.of("https://app.example.org", "moz-extension://0a1b"),
-            Priority.CRITICAL),
+            Priority.CRITICAL,
+            null,
+            false),
         config.pinning());
     assertEquals(
         new AdminConfig(

@@ -37,6 +37,7 @@ final class Candidates {
 
   /// @param tags the tags to balance over, most important first
   /// @param alive the peers whose agent and daemon are up
+  /// @param eligible tests whether the operator allows a peer to be chosen
   /// @param kept tests whether a peer keeps its pins, because it is not lost or is expected to join
   /// @param queue returns a peer's number of queued pins
   /// @param missing receives the unavailable and full peers when a pin gets too few peers
@@ -44,6 +45,7 @@ final class Candidates {
       List<String> tags,
       Collection<String> everyone,
       Collection<Peer> alive,
+      Predicate<String> eligible,
       Predicate<String> kept,
       Function<String, AtomicLong> queue,
       Consumer<List<Absence>> missing) {
@@ -52,7 +54,9 @@ final class Candidates {
     List<Peer> able = new ArrayList<>();
     for (Peer peer : alive) {
       this.alive.add(peer.id());
-      if (peer.freeBytes() != 0 && peer.tags().keySet().containsAll(tags)) {
+      if (eligible.test(peer.id())
+          && peer.freeBytes() != 0
+          && peer.tags().keySet().containsAll(tags)) {
         able.add(peer);
         this.able.add(peer.id());
       }

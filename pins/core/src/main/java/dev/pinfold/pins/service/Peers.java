@@ -79,6 +79,8 @@ public final class Peers {
   /// Incremented after every change of `peers`, under this object's lock.
   private volatile long changes;
 
+  private volatile Predicate<String> eligible = _ -> true;
+
   /// The newest candidates; replaced by whoever makes others.
   private volatile @Nullable Choice choice;
 
@@ -420,6 +422,13 @@ public final class Peers {
     return timeout.isZero() ? Instant.MAX : (down == null ? heard(peer) : down).plus(timeout);
   }
 
+  /// Restricts the peers that are chosen for pins with a replication factor. The other peers keep
+  /// their placements, and still receive pins that are on all peers.
+  public synchronized void restrictAllocation(Predicate<String> eligible) {
+    this.eligible = eligible;
+    changes++;
+  }
+
   /// An allocator for the peers as they are now, for one command.
   public Allocator allocator() {
     return new BalancedAllocator(choice().candidates());
@@ -473,6 +482,7 @@ public final class Peers {
             settings.allocateBy(),
             keeping.keySet(),
             alive,
+            eligible,
             id -> keeping.getOrDefault(id, patient),
             this::queue,
             missing::addAll);

@@ -37,6 +37,7 @@ class BalancedAllocatorTest {
         tags,
         known,
         alive,
+        _ -> true,
         kept::contains,
         id -> queues.computeIfAbsent(id, _ -> new AtomicLong()),
         missing::addAll);
