@@ -12,12 +12,14 @@ import dev.pinfold.documents.transaction.CollectionState;
 import dev.pinfold.documents.transaction.Durability;
 import dev.pinfold.documents.transaction.Engine;
 import dev.pinfold.documents.value.Portable;
+import dev.pinfold.shards.leader.SlotCopier.Progress;
 import dev.pinfold.shards.map.CollectionInfo;
 import dev.pinfold.shards.map.Event;
 import dev.pinfold.shards.map.Shard;
 import dev.pinfold.shards.map.ShardAssignment;
 import dev.pinfold.shards.map.Slots;
 import dev.pinfold.shards.map.Transfer;
+import dev.pinfold.shards.router.Router;
 import dev.pinfold.shards.wire.Reply;
 import dev.pinfold.shards.wire.Request;
 import dev.pinfold.shards.wire.RetryableErrors;
@@ -37,22 +39,6 @@ record TransferWorker(LeaderContext context, Decisions decisions) {
   private static final System.Logger LOG = System.getLogger(TransferWorker.class.getName());
   private static final String PROGRESS = "progress";
   private static final int DELETED_AT_ONCE = 500;
-
-  /// The source can be fenced once a response has fewer changes than this.
-  private static final int FEW = 250;
-
-  /// The target's progress, committed together with the copied documents.
-  ///
-  /// @param commit the source's commit after which changes remain to be copied
-  /// @param collection the collection of the last copied document
-  /// @param whole whether the source is fenced and everything has been copied
-  record Progress(
-      long transfer,
-      long commit,
-      int collection,
-      @Nullable String after,
-      boolean pulled,
-      boolean whole) {}
 
   /// Runs the next step.
   ///
@@ -101,53 +87,37 @@ record TransferWorker(LeaderContext context, Decisions decisions) {
   private boolean take(Transfer transfer) {
     Progress stored = context.own.get(PROGRESS, Progress.class);
     Progress at = stored == null || stored.transfer() != transfer.id() ? null : stored;
-    int source = transfer.source();
     if (at != null && at.whole()) {
       report(new Event.Copied(transfer.id()));
       return false;
     }
-    if (at == null || !at.pulled()) {
-      Reply.Delivery next =
-          context
-              .host
-              .router()
-              .ask(
-                  source,
-                  new Request.Pull(
-                      source,
-                      transfer.slots(),
-                      at == null ? 0 : at.collection(),
-                      at == null ? null : at.after()),
-                  Reply.Delivery.class);
-      Reply.Moved last = next.more() ? next.documents().getLast() : null;
-      return write(
-          transfer,
-          next,
-          new Progress(
-              transfer.id(),
-              at == null ? next.commit() : at.commit(),
-              last == null ? 0 : last.collection(),
-              last == null ? null : last.id(),
-              last == null,
-              false));
-    }
-    Reply.Delivery next =
-        context
-            .host
-            .router()
-            .ask(
-                source,
-                new Request.Follow(source, transfer.id(), transfer.slots(), at.commit()),
-                Reply.Delivery.class);
-    Progress reached =
-        new Progress(transfer.id(), next.commit(), 0, null, true, next.counters() != null);
-    if (!reached.equals(at) && !write(transfer, next, reached)) {
-      return false;
-    }
-    if (transfer.step() == Transfer.Step.COPYING && !next.more() && next.documents().size() < FEW) {
+    SlotCopier.Outcome outcome =
+        new SlotCopier(
+                transfer.id(),
+                new RemoteSource(context.host.router(), transfer),
+                (delivery, progress) -> write(transfer, delivery, progress))
+            .step(at);
+    if (transfer.step() == Transfer.Step.COPYING && outcome == SlotCopier.Outcome.CAUGHT_UP) {
       report(new Event.CaughtUp(transfer.id()));
     }
-    return true;
+    return outcome != SlotCopier.Outcome.ENDED;
+  }
+
+  /// Reads from the leader of a transfer's source.
+  private record RemoteSource(Router router, Transfer transfer) implements SlotCopier.Source {
+    @Override
+    public Reply.Delivery pull(int collection, @Nullable String after) {
+      return ask(new Request.Pull(transfer.source(), transfer.slots(), collection, after));
+    }
+
+    @Override
+    public Reply.Delivery follow(long commit) {
+      return ask(new Request.Follow(transfer.source(), transfer.id(), transfer.slots(), commit));
+    }
+
+    private Reply.Delivery ask(Request request) {
+      return router.ask(transfer.source(), request, Reply.Delivery.class);
+    }
   }
 
   /// Commits documents together with the progress.
