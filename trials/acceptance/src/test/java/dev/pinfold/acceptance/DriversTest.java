@@ -200,6 +200,7 @@ class DriversTest {
           assertEquals(2, all.countDocuments(filter));
         }
         assertEquals(0, hers.countDocuments(all.find(new Document("name", "his")).first()));
+        assertEquals(0, all.countDocuments(new Document("cid", "x")));
         assertEquals(13, assertThrows(MongoException.class, all::drop).getCode());
         assertEquals(
             13,

@@ -1,5 +1,6 @@
 package dev.pinfold.node.documents;
 
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
@@ -54,7 +55,7 @@ record PinsCollection(Services services) implements VirtualCollection {
       return id.flatMap(RequestId::parse).map(store::request).stream();
     }
     if (cid.isPresent()) {
-      return requests(cid.map(Cid::parse).map(store::pin).stream());
+      return requests(cid.flatMap(PinsCollection::cid).map(store::pin).stream());
     }
     if (owner == null) {
       return requests(
@@ -71,6 +72,15 @@ record PinsCollection(Services services) implements VirtualCollection {
             page -> !page.equals(none),
             page -> page.next() == null ? none : store.requests(hers, PAGE, page.next()))
         .flatMap(page -> page.requests().stream());
+  }
+
+  /// A string that is not a CID equals the CID of no pin.
+  private static Optional<Cid> cid(String text) {
+    try {
+      return Optional.of(Cid.parse(text));
+    } catch (ProblemException _) {
+      return Optional.empty();
+    }
   }
 
   private Stream<PinRequest> requests(Stream<Pin> pins) {
