@@ -1388,6 +1388,13 @@ paths:
               schema:
                 type: object
                 properties:
+                  database:
+                    type: string
+                    description: The id of the server's database, which its backup shares. Empty on the CQL store.
+                  not_covered:
+                    type: object
+                    description: The kinds of data that the continuous backup does not contain (`pins`, `documents`), each with advice.
+                    additionalProperties: {type: string}
                   backup:
                     type: object
                     required: [to, encrypted, commit, lag_ms, verifications, alerts]

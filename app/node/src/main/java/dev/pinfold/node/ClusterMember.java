@@ -30,6 +30,7 @@ import dev.pinfold.node.role.Leader;
 import dev.pinfold.node.role.RoleApis;
 import dev.pinfold.node.role.ServerProcess;
 import dev.pinfold.node.store.Backends;
+import dev.pinfold.node.store.UnfinishedRestore;
 import dev.pinfold.pins.documents.DocumentPinStore;
 import dev.pinfold.pins.move.Mover;
 import dev.pinfold.pins.service.Services;
@@ -108,6 +109,8 @@ final class ClusterMember implements Deployment, Tenant {
 
   /// Before a database becomes a replica, rejects it if a standalone server would not serve it.
   private static void verifyFitToFound(NodeConfig config) {
+    Backends.requireNoBulkLoad(config);
+    UnfinishedRestore.requireNone(config);
     if (Database.isIn(config.databaseDirectory()) && !Replica.isIn(config.databaseDirectory())) {
       try (Backends backends = new Backends(config, new NodeMetrics(), Clock.systemUTC());
           Mover mover = Mover.start(backends.configured(), backends, Clock.systemUTC())) {

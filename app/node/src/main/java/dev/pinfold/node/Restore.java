@@ -1,14 +1,18 @@
 package dev.pinfold.node;
 
+import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.Moment;
 import dev.pinfold.backup.Restoration;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
+import dev.pinfold.node.backup.Archives;
 import dev.pinfold.node.backup.BackupRestore;
 import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.config.StoreKind;
 import dev.pinfold.node.member.StandaloneConversion;
 import dev.pinfold.node.metrics.NodeMetrics;
 import dev.pinfold.node.store.Backends;
+import dev.pinfold.node.store.UnfinishedRestore;
 import dev.pinfold.node.volume.Volume;
 import dev.pinfold.node.volume.VolumeMount;
 import dev.pinfold.pins.state.StateImport;
@@ -16,7 +20,9 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Clock;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 
 /// Restores the configured store, which must be empty, from a state export or a backup. No server
@@ -30,21 +36,36 @@ public final class Restore {
   /// @throws ProblemException if the store cannot be opened or [StateImport#run] fails
   public static StateImport.Restored run(NodeConfig config, InputStream in, LongConsumer progress)
       throws IOException {
-    try (Closeable _ = mount(config);
-        Backends backends = new Backends(config, new NodeMetrics(), Clock.systemUTC())) {
-      StandaloneConversion.ofLastMember(config);
-      return StateImport.run(in, backends.configured(), progress);
+    try (Closeable _ = mount(config)) {
+      if (config.store() != StoreKind.CQL) {
+        UnfinishedRestore.begin(config, UnfinishedRestore.Source.EXPORT);
+      }
+      try (Backends backends = new Backends(config, new NodeMetrics(), Clock.systemUTC())) {
+        StandaloneConversion.ofLastMember(config);
+        StateImport.Restored restored = StateImport.run(in, backends.configured(), progress);
+        UnfinishedRestore.end(config);
+        return restored;
+      }
     }
   }
 
-  /// Restores a backup to a point in time.
+  /// Restores the configured backup to a point in time.
+  /// @param reading creates the restoration for the opened archive
   /// @param check may reject the restored database before it is moved into place
-  /// @throws ProblemException if [Restoration#run] fails
+  /// @param warnings receives a message for each damaged base backup that is skipped
+  /// @throws ProblemException if the archive cannot be opened or [Restoration#run] fails
   public static BackupRestore.Restored run(
-      NodeConfig config, Restoration from, Moment moment, Consumer<Database> check)
+      NodeConfig config,
+      Function<Archive, Restoration> reading,
+      Moment moment,
+      Consumer<Database> check,
+      Consumer<String> warnings)
       throws IOException {
     try (Closeable _ = mount(config)) {
-      return BackupRestore.restore(config, from, moment, check);
+      UnfinishedRestore.begin(config, UnfinishedRestore.Source.BACKUP);
+      try (Archive archive = Archives.open(Objects.requireNonNull(config.backup()))) {
+        return BackupRestore.restore(config, reading.apply(archive), moment, check, warnings);
+      }
     }
   }
 

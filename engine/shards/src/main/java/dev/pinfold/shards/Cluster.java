@@ -9,6 +9,7 @@ import dev.pinfold.shards.map.Shard;
 import dev.pinfold.shards.map.ShardMap;
 import dev.pinfold.shards.plan.Overview;
 import dev.pinfold.shards.plan.Plan;
+import dev.pinfold.shards.router.RestoreMarker;
 import dev.pinfold.shards.router.Router;
 import dev.pinfold.shards.router.ShardedDatabase;
 import dev.pinfold.shards.wire.Connections;
@@ -16,6 +17,7 @@ import dev.pinfold.shards.wire.Request;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// A client of a sharded cluster, for applications and for administration.
@@ -73,6 +75,25 @@ public final class Cluster implements AutoCloseable {
   /// Returns the cluster's documents as one database. Closing the database closes this client.
   public Database database() {
     return new ShardedDatabase(router, close);
+  }
+
+  /// Fills the cluster from a backup or another database, completely or not at all. Until `body`
+  /// has returned, no node is ready and other clients get `restore_unfinished`. If `body` fails or
+  /// the process is killed, the cluster stays in that state, and the next call deletes the partial
+  /// data and starts over.
+  ///
+  /// @param merge whether the cluster may already have documents; those are never deleted
+  /// @param body writes the documents to the database that it receives
+  /// @throws ProblemException `shards_not_empty`, `restore_concurrent`
+  public <T> T fill(boolean merge, Function<Database, T> body) {
+    return new RestoreMarker(router).fill(merge, body);
+  }
+
+  /// Serves the documents that a failed [#fill] has left.
+  ///
+  /// @return false if no restore or load was unfinished
+  public boolean acceptPartial() {
+    return new RestoreMarker(router).remove();
   }
 
   /// Returns the status of the nodes and of one page of shards.

@@ -13,6 +13,7 @@ import dev.pinfold.shards.map.MapUpdate;
 import dev.pinfold.shards.map.Shard;
 import dev.pinfold.shards.map.ShardMap;
 import dev.pinfold.shards.plan.Load;
+import dev.pinfold.shards.router.RestoreMarker;
 import dev.pinfold.shards.router.Router;
 import dev.pinfold.shards.wire.Connections;
 import dev.pinfold.shards.wire.Json;
@@ -288,6 +289,9 @@ public final class ShardNode implements AutoCloseable {
     if (!why.isEmpty() && (!hasBegun() || System.nanoTime() - heard > SILENCE.toNanos())) {
       return why;
     }
+    if (RestoreMarker.isIn(map)) {
+      return RestoreMarker.UNFINISHED;
+    }
     return hasBegun() && map.owners().stream().allMatch(shard -> shard.stage() == Shard.Stage.READY)
         ? null
         : "the cluster is waiting for all initial nodes to start";
@@ -297,6 +301,9 @@ public final class ShardNode implements AutoCloseable {
     Map<String, String> alerts = new LinkedHashMap<>(lastAck.alerts());
     if (System.nanoTime() - heard > SILENCE.toNanos()) {
       alerts.put("leader", "this node cannot reach the shard directory: " + trouble);
+    }
+    if (RestoreMarker.isIn(map)) {
+      alerts.put("restore", RestoreMarker.UNFINISHED);
     }
     return new Status(
         map.epoch(),

@@ -3,7 +3,9 @@ package dev.pinfold.shards;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Collection;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseTransaction;
@@ -15,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Runs the router and the leaders on one node. The tests with several nodes and with failures are
@@ -23,6 +26,8 @@ class ShardNodeTest {
 
   /// Enough that a random hash key leaves no half of the slots empty.
   private static final int DOCUMENTS = 64;
+
+  private static final byte[] EMPTY = "{}".getBytes(UTF_8);
 
   @Test
   void splitsAShardAndCommitsACrossShardTransaction(@TempDir Path directory) throws IOException {
@@ -53,6 +58,58 @@ class ShardNodeTest {
       assertEquals(2, database.counter("commits"));
       assertEquals(List.of(), database.check(true, _ -> {}).findings());
     }
+  }
+
+  @Test
+  void servesNothingAfterAFailedRestoreAndStartsOver(@TempDir Path directory) throws IOException {
+    try (TestNode node = new TestNode(directory, 1);
+        Cluster cluster = node.connect()) {
+      Database database = cluster.database();
+      failToFill(cluster, false, "partial");
+      node.await("the node is not ready", () -> node.unready() != null);
+      assertTrue(node.status().alerts().containsKey("restore"));
+      assertCode("restore_unfinished", () -> database.collection("partial").get("a"));
+      assertCode("restore_unfinished", () -> database.collection("other").put("a", EMPTY));
+      assertCode("restore_unfinished", database::readView);
+
+      assertCode(
+          "restore_concurrent",
+          () ->
+              cluster.fill(
+                  false,
+                  _ -> {
+                    failToFill(cluster, false, "rival");
+                    return true;
+                  }));
+      cluster.fill(false, into -> into.collection("whole").put("a", EMPTY));
+      assertEquals(List.of("whole"), database.collections());
+      node.await("the node is ready", () -> node.unready() == null);
+
+      // A failed merge never causes the documents from before it to be deleted.
+      assertCode("shards_not_empty", () -> cluster.fill(false, _ -> true));
+      failToFill(cluster, true, "merged");
+      assertCode("shards_not_empty", () -> cluster.fill(false, _ -> true));
+      failToFill(cluster, true, "merged");
+      assertTrue(cluster.acceptPartial());
+      assertEquals(List.of("merged", "whole"), database.collections());
+      assertEquals(1, database.collection("whole").count());
+    }
+  }
+
+  private static void failToFill(Cluster cluster, boolean merge, String collection) {
+    assertThrows(
+        IllegalStateException.class,
+        () ->
+            cluster.fill(
+                merge,
+                into -> {
+                  into.collection(collection).put("a", EMPTY);
+                  throw new IllegalStateException("the backup is damaged");
+                }));
+  }
+
+  private static void assertCode(String code, Executable call) {
+    assertEquals(code, assertThrows(ProblemException.class, call).problem().code());
   }
 
   private static String balance(int value) {

@@ -84,6 +84,10 @@ final class TestNode implements AutoCloseable {
     return Cluster.connect(List.of(SELF.address()), null);
   }
 
+  String unready() {
+    return node.unready();
+  }
+
   ShardNode.Status status() {
     return node.status();
   }

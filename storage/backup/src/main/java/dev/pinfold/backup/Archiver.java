@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -73,6 +72,7 @@ public final class Archiver implements AutoCloseable {
   private final Duration baseEvery;
   private final InstantSource clock;
   private final Envelope begun;
+  private final TimelineGuard guard;
   private final Lease lease;
   private final BaseBackupWriter bases;
   private final SegmentMerger merger;
@@ -89,17 +89,16 @@ public final class Archiver implements AutoCloseable {
     this.baseEvery = options.baseEvery();
     this.clock = clock;
     this.begun = database.beginJournal();
-    // A copied database has its own timeline, so only a restart has the same holder name.
-    String holder = options.writer() + ", branch " + HexFormat.of().toHexDigits(begun.branch());
-    this.lease = new Lease(archive, holder, options.lease(), clock);
+    this.guard = new TimelineGuard(archive, begun.branch());
+    this.lease = new Lease(archive, guard.holder(options.writer()), options.lease(), clock);
     this.bases = new BaseBackupWriter(database, archive, options.scratch(), clock);
     this.merger = new SegmentMerger(archive);
   }
 
   /// Archives everything that was committed before the call.
   ///
-  /// @throws ProblemException `backup_in_use`, `backup_of_another_database`, and the errors of
-  ///     [Archive]
+  /// @throws ProblemException `backup_in_use`, `backup_of_another_database`,
+  ///     `backup_of_another_timeline`, and the errors of [Archive]
   public void step() {
     long end = Objects.requireNonNull(database.journalEnd()).number();
     boolean done = false;
@@ -126,6 +125,7 @@ public final class Archiver implements AutoCloseable {
           () -> {
             term = null;
             archive.claim(database.identity());
+            guard.check(lease.current());
           });
     }
     Term now = term;

@@ -1,5 +1,7 @@
 package dev.pinfold.backup;
 
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DocumentCursor;
 import dev.pinfold.documents.ReadView;
@@ -14,15 +16,24 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Clock;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +44,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```
 /// documents/MOMENT.N   gzip of: collection, then (id, document in the portable encoding) for each
-/// moments/MOMENT       gzip of: the number of those parts, and the [Contents]; written last
+/// moments/MOMENT       gzip of: the number of those parts, the [Contents], the database's id and
+///                      the number of documents; written last
 /// ```
+///
+/// Earlier releases neither write nor read the last two fields. The archive's own database id is
+/// not used, because the same location may hold the continuous backup of another database.
 ///
 /// @param progress receives the number of documents processed so far
 public record DocumentBackup(LongConsumer progress) {
@@ -42,6 +57,7 @@ public record DocumentBackup(LongConsumer progress) {
   private static final String PARTS = "documents";
   private static final DateTimeFormatter NAME =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmssSSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+  private static final Pattern NAMED = Pattern.compile("\\d{8}T\\d{9}Z");
   private static final int PART_BYTES = 8 << 20;
   private static final int WRITTEN_AT_ONCE = 1_000;
 
@@ -55,6 +71,15 @@ public record DocumentBackup(LongConsumer progress) {
 
   /// The result of a backup or restore.
   public record Done(String moment, long documents) {}
+
+  /// A complete backup in an archive.
+  ///
+  /// @param database the id of the database that it was made from; null if an earlier release wrote
+  ///     it or if it is damaged
+  /// @param documents the number of documents; null if the id is unknown
+  /// @param damaged whether its metadata is unreadable
+  public record Saved(
+      String name, @Nullable String database, @Nullable Long documents, boolean damaged) {}
 
   private interface Writing {
     void to(DataOutputStream out) throws IOException;
@@ -84,6 +109,81 @@ public record DocumentBackup(LongConsumer progress) {
         .toList();
   }
 
+  /// Describes the complete backups in an archive, oldest first. Reads one object for each.
+  public static List<Saved> list(Archive archive) {
+    return moments(archive).stream().map(name -> describe(archive, name)).toList();
+  }
+
+  private static Saved describe(Archive archive, String name) {
+    try (DataInputStream head = unpacked(archive, MOMENTS + "/" + name)) {
+      head.readInt();
+      Contents _ = Contents.read(head);
+      DataInputStream rest = new DataInputStream(new ByteArrayInputStream(head.readAllBytes()));
+      return rest.available() == 0
+          ? new Saved(name, null, null, false)
+          : new Saved(name, rest.readUTF(), rest.readLong(), false);
+    } catch (IOException _) {
+      return new Saved(name, null, null, true);
+    } catch (ProblemException e) {
+      if (e.problem().kind() != Problem.Kind.CORRUPT) {
+        throw e;
+      }
+      return new Saved(name, null, null, true);
+    }
+  }
+
+  /// Returns the newest backup that has a database id, or null if none has.
+  private static @Nullable Saved newestIdentified(Archive archive, List<String> moments) {
+    return moments.reversed().stream()
+        .map(name -> describe(archive, name))
+        .filter(saved -> saved.database() != null)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /// Checks that a new backup would not hide the backups of another database.
+  private static void requireOwn(Database database, Archive archive) {
+    List<String> moments = moments(archive);
+    Saved newest = newestIdentified(archive, moments);
+    if (newest != null && !database.identity().equals(newest.database())) {
+      throw foreign(
+          String.format(
+              "%s contains the backups of database %s (the newest is %s, with %d documents), but"
+                  + " this is database %s",
+              archive.location(),
+              newest.database(),
+              newest.name(),
+              newest.documents(),
+              database.identity()));
+    }
+    if (newest == null
+        && !moments.isEmpty()
+        && database.collections().stream()
+            .allMatch(name -> database.collection(name).count() == 0)) {
+      throw foreign(
+          archive.location()
+              + " contains backups without a database id, and this database is empty");
+    }
+  }
+
+  private static ProblemException foreign(String why) {
+    return new ProblemException(
+        Problem.of(Problem.Kind.CONFLICT, "backup_of_another_database", why));
+  }
+
+  /// Names a new backup after the current time, but always so that it sorts after all others,
+  /// including unfinished ones.
+  private static String nextName(Archive archive, Clock clock) {
+    Stream<Instant> after =
+        Stream.of(MOMENTS, PARTS)
+            .flatMap(folder -> archive.list(folder).keySet().stream())
+            .map(NAMED::matcher)
+            .filter(Matcher::find)
+            .map(name -> NAME.parse(name.group(), Instant::from).plusMillis(1));
+    return NAME.format(
+        after.reduce(clock.instant(), (one, other) -> one.isAfter(other) ? one : other));
+  }
+
   /// Reads all documents in batches.
   private long read(
       ReadView view, Contents contents, BiConsumer<String, Map<String, ValueReader>> each) {
@@ -106,49 +206,107 @@ public record DocumentBackup(LongConsumer progress) {
   }
 
   /// Creates a backup.
+  ///
+  /// @throws ProblemException `backup_of_another_database` if the newest backup in the archive was
+  ///     made from another database
   public Done save(Database database, Archive archive, Clock clock) {
+    requireOwn(database, archive);
+    return write(database, archive, clock);
+  }
+
+  /// Creates a backup even if the archive has those of another database. They are kept, and
+  /// [#save] then accepts only this database.
+  public Done takeOver(Database database, Archive archive, Clock clock) {
+    // This read fails if the key is wrong.
+    Saved _ = newestIdentified(archive, moments(archive));
+    return write(database, archive, clock);
+  }
+
+  private Done write(Database database, Archive archive, Clock clock) {
     AtomicInteger parts = new AtomicInteger();
-    try (ReadView view = database.readView()) {
-      String moment = NAME.format(clock.instant());
+    try (Hold hold = new Hold(archive, InstantSource.system());
+        ReadView view = database.readView()) {
+      String moment = nextName(archive, clock);
       Contents contents = Contents.of(database, view);
       long documents =
           read(
               view,
               contents,
-              (collection, some) ->
-                  archive.put(
-                      PARTS + "/" + moment + "." + parts.getAndIncrement(),
-                      packed(
-                          out -> {
-                            out.writeUTF(collection);
-                            out.writeInt(some.size());
-                            for (Map.Entry<String, ValueReader> document : some.entrySet()) {
-                              byte[] portable = document.getValue().portable();
-                              out.writeUTF(document.getKey());
-                              out.writeInt(portable.length);
-                              out.write(portable);
-                            }
-                          })));
+              (collection, some) -> {
+                hold.keep();
+                archive.put(
+                    PARTS + "/" + moment + "." + parts.getAndIncrement(),
+                    packed(
+                        out -> {
+                          out.writeUTF(collection);
+                          out.writeInt(some.size());
+                          for (Map.Entry<String, ValueReader> document : some.entrySet()) {
+                            byte[] portable = document.getValue().portable();
+                            out.writeUTF(document.getKey());
+                            out.writeInt(portable.length);
+                            out.write(portable);
+                          }
+                        }));
+              });
       archive.put(
           MOMENTS + "/" + moment,
           packed(
               out -> {
                 out.writeInt(parts.get());
                 contents.write(out);
+                out.writeUTF(database.identity());
+                out.writeLong(documents);
               }));
       return new Done(moment, documents);
     }
   }
 
-  /// Deletes all but the newest `kept` backups, including older ones that were never completed.
+  /// Prunes the backups of the database that made the newest one; see [#prune(Archive, String,
+  /// int)].
   public static void prune(Archive archive, int kept) {
-    List<String> moments = moments(archive);
-    if (moments.size() >= kept) {
-      String oldest = moments.get(moments.size() - kept);
-      for (String folder : List.of(MOMENTS, PARTS)) {
-        archive.delete(List.copyOf(archive.list(folder).headMap(folder + "/" + oldest).keySet()));
-      }
+    Saved newest = newestIdentified(archive, moments(archive));
+    if (newest != null) {
+      prune(archive, Objects.requireNonNull(newest.database()), kept);
     }
+  }
+
+  /// Deletes all but the newest `kept` backups of one database, and the parts of older backups that
+  /// were never completed. Backups with another id, or without one, are never deleted.
+  ///
+  /// @return false if nothing was deleted because a backup or restore is in progress
+  public static boolean prune(Archive archive, String database, int kept) {
+    if (kept < 1) {
+      throw new IllegalArgumentException("at least one backup must be kept");
+    }
+    // The order matters: until a backup is complete, a hold protects its parts.
+    SortedMap<String, Long> parts = archive.list(PARTS);
+    if (isHeld(archive)) {
+      return false;
+    }
+    List<Saved> all = list(archive);
+    List<String> own =
+        all.stream().filter(saved -> database.equals(saved.database())).map(Saved::name).toList();
+    if (own.size() < kept) {
+      return true;
+    }
+    List<String> expired = own.subList(0, own.size() - kept);
+    Set<String> remaining = new HashSet<>(all.stream().map(Saved::name).toList());
+    expired.forEach(remaining::remove);
+    if (isHeld(archive)) {
+      return false;
+    }
+    archive.delete(expired.stream().map(name -> MOMENTS + "/" + name).toList());
+    archive.delete(
+        parts.headMap(PARTS + "/" + own.get(expired.size())).keySet().stream()
+            .filter(
+                part -> !remaining.contains(part.substring(PARTS.length() + 1).split("\\.", -1)[0]))
+            .toList());
+    archive.delete(Hold.all(archive, InstantSource.system()).getOrDefault(false, List.of()));
+    return true;
+  }
+
+  private static boolean isHeld(Archive archive) {
+    return !Hold.all(archive, InstantSource.system()).getOrDefault(true, List.of()).isEmpty();
   }
 
   /// Restores a backup into a database that has no other writers. An interrupted restore can be
@@ -157,11 +315,13 @@ public record DocumentBackup(LongConsumer progress) {
   /// @throws ProblemException `backup_damaged`
   public Done restore(Archive archive, String moment, Database into, Ids ids) {
     long done = 0;
-    try (DataInputStream head = unpacked(archive, MOMENTS + "/" + moment)) {
+    try (DataInputStream head = unpacked(archive, MOMENTS + "/" + moment);
+        Hold hold = new Hold(archive, InstantSource.system())) {
       int parts = head.readInt();
       Contents contents = Contents.read(head);
       Map<Integer, Integer> numbers = contents.begin(into);
       for (int part = 0; part < parts; part++) {
+        hold.keep();
         try (DataInputStream in = unpacked(archive, PARTS + "/" + moment + "." + part)) {
           String collection = in.readUTF();
           Map<String, ValueReader> some = new LinkedHashMap<>();

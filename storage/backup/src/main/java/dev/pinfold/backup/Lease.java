@@ -26,7 +26,7 @@ public final class Lease {
   /// @param until the end time in milliseconds since 1970
   /// @param length the duration in milliseconds
   /// @param process distinguishes one run of a holder from the next
-  private record Grant(long number, long until, long length, String process, String holder) {}
+  record Grant(long number, long until, long length, String process, String holder) {}
 
   private final Archive archive;
   private final String holder;
@@ -90,6 +90,11 @@ public final class Lease {
     }
     own = next;
     archive.delete(numbers.stream().map(number -> Names.of(FOLDER, number)).toList());
+  }
+
+  /// Reads the last grant of any holder, or returns null if there is none.
+  @Nullable Grant current() {
+    return read(numbers());
   }
 
   /// Returns the number of this process's last grant.

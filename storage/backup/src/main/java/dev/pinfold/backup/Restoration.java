@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
@@ -24,6 +25,7 @@ import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Restores a database from a backup to a point in time. Every object is verified against its
 /// checksum, and every journal entry against its predecessor.
@@ -31,6 +33,7 @@ import java.util.stream.Stream;
 /// @param progress receives the bytes done and the total bytes; it may throw to cancel
 public record Restoration(Archive archive, InstantSource clock, BiConsumer<Long, Long> progress) {
 
+  private static final System.Logger LOG = System.getLogger(Restoration.class.getName());
   private static final int FETCHERS = 4;
 
   /// The journal retention that lets an archiver resume from the end of the backup.
@@ -51,7 +54,8 @@ public record Restoration(Archive archive, InstantSource clock, BiConsumer<Long,
       long commit, Instant time, Instant base, long entries, boolean beforeGap) {}
 
   /// Restores a database. It starts a new timeline, with commit numbers above all those in the
-  /// archive.
+  /// archive. If a base backup is damaged, an older one and a longer journal are used instead, and
+  /// a warning is logged.
   ///
   /// @param directory a missing or empty directory; the database appears there only when it is
   ///     complete and synced
@@ -60,11 +64,23 @@ public record Restoration(Archive archive, InstantSource clock, BiConsumer<Long,
   ///     errors of [Archive]
   public Restored run(Moment moment, Path directory, BiConsumer<Database, Restored> finish)
       throws IOException {
+    return run(moment, directory, finish, warning -> LOG.log(System.Logger.Level.WARNING, warning));
+  }
+
+  /// Like [#run(Moment, Path, BiConsumer)], but passes warnings to the caller.
+  ///
+  /// @param warnings receives a message for each damaged base backup that is skipped
+  public Restored run(
+      Moment moment,
+      Path directory,
+      BiConsumer<Database, Restored> finish,
+      Consumer<String> warnings)
+      throws IOException {
     requireEmpty(directory);
     Path target = Files.exists(directory) ? directory.toRealPath() : directory.toAbsolutePath();
     Path work = target.resolveSibling(target.getFileName() + ".restoring");
     try {
-      Restored restored = copy(moment, work, _ -> {});
+      Restored restored = copy(moment, work, _ -> {}, warnings);
       Database.beginBranch(work, archive.timeline().greatestCommit());
       try (Database database =
           Database.open(work, DatabaseOptions.DEFAULT.existingOnly(), JOURNAL_BYTES)) {
@@ -99,36 +115,100 @@ public record Restoration(Archive archive, InstantSource clock, BiConsumer<Long,
   /// Restores an exact copy into a directory, whose previous content is deleted.
   ///
   /// @param inspect receives the copy when it is complete
-  Restored copy(Moment moment, Path work, Consumer<Replay> inspect) throws IOException {
-    // Validate first: a hold would write to a location without a backup, or with the wrong key.
-    archive.timeline().route(moment).base().chunks(archive);
+  /// @param skipped receives a message for each damaged base backup that an older one replaces; if
+  ///     null, a damaged base backup is an error
+  Restored copy(
+      Moment moment, Path work, Consumer<Replay> inspect, @Nullable Consumer<String> skipped)
+      throws IOException {
+    requireReadable(archive.timeline().route(moment).base());
     try (Hold hold = new Hold(archive, clock)) {
       Timeline timeline = archive.timeline();
-      Timeline.Route route = timeline.route(moment);
-      Tally done = new Tally(hold, progress, route.bytes());
-      Disk.deleteTree(work);
-      Files.createDirectories(work.toAbsolutePath().resolve("..").normalize());
-      Disk.makeDirectory(work);
-      fetch(route.base().chunks(archive), work, done);
-      try (Replay replay = new Replay(work, StoreOptions.DEFAULT)) {
-        for (JournalSegment segment : route.pieces()) {
-          if (segment.end().entry() > replay.last().number()) {
-            apply(segment, replay, moment);
+      Iterator<Timeline.Route> routes = timeline.routes(moment).iterator();
+      while (true) {
+        Timeline.Route route = routes.next();
+        Tally done = new Tally(hold, progress, route.bytes());
+        Replay opened;
+        try {
+          opened = open(route.base(), work, done);
+        } catch (ProblemException e) {
+          if (e.problem().kind() != Problem.Kind.CORRUPT || skipped == null || !routes.hasNext()) {
+            throw withAdvice(e, route.base(), timeline);
           }
-          done.add(segment.bytes());
+          skipped.accept(
+              "skipping the base backup of "
+                  + route.base().end().moment()
+                  + " for an older one: "
+                  + e.problem().message());
+          continue;
         }
-        replay.flush();
-        inspect.accept(replay);
-        Position end = Position.of(replay.last());
-        Position base = route.base().end();
-        return new Restored(
-            end.commit(),
-            end.moment(),
-            base.moment(),
-            end.entry() - base.entry(),
-            timeline.isBeforeGap(end));
+        try (Replay replay = opened) {
+          Position end = replay(route, replay, moment, done, timeline);
+          inspect.accept(replay);
+          Position base = route.base().end();
+          return new Restored(
+              end.commit(),
+              end.moment(),
+              base.moment(),
+              end.entry() - base.entry(),
+              timeline.isBeforeGap(end));
+        }
       }
     }
+  }
+
+  /// Checks the key before a hold is written with it. Damage is reported when the base backup is
+  /// used.
+  private void requireReadable(BaseBackup base) {
+    try {
+      base.chunks(archive);
+    } catch (ProblemException e) {
+      if (e.problem().kind() != Problem.Kind.CORRUPT) {
+        throw e;
+      }
+    }
+  }
+
+  private Replay open(BaseBackup base, Path work, Tally done) throws IOException {
+    Disk.deleteTree(work);
+    Files.createDirectories(work.toAbsolutePath().resolve("..").normalize());
+    Disk.makeDirectory(work);
+    fetch(base.chunks(archive), work, done);
+    return new Replay(work, StoreOptions.DEFAULT);
+  }
+
+  /// Replays a route's journal and returns the position reached.
+  private Position replay(
+      Timeline.Route route, Replay replay, Moment moment, Tally done, Timeline timeline)
+      throws IOException {
+    for (JournalSegment segment : route.pieces()) {
+      if (segment.end().entry() > replay.last().number()) {
+        try {
+          apply(segment, replay, moment);
+        } catch (ProblemException e) {
+          throw withAdvice(e, segment, timeline);
+        }
+      }
+      done.add(segment.bytes());
+    }
+    replay.flush();
+    return Position.of(replay.last());
+  }
+
+  /// Adds the latest restore point before a damaged part to an error, so that the operator gives up
+  /// no more than necessary.
+  private static ProblemException withAdvice(ProblemException e, Part damaged, Timeline timeline) {
+    Problem problem = e.problem();
+    Instant before = Instant.ofEpochMilli(damaged.from() - 1);
+    if (problem.kind() != Problem.Kind.CORRUPT || timeline.find(Moment.at(before)) == null) {
+      return e;
+    }
+    return new ProblemException(
+        new Problem(
+            problem.code(),
+            problem.kind(),
+            problem.message() + "; the last restore point before the damage is " + before,
+            problem.details()),
+        e);
   }
 
   /// Reports progress and renews the hold.

@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -168,6 +169,33 @@ public final class Timeline {
             "backup_incomplete",
             "the backup's journal has a gap before that time; the last restore point before the gap is "
                 + earlier.getLast().to()));
+  }
+
+  /// Returns every way to reach a restore point, starting with [#route] and continuing with older
+  /// base backups and longer journals.
+  List<Route> routes(Moment moment) {
+    Route first = route(moment);
+    Position end = first.base().end();
+    JournalSegment last =
+        first.pieces().isEmpty()
+            ? byEnd.get(new Link(end.entry(), end.checksum()))
+            : first.pieces().getLast();
+    List<JournalSegment> way = new ArrayList<>();
+    for (JournalSegment segment = last; segment != null; segment = before(segment)) {
+      way.add(segment);
+    }
+    Map<BaseBackup, Route> all = new LinkedHashMap<>(Map.of(first.base(), first));
+    bases.reversed().stream()
+        .filter(base -> base.end().equals(end))
+        .forEach(base -> all.putIfAbsent(base, new Route(base, first.pieces())));
+    for (int i = 0; i < way.size(); i++) {
+      List<JournalSegment> journal = way.subList(0, i + 1).reversed();
+      leadingTo(way.get(i))
+          .filter(base -> moment.has(base.end()))
+          .sorted(Part.ORDER.reversed())
+          .forEach(base -> all.putIfAbsent(base, new Route(base, journal)));
+    }
+    return List.copyOf(all.values());
   }
 
   /// Returns whether the entry after a position is missing although later entries exist.

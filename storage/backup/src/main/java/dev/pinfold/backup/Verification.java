@@ -74,7 +74,7 @@ public record Verification(Restoration restoration, Path scratch) {
       Disk.deleteTree(scratch);
       Disk.makeDirectory(scratch);
       requireRoom(GROWTH * restoration.archive().timeline().route(moment).bytes() + RESERVE);
-      Restoration.Restored restored = restoration.copy(moment, scratch, compare);
+      Restoration.Restored restored = restoration.copy(moment, scratch, compare, null);
       try (Database copy =
           Database.open(
               scratch,

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.base.Disk;
+import dev.pinfold.base.Problem;
 import dev.pinfold.documents.Database;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -97,12 +98,9 @@ class ArchiverTest extends WithLedger {
     Instant copied = pieces(1);
     try (Database copy = ledger.database(ledger.restore(Moment.NEWEST));
         Archiver second = ledger.archiver(copy)) {
-      for (int i = 0; i < 3; i++) {
-        assertProblem("backup_in_use", second::step);
-        assertFalse(second.base());
-        ledger.pass(Ledger.LEASE.multipliedBy(2).dividedBy(3));
-        pieces(1);
-      }
+      assertProblem("backup_in_use", second::step);
+      assertFalse(second.base());
+      pieces(1);
       // The first stands still in the middle of a put, for longer than its lease.
       ledger.write(1);
       target.before =
@@ -116,8 +114,58 @@ class ArchiverTest extends WithLedger {
       assertNull(ledger.archiver.progress());
       ledger.assertRestores(copied, Moment.NEWEST);
     }
+    allow(assertProblem("backup_of_another_timeline", ledger::archive));
     ledger.archive();
     ledger.assertNewest();
+  }
+
+  private void allow(Problem barred) {
+    String timeline = barred.message().substring(barred.message().lastIndexOf(' ') + 1);
+    assertTrue(TimelineGuard.allow(ledger.archive, timeline));
+    assertFalse(TimelineGuard.allow(ledger.archive, timeline));
+  }
+
+  @Test
+  void aTestCopyDoesNotTakeOverWhileTheOriginalRestarts() throws Exception {
+    ledger.begin();
+    Instant copied = pieces(1);
+    try (Database copy = ledger.database(ledger.restore(Moment.NEWEST))) {
+      try (Archiver second = ledger.archiver(copy)) {
+        assertProblem("backup_in_use", second::step);
+        pieces(2);
+        ledger.archiver.close();
+        assertProblem("backup_of_another_timeline", second::step);
+      }
+      try (Archiver restarted = ledger.archiver(copy)) {
+        ledger.pass(Ledger.DAY);
+        assertProblem("backup_of_another_timeline", restarted::step);
+        ledger.archiver = ledger.archiver(ledger.database);
+        pieces(1);
+        ledger.assertNewest();
+
+        ledger.archiver.close();
+        allow(assertProblem("backup_of_another_timeline", restarted::step));
+        restarted.step();
+        assertTrue(restarted.base());
+        ledger.assertRestores(copied, Moment.NEWEST);
+      }
+    }
+  }
+
+  @Test
+  void theNextLeaderOfTheSameTimelineWaitsForTheLeaseAndIsNotBarred() throws Exception {
+    ledger.begin();
+    Archiver.Options other = new Archiver.Options("there", ledger.free(), Ledger.DAY, Ledger.LEASE);
+    try (Archiver next = new Archiver(ledger.database, ledger.archive, other, ledger.clock)) {
+      for (int i = 0; i < 3; i++) {
+        assertProblem("backup_in_use", next::step);
+        ledger.pass(Ledger.LEASE.multipliedBy(2).dividedBy(3));
+        pieces(1);
+      }
+      ledger.archiver.close();
+      next.step();
+      assertNotNull(next.progress());
+    }
   }
 
   @Test

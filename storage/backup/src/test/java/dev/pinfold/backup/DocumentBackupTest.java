@@ -2,7 +2,9 @@ package dev.pinfold.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.backup.targets.DirectoryTarget;
 import dev.pinfold.base.ProblemException;
@@ -106,5 +108,41 @@ class DocumentBackupTest {
         assertThrows(ProblemException.class, () -> backup.restore(archive, moment, into, SAME))
             .problem()
             .code());
+  }
+
+  @Test
+  void anotherDatabaseIsRejectedAndAfterTakingOverPrunesOnlyItsOwnBackups() {
+    String original = save(0);
+    Clock clock = Clock.systemUTC();
+    Ledger.assertProblem("backup_of_another_database", () -> backup.save(into, archive, clock));
+    assertEquals(List.of(original), DocumentBackup.moments(archive));
+
+    backup.takeOver(into, archive, clock);
+    String newest = backup.save(into, archive, Clock.fixed(Instant.EPOCH, ZoneOffset.UTC)).moment();
+    DocumentBackup.prune(archive, 1);
+    assertEquals(
+        List.of(
+            new DocumentBackup.Saved(original, from.identity(), 1L, false),
+            new DocumentBackup.Saved(newest, into.identity(), 0L, false)),
+        DocumentBackup.list(archive));
+    assertEquals(1, backup.restore(archive, original, into, SAME).documents());
+    Ledger.assertProblem("backup_of_another_database", () -> save(1));
+  }
+
+  @Test
+  void pruningDeletesNothingUnderARestoreOrASlowerBackup() {
+    from.collection("more").put("bob", ALICE.getBytes(UTF_8));
+    String first = save(0);
+    DocumentBackup overtaken =
+        new DocumentBackup(
+            _ -> {
+              save(9);
+              assertFalse(DocumentBackup.prune(archive, from.identity(), 1));
+            });
+    assertEquals(2, overtaken.restore(archive, first, into, SAME).documents());
+    String slow = overtaken.save(from, archive, Clock.systemUTC()).moment();
+    assertEquals(2, backup.restore(archive, slow, into, SAME).documents());
+    assertTrue(DocumentBackup.prune(archive, from.identity(), 1));
+    assertEquals(1, DocumentBackup.moments(archive).size());
   }
 }

@@ -14,7 +14,10 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// What comes back is what was there, at each moment, or nothing does.
 class RestorationTest extends WithLedger {
@@ -117,6 +120,50 @@ class RestorationTest extends WithLedger {
         flip(name);
       }
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"bases, 0", "bases, 3", "chunks, 0", "chunks, 3"})
+  void anOlderBaseBackupReplacesADamagedOne(String folder, int laterSegments) throws Exception {
+    ledger.begin();
+    Instant oldest = timeline().bases().getFirst().end().moment();
+    Set<String> sound = target.list(folder).keySet();
+    for (int damaged = 0; damaged < 2; damaged++) {
+      pieces(2);
+      ledger.pass(Ledger.DAY);
+      assertTrue(ledger.archive());
+    }
+    Instant newest = pieces(laterSegments);
+    for (String name : target.list(folder).keySet()) {
+      if (!sound.contains(name)) {
+        flip(name);
+      }
+    }
+
+    List<String> warnings = new ArrayList<>();
+    Restoration.Restored restored =
+        new Restoration(ledger.archive)
+            .run(
+                Moment.NEWEST,
+                ledger.free(),
+                (back, _) -> assertEquals(ledger.history.get(newest), Ledger.documents(back)),
+                warnings::add);
+    assertEquals(List.of(newest, oldest), List.of(restored.time(), restored.base()));
+    assertEquals(2, warnings.size(), warnings::toString);
+    assertProblem(
+        "backup_damaged",
+        () -> new Verification(new Restoration(ledger.archive), ledger.free()).run(Moment.NEWEST));
+  }
+
+  @Test
+  void aDamagedSegmentIsReportedWithTheLastRestorePointBeforeIt() throws Exception {
+    ledger.begin();
+    Instant before = pieces(2);
+    pieces(2);
+    flip(timeline().pieces().get(2).name());
+    String message = assertProblem("backup_damaged", () -> ledger.restore(Moment.NEWEST)).message();
+    ledger.assertRestores(
+        before, Moment.at(Instant.parse(message.substring(message.lastIndexOf(' ') + 1))));
   }
 
   @Test

@@ -11,6 +11,7 @@ import dev.pinfold.documents.query.IndexRule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -61,9 +62,11 @@ class StoredArchiveTest {
         Database into = Database.open(directory.resolve("restored"))) {
       String name = "20261201T000000000Z";
       assertEquals(List.of(name), DocumentBackup.moments(archive));
+      Clock clock = Clock.systemUTC();
+      DocumentBackup backup = new DocumentBackup(_ -> {});
+      Ledger.assertProblem("backup_of_another_database", () -> backup.save(into, archive, clock));
       assertEquals(
-          new DocumentBackup.Done(name, 3),
-          new DocumentBackup(_ -> {}).restore(archive, name, into, (_, id, _) -> id));
+          new DocumentBackup.Done(name, 3), backup.restore(archive, name, into, (_, id, _) -> id));
 
       Collection people = into.collection("people");
       assertEquals(
@@ -83,6 +86,17 @@ class StoredArchiveTest {
                       index ->
                           List.of(index.paths().toString(), index.sparse(), people.rule(index)))));
       assertEquals(7, into.counter("visits"));
+
+      // The backup has no database id, so no database may prune it.
+      backup.save(into, archive, clock);
+      String newest = backup.save(into, archive, clock).moment();
+      DocumentBackup.prune(archive, 1);
+      assertEquals(
+          List.of(
+              new DocumentBackup.Saved(name, null, null, false),
+              new DocumentBackup.Saved(newest, into.identity(), 3L, false)),
+          DocumentBackup.list(archive));
+      assertEquals(3, backup.restore(archive, name, into, (_, id, _) -> id).documents());
     }
   }
 

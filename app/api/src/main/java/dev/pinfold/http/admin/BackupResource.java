@@ -22,8 +22,15 @@ import org.jspecify.annotations.Nullable;
 
 /// Serves the backup routes: status, verification, and resuming unpins after a restore.
 /// @param backups null if backups are not configured
+/// @param database the id of the server's database; empty if it has none
+/// @param notCovered the kinds of data that the backup does not contain, each with advice
 public record BackupResource(
-    @Nullable Backups backups, RestoreMark mark, PinStore store, Audit audit) {
+    @Nullable Backups backups,
+    String database,
+    Map<String, String> notCovered,
+    RestoreMark mark,
+    PinStore store,
+    Audit audit) {
 
   public static final Routes<BackupResource> ROUTES =
       new Routes<BackupResource>()
@@ -37,7 +44,7 @@ public record BackupResource(
     exchange.json(
         Json.document(
             json -> {
-              json.beginObject();
+              json.beginObject().text("database", database).texts("not_covered", notCovered);
               if (backups != null) {
                 print(backups.status(), json.beginObject("backup")).endObject();
               }

@@ -41,6 +41,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The API over a real store in a directory; time is the system's, moved at will.
@@ -111,7 +112,8 @@ final class TestServer implements AutoCloseable {
         .and(ShardsResource.ROUTES.bind(new ShardsResource(null, audit)))
         .and(
             BackupResource.ROUTES.bind(
-                new BackupResource(null, services.work().restoreMark(), services.store(), audit)))
+                new BackupResource(
+                    null, "", Map.of(), services.work().restoreMark(), services.store(), audit)))
         .and(FeedsResource.ROUTES.bind(new FeedsResource(List::of, services, audit)));
   }
 

@@ -35,11 +35,29 @@ final class ArchiveOptions {
   ///
   /// @param data overrides the configured data directory, unless it is null
   NodeConfig read(CommonOptions common, @Nullable String data) {
+    return require(common, NodeConfig.read(node.file(), overrides(data)));
+  }
+
+  /// Reads the configuration for a command that does not write to the configured pin store, which
+  /// may then be of any kind.
+  NodeConfig readForBackups(CommonOptions common, @Nullable String data) {
+    return require(common, NodeConfig.readForBackups(node.file(), overrides(data)));
+  }
+
+  /// Returns whether the user named a server's configuration or admin address.
+  boolean namesServer() {
+    return node.file() != null || node.overrides().containsKey("admin.listen");
+  }
+
+  private Map<String, String> overrides(@Nullable String data) {
     Map<String, String> overrides = node.overrides();
     overrides.compute("backup.to", (_, set) -> from == null ? set : from);
     overrides.compute("backup.key-file", (_, set) -> keyFile == null ? set : keyFile);
     overrides.compute("data", (_, set) -> data == null ? set : data);
-    NodeConfig config = NodeConfig.read(node.file(), overrides);
+    return overrides;
+  }
+
+  private static NodeConfig require(CommonOptions common, NodeConfig config) {
     if (config.backup() == null) {
       throw common.usage(
           "no backup specified: use --from, or --config with a file that sets backup.to");
@@ -48,7 +66,7 @@ final class ArchiveOptions {
   }
 
   BackupConfig backup(CommonOptions common) {
-    return Objects.requireNonNull(read(common, null).backup());
+    return Objects.requireNonNull(readForBackups(common, null).backup());
   }
 
   /// Returns a restoration that reports progress and stops when the command is interrupted.

@@ -21,6 +21,7 @@ public final class BackupCommand {
             .with("ls", ListCommand::new)
             .with("verify", VerifyCommand::new)
             .with("prune", PruneCommand::new)
+            .with("allow-timeline", AllowTimelineCommand::new)
             .with("release-unpins", ReleaseCommand::new),
         arguments,
         "Shows, verifies and prunes the continuous backup.",

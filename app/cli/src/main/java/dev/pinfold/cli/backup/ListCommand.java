@@ -1,6 +1,7 @@
 package dev.pinfold.cli.backup;
 
 import dev.pinfold.backup.Archive;
+import dev.pinfold.backup.DocumentBackup;
 import dev.pinfold.backup.Timeline;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.CommonOptions;
@@ -10,6 +11,7 @@ import dev.pinfold.cli.command.SizeText;
 import dev.pinfold.cli.command.Table;
 import dev.pinfold.node.backup.Archives;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -17,7 +19,7 @@ import picocli.CommandLine.Mixin;
 /// `pinfold backup ls`.
 @Command(
     name = "ls",
-    description = "Lists the point-in-time recovery windows.",
+    description = "Lists the point-in-time recovery windows of pins, and the backups of documents.",
     footer = {
       "",
       "Examples:",
@@ -35,33 +37,55 @@ final class ListCommand implements Callable<Integer> {
   public Integer call() {
     Output output = common.output();
     try (Archive opened = Archives.open(archive.backup(common))) {
-      List<Timeline.Stretch> all = opened.timeline().stretches();
-      if (all.isEmpty()) {
+      List<Timeline.Stretch> windows = opened.timeline().stretches();
+      List<DocumentBackup.Saved> documents = DocumentBackup.list(opened);
+      if (windows.isEmpty() && documents.isEmpty()) {
         output.note("there is no backup at " + opened.location());
         return ExitCode.NOT_FOUND.number();
       }
-      try (Table table =
-          output.table(
-              Column.whole("FROM"),
-              Column.whole("TO"),
-              Column.whole("BRANCH"),
-              Column.number("BASES"),
-              Column.number("JOURNAL"),
-              Column.number("SEGMENTS").wide(),
-              Column.number("COMMIT").wide())) {
-        for (Timeline.Stretch one : all) {
-          table.row(
-              one,
-              one.from().toString(),
-              one.to().toString(),
-              one.branch().substring(0, BRANCH_SHOWN),
-              Integer.toString(one.bases()),
-              SizeText.of(one.bytes()),
-              Integer.toString(one.pieces()),
-              Long.toString(one.commit()));
-        }
-      }
+      printWindows(windows, output);
+      printDocuments(documents, output);
     }
     return ExitCode.DONE.number();
+  }
+
+  private static void printWindows(List<Timeline.Stretch> all, Output output) {
+    try (Table table =
+        output.table(
+            Column.whole("FROM"),
+            Column.whole("TO"),
+            Column.whole("BRANCH"),
+            Column.number("BASES"),
+            Column.number("JOURNAL"),
+            Column.number("SEGMENTS").wide(),
+            Column.number("COMMIT").wide())) {
+      for (Timeline.Stretch one : all) {
+        table.row(
+            one,
+            one.from().toString(),
+            one.to().toString(),
+            one.branch().substring(0, BRANCH_SHOWN),
+            Integer.toString(one.bases()),
+            SizeText.of(one.bytes()),
+            Integer.toString(one.pieces()),
+            Long.toString(one.commit()));
+      }
+    }
+  }
+
+  private static void printDocuments(List<DocumentBackup.Saved> all, Output output) {
+    try (Table table =
+        output.table(
+            Column.whole("DOCUMENT-BACKUP"),
+            Column.whole("DATABASE"),
+            Column.number("DOCUMENTS"))) {
+      for (DocumentBackup.Saved one : all) {
+        table.row(
+            one,
+            one.name(),
+            Objects.requireNonNullElse(one.database(), one.damaged() ? "damaged" : "unknown"),
+            Objects.toString(one.documents(), "-"));
+      }
+    }
   }
 }

@@ -11,7 +11,11 @@ import dev.pinfold.cli.command.SizeText;
 import dev.pinfold.cli.command.Table;
 import dev.pinfold.node.backup.Archives;
 import dev.pinfold.node.config.BackupConfig;
+import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.store.DatabaseIdFile;
+import java.io.IOException;
 import java.time.Clock;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,10 +41,17 @@ final class PruneCommand implements Callable<Integer> {
   boolean yes;
 
   @Override
-  public Integer call() {
-    BackupConfig config = archive.backup(common);
+  public Integer call() throws IOException {
+    NodeConfig node = archive.readForBackups(common, null);
+    BackupConfig config = Objects.requireNonNull(node.backup());
     Output output = common.output();
     try (Archive opened = Archives.open(config)) {
+      if (archive.node.file() != null || archive.node.overrides().containsKey("data")) {
+        ArchiveOwner.require(
+            opened,
+            DatabaseIdFile.read(node),
+            "correct backup.to, or prune with the configuration of the backup's server");
+      }
       Pruning pruning = new Pruning(opened, config.keep(), Clock.systemUTC());
       try (Table table =
           output.table(

@@ -7,6 +7,7 @@ import dev.pinfold.backup.Verification;
 import dev.pinfold.base.Disk;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.cli.client.ApiClient;
 import dev.pinfold.cli.client.ServerOptions;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
@@ -47,7 +48,7 @@ import picocli.CommandLine.Parameters;
       "  pinfold restore state.json.gz --data /var/lib/pinfold",
       "  pinfold restore state.json.gz --store cql --cql-hosts db1,db2",
       "Without --pins, the store must be empty; start its server after the restore.",
-      "If a restore is interrupted, run the same command again."
+      "If a restore fails or is interrupted, the server does not start; run the command again."
     })
 public final class RestoreCommand implements Callable<Integer> {
 
@@ -84,6 +85,11 @@ public final class RestoreCommand implements Callable<Integer> {
       description = "With --pins: recreate the missing requests on the running server.")
   boolean yes;
 
+  @Option(
+      names = "--other-database",
+      description = "With --yes: allow a server whose database is not the one in the backup.")
+  boolean otherDatabase;
+
   @Override
   public Integer call() throws IOException {
     if (yes && pins.isEmpty()) {
@@ -104,22 +110,26 @@ public final class RestoreCommand implements Callable<Integer> {
               + " is a file: backup options do not apply to an exported state, which is always restored completely");
     }
     Moment moment = when.moment(common);
-    NodeConfig config = archive.read(common, place);
+    if (pins.isEmpty()) {
+      return restoreAll(archive.read(common, place), moment).number();
+    }
+    NodeConfig config = archive.readForBackups(common, place);
     try (Archive opened = Archives.open(Objects.requireNonNull(config.backup()))) {
-      return (pins.isEmpty()
-              ? restoreAll(config, opened, moment)
-              : restorePins(config, opened, moment))
-          .number();
+      return restorePins(config, opened, moment).number();
     }
   }
 
-  private ExitCode restoreAll(NodeConfig config, Archive opened, Moment moment) throws IOException {
+  private ExitCode restoreAll(NodeConfig config, Moment moment) throws IOException {
     Output output = common.output();
     BackupRestore.Restored restored;
     try (Progress progress = output.progress("MiB", 0)) {
       restored =
           Restore.run(
-              config, ArchiveOptions.restoration(opened, common, progress), moment, this::check);
+              config,
+              opened -> ArchiveOptions.restoration(opened, common, progress),
+              moment,
+              this::check,
+              this::warn);
     }
     Restoration.Restored database = restored.database();
     if (output.isJson()) {
@@ -139,6 +149,10 @@ public final class RestoreCommand implements Callable<Integer> {
     tell(database);
     output.note(NEXT);
     return ExitCode.DONE;
+  }
+
+  private void warn(String message) {
+    common.output().note(Json.object("warning", message), "warning: " + message);
   }
 
   private void check(Database database) {
@@ -166,6 +180,7 @@ public final class RestoreCommand implements Callable<Integer> {
   private ExitCode restorePins(NodeConfig config, Archive opened, Moment moment)
       throws IOException {
     Output output = common.output();
+    ApiClient admin = yes ? destination(config, opened) : null;
     // Prefer the data directory, because the system's temporary directory may be too small.
     Path aside =
         place != null || Files.isWritable(config.data())
@@ -176,18 +191,29 @@ public final class RestoreCommand implements Callable<Integer> {
       try (Progress progress = output.progress("MiB", 0)) {
         restored =
             ArchiveOptions.restoration(opened, common, progress)
-                .run(moment, aside, (database, _) -> check(database));
+                .run(moment, aside, (database, _) -> check(database), this::warn);
       }
       try (Database database = Database.open(aside)) {
         ExitCode code =
-            new PinRestorer(common, yes ? server.admin() : null)
-                .run(new PastRequests(database, config), pins);
+            new PinRestorer(common, admin).run(new PastRequests(database, config), pins);
         tell(restored);
         return code;
       }
     } finally {
       Disk.deleteTree(aside);
     }
+  }
+
+  /// Selects the server that receives the pins, and checks that the backup is of its database.
+  private ApiClient destination(NodeConfig config, Archive opened) {
+    ApiClient admin = archive.namesServer() ? server.admin(config.admin()) : server.admin();
+    if (!otherDatabase) {
+      ArchiveOwner.require(
+          opened,
+          ArchiveOwner.idOf(admin),
+          "select the backup's server with --config or --admin, or add --other-database");
+    }
+    return admin;
   }
 
   private void restoreState(String file) throws IOException {

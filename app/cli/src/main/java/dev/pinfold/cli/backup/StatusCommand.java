@@ -40,6 +40,16 @@ final class StatusCommand implements Callable<Integer> {
       output.json(status);
     } else {
       printBackup(backup, output);
+      status
+          .path("not_covered")
+          .properties()
+          .forEach(
+              data ->
+                  output.line(
+                      "excluded  "
+                          + data.getKey()
+                          + "; to back them up, "
+                          + data.getValue().asText()));
       printRestore(status.path("restored"), output);
     }
     return (backup.isObject() && backup.path("alerts").isEmpty()

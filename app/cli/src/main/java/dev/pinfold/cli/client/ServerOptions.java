@@ -9,8 +9,10 @@ import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.NextStep;
 import dev.pinfold.cli.command.RootCommand;
 import dev.pinfold.cli.command.TokenFile;
+import dev.pinfold.node.config.AdminConfig;
 import dev.pinfold.node.config.ClientProfile;
 import dev.pinfold.node.config.DurationText;
+import dev.pinfold.node.config.Endpoint;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -153,6 +155,32 @@ public final class ServerOptions {
             file(
                 "--token-file", "PINFOLD_TOKEN_FILE", tokenFile, choice, ClientProfile::tokenFile));
     return client(Api.ADMIN, choice, token == null ? null : "Bearer " + token);
+  }
+
+  /// Returns a client for the server that a configuration describes, unless `--admin` or
+  /// `--profile` selects another.
+  public ApiClient admin(AdminConfig configured) {
+    if (isGiven(Api.ADMIN.option()) || profile != null) {
+      return admin();
+    }
+    Endpoint endpoint = configured.endpoint();
+    String token = isGiven("--token-file") ? TokenFile.read(tokenFile) : null;
+    if (token == null && configured.token() != null) {
+      token = configured.token().text();
+    }
+    SSLContext tls = tls(new Choice("", null, ""));
+    if (tls == null && endpoint.tls() != null) {
+      tls = PemContext.of(null, null, endpoint.tls().certificateFile());
+    }
+    return new ApiClient(
+        new Access(
+            Api.ADMIN,
+            Address.typed(endpoint.localUrl(), Api.ADMIN.port()).uri(),
+            token == null ? null : "Bearer " + token,
+            tls,
+            Duration.ofSeconds(silenceSeconds),
+            "",
+            null));
   }
 
   /// Returns the admin API address as the user wrote it.

@@ -7,6 +7,7 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
+import dev.pinfold.cli.command.NextStep;
 import dev.pinfold.cli.command.Progress;
 import dev.pinfold.cli.server.NodeOptions;
 import dev.pinfold.documents.Database;
@@ -45,11 +46,11 @@ final class ContentCommands {
     /// Runs the command.
     ///
     /// @return the result message
-    abstract String run(NodeConfig config, Database shards, DocumentBackup backup);
+    abstract String run(NodeConfig config, Cluster cluster, DocumentBackup backup);
 
     @Override
     public Integer call() {
-      NodeConfig config = NodeConfig.read(node.file(), overrides());
+      NodeConfig config = NodeConfig.readForBackups(node.file(), overrides());
       ShardsConfig shards = config.shards();
       if (shards == null) {
         throw common.usage(
@@ -62,7 +63,7 @@ final class ContentCommands {
         result =
             run(
                 config,
-                cluster.database(),
+                cluster,
                 new DocumentBackup(
                     done -> {
                       common.interruption().check();
@@ -85,22 +86,10 @@ final class ContentCommands {
   abstract static class Filling extends OnShards {
     @Option(
         names = "--again",
-        description = "Repeat an interrupted run; existing documents are overwritten.")
+        description =
+            "Merge into a cluster that has documents, and overwrite those with the same ids. An"
+                + " interrupted run on an empty cluster starts over without this option.")
     boolean again;
-
-    void requireEmpty(Database shards) {
-      for (String name : shards.collections()) {
-        if (!again && shards.collection(name).count() > 0) {
-          throw new ProblemException(
-              Problem.of(
-                  Problem.Kind.CONFLICT,
-                  "shards_not_empty",
-                  "the cluster already has documents in collection "
-                      + name
-                      + ": use an empty cluster, or add --again"));
-        }
-      }
-    }
   }
 
   @Command(
@@ -122,8 +111,16 @@ final class ContentCommands {
     @Option(
         names = "--keep",
         paramLabel = "N",
-        description = "Afterwards, keep only the newest N backups (default: keep all).")
+        description =
+            "Afterwards, keep only the newest N backups of this cluster (default: keep all).")
     @Nullable Integer keep;
+
+    @Option(
+        names = "--take-over",
+        description =
+            "Write to a location that has the backups of another cluster, such as the one that"
+                + " this cluster was restored from. Those backups are kept.")
+    boolean takeOver;
 
     @Override
     Map<String, String> overrides() {
@@ -133,22 +130,43 @@ final class ContentCommands {
     }
 
     @Override
-    String run(NodeConfig config, Database shards, DocumentBackup backup) {
+    String run(NodeConfig config, Cluster cluster, DocumentBackup backup) {
       if (keep != null && keep < 1) {
         throw common.usage("--keep must be at least 1");
       }
+      Database shards = cluster.database();
       try (Archive archive = archive(config, "--to")) {
-        DocumentBackup.Done done = backup.save(shards, archive, Clock.systemUTC());
-        if (keep != null) {
-          DocumentBackup.prune(archive, keep);
-        }
+        DocumentBackup.Done done = save(shards, archive, backup);
+        boolean held = keep != null && !DocumentBackup.prune(archive, shards.identity(), keep);
         return done.documents()
             + " documents saved as backup "
             + done.moment()
             + " in "
-            + archive.location();
+            + archive.location()
+            + (held ? "; no backup was deleted, because another backup or restore is running" : "");
       }
     }
+
+    private DocumentBackup.Done save(Database shards, Archive archive, DocumentBackup backup) {
+      try {
+        return takeOver
+            ? backup.takeOver(shards, archive, Clock.systemUTC())
+            : backup.save(shards, archive, Clock.systemUTC());
+      } catch (ProblemException e) {
+        throw advising(
+            e,
+            "backup_of_another_database",
+            "if this cluster has lost its data, run pinfold cluster restore first; once it replaces"
+                + " the other cluster, add --take-over once; otherwise choose another location");
+      }
+    }
+  }
+
+  /// Adds a hint to an error if it has the given code.
+  private static ProblemException advising(ProblemException e, String code, String next) {
+    return e.problem().code().equals(code)
+        ? new ProblemException(e.problem().with(NextStep.DETAIL, next), e)
+        : e;
   }
 
   @Command(
@@ -158,7 +176,8 @@ final class ContentCommands {
         "",
         "Example:",
         "  pinfold cluster restore --config pinfold.yaml --from s3://backups/docs",
-        "The cluster's nodes and shards may differ from those of the original."
+        "The cluster's nodes and shards may differ from those of the original.",
+        "Until a restore has succeeded, the cluster serves no documents; run it again to start over."
       })
   static final class Restore extends Filling {
     @Option(
@@ -170,9 +189,13 @@ final class ContentCommands {
     @Option(
         names = "--moment",
         paramLabel = "MOMENT",
-        description =
-            "Backup name, as printed by \"pinfold cluster backup\" (default: the latest).")
+        description = "Backup name, as listed by \"pinfold backup ls\" (default: the latest).")
     @Nullable String moment;
+
+    @Option(
+        names = "--accept-partial",
+        description = "Restore nothing, and serve the documents that a failed restore has left.")
+    boolean acceptPartial;
 
     @Override
     Map<String, String> overrides() {
@@ -182,8 +205,12 @@ final class ContentCommands {
     }
 
     @Override
-    String run(NodeConfig config, Database shards, DocumentBackup backup) {
-      requireEmpty(shards);
+    String run(NodeConfig config, Cluster cluster, DocumentBackup backup) {
+      if (acceptPartial) {
+        return cluster.acceptPartial()
+            ? "the cluster now serves the partly restored documents; indexes may be missing"
+            : "no restore or load is unfinished";
+      }
       try (Archive archive = archive(config, "--from")) {
         List<String> moments = DocumentBackup.moments(archive);
         if (moments.isEmpty() || (moment != null && !moments.contains(moment))) {
@@ -196,10 +223,25 @@ final class ContentCommands {
                           ? " has no document backup"
                           : " has no such backup; available: " + String.join(", ", moments))));
         }
-        DocumentBackup.Done done =
-            backup.restore(
-                archive, moment == null ? moments.getLast() : moment, shards, Catalog::idInCopy);
-        return done.documents() + " documents restored from backup " + done.moment();
+        String chosen = moment == null ? moments.getLast() : moment;
+        try {
+          DocumentBackup.Done done =
+              cluster.fill(
+                  again, shards -> backup.restore(archive, chosen, shards, Catalog::idInCopy));
+          return done.documents() + " documents restored from backup " + done.moment();
+        } catch (ProblemException e) {
+          int before = moments.indexOf(chosen) - 1;
+          throw advising(
+              e,
+              "backup_damaged",
+              "replace the object from a copy of the backup and run the command again; otherwise "
+                  + (before < 0
+                      ? ""
+                      : "restore the previous backup with --moment "
+                          + moments.get(before)
+                          + ", or ")
+                  + "serve what was restored with --accept-partial");
+        }
       }
     }
   }
@@ -219,10 +261,10 @@ final class ContentCommands {
     Path directory = Path.of("");
 
     @Override
-    String run(NodeConfig config, Database shards, DocumentBackup backup) {
-      requireEmpty(shards);
+    String run(NodeConfig config, Cluster cluster, DocumentBackup backup) {
       try (Database from = Database.open(directory, DatabaseOptions.DEFAULT.existingOnly())) {
-        return backup.copy(from, shards, Catalog::idInCopy) + " documents loaded";
+        return cluster.fill(again, shards -> backup.copy(from, shards, Catalog::idInCopy))
+            + " documents loaded";
       }
     }
   }

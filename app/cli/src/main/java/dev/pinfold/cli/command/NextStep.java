@@ -95,8 +95,14 @@ public final class NextStep {
       case "zfs_tool_missing" ->
           "install OpenZFS 2.1 or newer (on Debian: zfsutils-linux) and check that this user"
               + " can run it";
-      case "backup_missing", "backup_incomplete", "backup_damaged" ->
+      case "backup_missing" ->
           "list the recovery windows with pinfold backup ls, then run pinfold restore --to TIME";
+      case "backup_incomplete", "backup_damaged" ->
+          "replace the object from a copy of the backup if you have one; otherwise restore the"
+              + " last point before it with --to, which omits all later changes";
+      case "shards_not_empty" ->
+          "use an empty cluster; --again would merge into this one and overwrite documents with"
+              + " the same ids";
       case "backup_key" -> "set the encryption key with backup.key-file or backup.key-command";
       case "plan_stale" -> "review the current output of pinfold zfs plan, then apply it";
       case "internal" ->

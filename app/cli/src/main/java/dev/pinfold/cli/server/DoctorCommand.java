@@ -7,9 +7,12 @@ import dev.pinfold.node.Parts;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.doctor.Doctor;
 import dev.pinfold.node.doctor.Finding;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,6 +26,7 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Examples:",
+      "  pinfold doctor",
       "  pinfold doctor --config /etc/pinfold.yaml",
       "  pinfold doctor --print-config > pinfold.yaml",
       "  pinfold doctor --print-config --effective"
@@ -44,18 +48,33 @@ public final class DoctorCommand implements Callable<Integer> {
               + " line.")
   boolean effective;
 
+  @Option(
+      names = "--profile",
+      paramLabel = "NAME",
+      description =
+          "Without --config or --data, check the server that \"pinfold init\" recorded in this"
+              + " profile (default: \"default\").")
+  @Nullable String profile;
+
+  /// Returns the configuration file to check, or null for the defaults.
+  private @Nullable Path file() throws IOException {
+    return node.file() != null || (profile == null && node.overrides().containsKey("data"))
+        ? node.file()
+        : ProfileConfiguration.find(profile, common.environment());
+  }
+
   @Override
-  public Integer call() {
+  public Integer call() throws IOException {
     Output output = common.output();
     if (printConfig || effective) {
       String text =
-          effective ? NodeConfig.effective(node.file(), node.overrides()) : NodeConfig.reference();
+          effective ? NodeConfig.effective(file(), node.overrides()) : NodeConfig.reference();
       text.lines().forEach(output::line);
       return ExitCode.DONE.number();
     }
     boolean failed = false;
     for (Finding finding :
-        new Doctor(Clock.systemUTC(), Parts.ALL).examine(node.file(), node.overrides())) {
+        new Doctor(Clock.systemUTC(), Parts.ALL).examine(file(), node.overrides())) {
       failed |= finding.status() == Finding.Status.FAILED;
       if (output.isJson()) {
         output.json(finding);

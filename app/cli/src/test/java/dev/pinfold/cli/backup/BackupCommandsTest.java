@@ -2,10 +2,16 @@ package dev.pinfold.cli.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.backup.Archive;
+import dev.pinfold.backup.DocumentBackup;
+import dev.pinfold.backup.targets.DirectoryTarget;
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.CommandRun;
 import dev.pinfold.cli.client.RunningServer;
+import dev.pinfold.documents.Database;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.Priority;
@@ -16,7 +22,10 @@ import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.Wish;
 import dev.pinfold.pins.service.Withdrawal;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -134,6 +143,88 @@ class BackupCommandsTest {
       assertSays(0, "unpinning resumed", running.run("backup", "release-unpins"));
       assertSays(0, "unpinning was not paused", running.run("backup", "release-unpins"));
       assertSays(0, "unpins_released", running.run("events"));
+    }
+  }
+
+  @Test
+  void commandsActOnTheConfiguredServerAndRejectAnotherDatabase() throws IOException {
+    try (RunningServer own = start("data", 1);
+        RunningServer other = RunningServer.start(directory.resolve("other"), Map.of(), 1)) {
+      Owner alice = own.server().owners().ensure("alice");
+      other.server().owners().ensure("alice");
+      own.server()
+          .service()
+          .want(alice, List.of(wish(KEPT, "kept", true)))
+          .forEach(Outcome::orThrow);
+      said(0, own.run("backup", "verify"));
+      assertSays(1, "excluded  pins", other.run("backup", "status"));
+
+      Map<String, String> otherIsDefault =
+          Map.of(
+              "XDG_CONFIG_HOME", "/nowhere", "PINFOLD_ADMIN", other.server().adminUri().toString());
+      String config = configuration("data", own);
+      assertSays(
+          0,
+          "0 restored, 1 already present",
+          CommandRun.in(otherIsDefault, "restore", "--config", config, "--pins=alice", "--yes"));
+      String from = "--from=" + archive();
+      assertSays(4, "but the server has", other.run("restore", from, "--pins=alice", "--yes"));
+      assertEquals(Set.of(), requests(other));
+      said(0, other.run("restore", from, "--pins=alice", "--yes", "--other-database"));
+      assertEquals(requests(own), requests(other));
+
+      said(0, CommandRun.of("backup", "prune", "--config", config, "--yes"));
+      assertSays(
+          4,
+          "but the server has",
+          CommandRun.of("backup", "prune", "--config", configuration("other", other), "--yes"));
+    }
+  }
+
+  private String configuration(String data, RunningServer running) throws IOException {
+    String yaml =
+        "{data: %s, backup.to: archive, admin.listen: '%s'}"
+            .formatted(data, running.server().adminUri().getAuthority());
+    return Files.writeString(directory.resolve(data + ".yaml"), yaml).toString();
+  }
+
+  @Test
+  void noServerStartsAfterAFailedRestoreUntilOneSucceeds() throws IOException {
+    try (RunningServer running = start("data", 0)) {
+      running.server().owners().ensure("alice");
+      said(0, running.run("backup", "verify"));
+    }
+    String data = "--data=" + directory.resolve("new");
+    said(1, CommandRun.of("restore", "--from", archive(), "--to=2020-01-01T00:00:00Z", data));
+    assertDoesNotStart("new");
+    said(0, CommandRun.of("restore", "--from", archive(), data));
+    try (RunningServer running = start("new", 0)) {
+      assertNotNull(running.server().owners().find("alice"));
+    }
+
+    Path export = Files.writeString(directory.resolve("export.json"), "{}");
+    assertSays(
+        3,
+        "header",
+        CommandRun.of("restore", export.toString(), "--data=" + directory.resolve("imported")));
+    assertDoesNotStart("imported");
+  }
+
+  private void assertDoesNotStart(String data) {
+    assertEquals(
+        "restore_unfinished",
+        assertThrows(ProblemException.class, () -> start(data, 0).close()).problem().code());
+  }
+
+  @Test
+  void listsDocumentBackups() {
+    try (Database documents = Database.open(directory.resolve("documents"));
+        Archive opened = new Archive(new DirectoryTarget(Path.of(archive())), null)) {
+      String name = new DocumentBackup(_ -> {}).save(documents, opened, Clock.systemUTC()).moment();
+      assertSays(
+          0,
+          name + "  " + documents.identity(),
+          CommandRun.of("backup", "ls", "--from", archive()));
     }
   }
 

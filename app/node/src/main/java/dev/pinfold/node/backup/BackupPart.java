@@ -3,6 +3,7 @@ package dev.pinfold.node.backup;
 import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.Timeline;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.documents.Database;
 import dev.pinfold.http.Routes;
 import dev.pinfold.http.admin.Alert;
 import dev.pinfold.http.admin.BackupResource;
@@ -17,6 +18,7 @@ import dev.pinfold.node.metrics.ScrapeBuilder;
 import dev.pinfold.node.part.Part;
 import dev.pinfold.node.store.Backends;
 import dev.pinfold.node.store.Store;
+import dev.pinfold.node.store.UnfinishedRestore;
 import dev.pinfold.pins.service.RestoreMark;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
@@ -76,8 +78,16 @@ public final class BackupPart implements Part {
 
   private static Running running(
       Context context, @Nullable BackupWork work, MultiCollector... metrics) {
+    Store store = context.store();
+    Database database = store.backends().database();
     BackupResource resource =
-        new BackupResource(work, mark(context), context.store().pins(), context.audit());
+        new BackupResource(
+            work,
+            database == null ? "" : database.identity(),
+            BackupCoverage.missing(store.config()),
+            mark(context),
+            store.pins(),
+            context.audit());
     return new Running(
         BackupResource.ROUTES.bind(resource), () -> alerts(work, mark(context)), metrics);
   }
@@ -110,6 +120,18 @@ public final class BackupPart implements Part {
             server.ask("/v1/backup", SUBJECT, "pinfold backup status", BackupPart::judge));
     if (config.backup() != null) {
       findings.add(examineArchive(config.backup()));
+    }
+    BackupCoverage.missing(config)
+        .forEach(
+            (data, advice) ->
+                findings.add(
+                    Finding.warning(SUBJECT, "no continuous backup covers the " + data, advice)));
+    try {
+      Backends.requireNoBulkLoad(config);
+      UnfinishedRestore.requireNone(config);
+    } catch (ProblemException e) {
+      findings.add(
+          Finding.failed(SUBJECT, e.problem().message(), "see docs/operations/restore.md"));
     }
     return findings;
   }

@@ -9,6 +9,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
 import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.store.UnfinishedRestore;
 import dev.pinfold.pins.documents.DocumentRegistry;
 import dev.pinfold.pins.service.RestoreMark;
 import java.io.IOException;
@@ -27,9 +28,14 @@ public final class BackupRestore {
   /// The result of restoring a backup.
   public record Restored(Restoration.Restored database, long pins) {}
 
-  /// Restores a point in time and suspends unpinning. The data directory must be mounted.
+  /// Restores a point in time and suspends unpinning. The data directory must be mounted and
+  /// marked by [UnfinishedRestore#begin].
   public static Restored restore(
-      NodeConfig config, Restoration from, Moment moment, Consumer<Database> check)
+      NodeConfig config,
+      Restoration from,
+      Moment moment,
+      Consumer<Database> check,
+      Consumer<String> warnings)
       throws IOException {
     AtomicLong pins = new AtomicLong();
     Restoration.Restored restored =
@@ -40,14 +46,16 @@ public final class BackupRestore {
               check.accept(database);
               pins.set(new PastRequests(database, config).pins());
               RestoreMark.set(new DocumentRegistry(database), found.time());
-            });
+            },
+            warnings);
+    UnfinishedRestore.end(config);
     return new Restored(restored, pins.get());
   }
 
   /// Restores the latest backup if the server has no database and the archive has one. Fails if the
   /// archive cannot be read, because an empty server would report that nothing is pinned.
   static void ifEmpty(NodeConfig config, Archive archive) {
-    if (Database.isIn(config.databaseDirectory())) {
+    if (Database.isIn(config.databaseDirectory()) || !UnfinishedRestore.allowsAutomatic(config)) {
       return;
     }
     if (archive.database() == null && archive.timeline().isEmpty()) {
@@ -61,7 +69,9 @@ public final class BackupRestore {
           "no database found; restoring from {} after the previous writer's lease ends",
           archive.location());
       Lease.awaitEnd(archive);
-      Restored restored = restore(config, new Restoration(archive), Moment.NEWEST, _ -> {});
+      UnfinishedRestore.begin(config, UnfinishedRestore.Source.AUTOMATIC);
+      Restored restored =
+          restore(config, new Restoration(archive), Moment.NEWEST, _ -> {}, LOG::warn);
       LOG.atInfo()
           .addKeyValue("moment", restored.database.time())
           .addKeyValue("commit", restored.database.commit())

@@ -33,7 +33,8 @@ public record BackupConfig(
     Duration lease) {
 
   /// Reads the backup keys. Returns null if no backup is configured.
-  static @Nullable BackupConfig read(ConfigReader reader, Path data, StoreKind store) {
+  /// @param supported whether the pin store allows a destination
+  static @Nullable BackupConfig read(ConfigReader reader, Path data, boolean supported) {
     String to = Objects.requireNonNullElse(reader.get(BackupSettings.TO), "");
     Path verifyIn = reader.get(BackupSettings.VERIFY_IN);
     Duration every = reader.get(BackupSettings.EVERY);
@@ -55,7 +56,7 @@ public record BackupConfig(
             Collections.max(List.of(reader.get(BackupSettings.LEASE), every.multipliedBy(3))));
     if (to.isEmpty()) {
       if (reader.sound(BackupSettings.TO)
-          && reader.given().keySet().stream().anyMatch(path -> path.startsWith("backup."))) {
+          && reader.given().keySet().stream().anyMatch(BackupConfig::needsDestination)) {
         reader.wrong(
             BackupSettings.TO,
             "must be set, because other backup keys are set",
@@ -63,7 +64,7 @@ public record BackupConfig(
       }
       return null;
     }
-    if (store == StoreKind.CQL) {
+    if (!supported) {
       reader.wrong(
           BackupSettings.TO,
           "continuous backup requires the embedded or replicated store",
@@ -75,6 +76,13 @@ public record BackupConfig(
           "a directory on another disk");
     }
     return config;
+  }
+
+  /// The key and the object store's settings also serve commands that name their own location.
+  private static boolean needsDestination(String key) {
+    return key.startsWith("backup.")
+        && !key.startsWith("backup.key-")
+        && !key.startsWith("backup.s3.");
   }
 
   private static @Nullable Bucket bucket(ConfigReader reader, String to) {

@@ -12,6 +12,12 @@ public record Endpoint(String api, boolean enabled, ListenAddress listen, @Nulla
     return enabled && !listen.isLoopback();
   }
 
+  /// Returns the URL at which this machine reaches the listener.
+  public String localUrl() {
+    return (tls == null ? "http://" : "https://")
+        + (listen.isWildcard() ? new ListenAddress("127.0.0.1", listen.port()) : listen);
+  }
+
   static Endpoint read(ConfigReader reader, EndpointSettings settings) {
     return new Endpoint(
         settings.api(),

@@ -97,6 +97,9 @@ public final class Doctor {
                   config.data(), config.databaseDirectory(), !listeners.served().isEmpty());
           case CQL -> CqlCheck.examine(config.cql(), clock);
         });
+    if (config.caches().redis() != null) {
+      findings.add(RedisCheck.examine(config.caches().redis()));
+    }
     for (PrivateFiles.Open open : PrivateFiles.openToAll(config)) {
       findings.add(
           Finding.warning("file permissions", open.file() + " is world-readable", open.advice()));

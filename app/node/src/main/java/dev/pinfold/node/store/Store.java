@@ -13,6 +13,7 @@ import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.state.StateImport;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// An open pin store with the services on it. Leaders and followers each open one.
@@ -32,10 +33,12 @@ public record Store(
       NodeConfig config, Backends backends, NodeMetrics metrics, Clock clock, Closing closing) {
     closing.add("stores", backends::close);
     Backends.requireNoBulkLoad(config);
+    UnfinishedRestore.requireNone(config);
     Mover mover = Mover.start(backends.configured(), backends, clock);
     closing.add("move", mover::close);
     Serving serving = mover.serving();
     StateImport.requireWhole(serving.now());
+    Optional.ofNullable(backends.database()).ifPresent(open -> DatabaseIdFile.write(config, open));
     MeteredPinStore pins =
         new MeteredPinStore(serving.pins(), metrics.store(), config.log().slowFrom());
     Caches caches = Caches.start(config.caches(), serving, metrics, clock, closing);

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.backup.targets.Bucket;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +29,17 @@ class BackupConfigTest {
     assertNull(parse("").backup());
     assertEquals("/mnt/pins", parse("backup: {to: /mnt/pins/}").backup().to());
     assertEquals("/mnt/pins", parse("backup.to: file:///mnt/pins").backup().to());
+  }
+
+  @Test
+  void theKeyAndTheObjectStoreNeedNoDestination() {
+    assertNull(parse("backup: {key-command: cat, s3.region: eu-west-1}").backup());
+  }
+
+  @Test
+  void commandsMayNameALocationWithTheCqlStore() {
+    Map<String, String> keys = Map.of("store", "cql", "backup.to", "/mnt/documents");
+    assertEquals("/mnt/documents", NodeConfig.readForBackups(null, keys).backup().to());
   }
 
   @ParameterizedTest

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import dev.pinfold.feeds.Remote;
 import dev.pinfold.node.Parts;
 import dev.pinfold.node.TestNode;
 import dev.pinfold.node.config.MemoryConfig;
@@ -16,6 +17,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -134,6 +136,26 @@ class DoctorTest {
     assertFound(Status.OK, "clock", "is stable", findings);
     assertFound(Status.OK, "Java", "25", findings);
     assertTrue(findings.stream().noneMatch(f -> f.status() == Status.FAILED), findings::toString);
+  }
+
+  @Test
+  void warnsOfDataThatNoBackupCovers() {
+    assertFound(Status.WARNING, "backup", "covers the pins", examine(Map.of()));
+    List<Finding> findings =
+        examine(
+            Map.of(
+                "backup.to", directory.resolve("archive").toString(),
+                "mongodb.enabled", "true",
+                "mongodb.listen", "127.0.0.1:0"));
+    assertFound(Status.WARNING, "backup", "covers the documents", findings);
+    assertTrue(findings.stream().noneMatch(f -> f.found().contains("covers the pins")));
+  }
+
+  @Test
+  void warnsIfRedisDoesNotRespond() {
+    Finding finding =
+        RedisCheck.examine(new Remote(URI.create("redis://" + served()), null, null, null));
+    assertFound(Status.WARNING, "Redis", "cannot use redis://" + served(), List.of(finding));
   }
 
   @Test

@@ -24,7 +24,7 @@ public record Overview(
     int allShards,
     int underWay,
     Map<String, String> alerts) {
-  public static final List<String> ALERTS = List.of("node", "copies", "leader", "room");
+  public static final List<String> ALERTS = List.of("node", "copies", "leader", "room", "restore");
 
   /// The status of a node.
   ///

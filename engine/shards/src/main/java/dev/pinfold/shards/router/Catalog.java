@@ -28,7 +28,21 @@ import org.jspecify.annotations.Nullable;
 /// completes when all shards have applied it.
 ///
 /// Safe for use by many threads.
-record Catalog(Router router) {
+///
+/// @param restores whether the caller is a restore, which may access a cluster that has the
+///     [RestoreMarker]
+record Catalog(Router router, boolean restores) {
+
+  /// Rejects access to a partly restored cluster.
+  ///
+  /// @throws ProblemException `restore_unfinished`
+  void requireWhole() {
+    if (!restores && RestoreMarker.isIn(map()) && fresh(RestoreMarker.COLLECTION) != null) {
+      throw new ProblemException(
+          Problem.of(Problem.Kind.UNAVAILABLE, "restore_unfinished", RestoreMarker.UNFINISHED));
+    }
+  }
+
   ShardMap map() {
     return router.map();
   }
@@ -77,6 +91,7 @@ record Catalog(Router router) {
   }
 
   private List<Reply.Done> describe(String name, @Nullable Set<Integer> slots, boolean schema) {
+    requireWhole();
     return router.retry(
         () -> {
           List<Route> routes = router.routes(slots);
@@ -149,6 +164,7 @@ record Catalog(Router router) {
   /// Applies a catalog change on all shards, and returns the index builds that failed, by index id.
   /// A shard that is not ready yet catches up before it serves requests.
   private Map<Integer, Problem> change(Event event) {
+    requireWhole();
     router.amendWithRetry(event);
     long catalog = map().header().catalog();
     Map<Integer, Problem> failures = new HashMap<>();

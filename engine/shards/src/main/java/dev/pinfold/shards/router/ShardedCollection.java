@@ -151,6 +151,7 @@ final class ShardedCollection extends Collection {
   }
 
   private byte @Nullable [] fetch(String id, @Nullable String path) {
+    catalog.requireWhole();
     Router router = catalog.router();
     int slot = catalog.slot(id);
     return router.retry(

@@ -32,9 +32,13 @@ public final class ShardedDatabase extends Database {
 
   /// @param close runs when the database is closed
   public ShardedDatabase(Router router, Runnable close) {
+    this(new Catalog(router, false), close);
+  }
+
+  ShardedDatabase(Catalog catalog, Runnable close) {
     super(Durability.SYNCED);
-    this.router = router;
-    this.catalog = new Catalog(router);
+    this.router = catalog.router();
+    this.catalog = catalog;
     this.close = close;
   }
 
@@ -60,7 +64,11 @@ public final class ShardedDatabase extends Database {
   @Override
   public List<String> collections() {
     router.amendWithRetry(null);
-    return router.map().listings().stream().map(CollectionInfo::name).sorted().toList();
+    return router.map().listings().stream()
+        .map(CollectionInfo::name)
+        .filter(name -> !name.equals(RestoreMarker.COLLECTION))
+        .sorted()
+        .toList();
   }
 
   @Override

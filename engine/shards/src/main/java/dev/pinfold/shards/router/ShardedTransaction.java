@@ -75,6 +75,7 @@ final class ShardedTransaction extends DatabaseTransaction {
       List<Access.Declared> declared,
       boolean single,
       Function<? super ShardedTransaction, T> body) {
+    catalog.requireWhole();
     Router router = catalog.router();
     long age = router.age();
     RetryBackoff backoff = router.backoff();

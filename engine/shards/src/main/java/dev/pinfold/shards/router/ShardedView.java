@@ -51,6 +51,7 @@ final class ShardedView extends ReadView {
   private boolean closed;
 
   ShardedView(Router router, Catalog catalog, boolean whole) {
+    catalog.requireWhole();
     this.router = router;
     this.catalog = catalog;
     this.whole = whole;

@@ -45,6 +45,11 @@ final class RedisLink implements AutoCloseable {
   private final Seldom seldom = new Seldom();
 
   RedisLink(Remote remote) {
+    this.client = client(remote);
+  }
+
+  /// Creates a client without connecting.
+  static RedisClient client(Remote remote) {
     RedisURI address = RedisURI.create(remote.url());
     address.setTimeout(CONNECTING);
     if (remote.secret() != null) {
@@ -58,8 +63,9 @@ final class RedisLink implements AutoCloseable {
     if (remote.authorities() != null) {
       options.sslOptions(SslOptions.builder().trustManager(remote.authorities().toFile()).build());
     }
-    this.client = RedisClient.create(address);
+    RedisClient client = RedisClient.create(address);
     client.setOptions(options.build());
+    return client;
   }
 
   /// Connects, unless it is connected. Called by one thread.

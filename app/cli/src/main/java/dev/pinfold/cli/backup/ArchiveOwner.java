@@ -1,0 +1,42 @@
+package dev.pinfold.cli.backup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.backup.Archive;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.cli.client.ApiClient;
+import dev.pinfold.cli.command.NextStep;
+import org.jspecify.annotations.Nullable;
+
+/// Compares the database id in an archive with that of a server.
+final class ArchiveOwner {
+
+  private ArchiveOwner() {}
+
+  /// Returns the id of a running server's database: empty if it has none, and null if the server is
+  /// of an earlier release, which does not report it.
+  static @Nullable String idOf(ApiClient admin) {
+    JsonNode id = StatusCommand.ask(admin).path("database");
+    return id.isTextual() ? id.asText() : null;
+  }
+
+  /// Fails if both ids are known and differ.
+  ///
+  /// @param next the advice for a mismatch
+  /// @throws ProblemException `backup_of_another_database`
+  static void require(Archive archive, @Nullable String server, String next) {
+    String archived = archive.database();
+    if (server != null && archived != null && !archived.equals(server)) {
+      throw new ProblemException(
+          Problem.of(
+                  Problem.Kind.CONFLICT,
+                  "backup_of_another_database",
+                  archive.location()
+                      + " contains the backup of database "
+                      + archived
+                      + ", but the server has "
+                      + (server.isEmpty() ? "the CQL store" : "database " + server))
+              .with(NextStep.DETAIL, next));
+    }
+  }
+}

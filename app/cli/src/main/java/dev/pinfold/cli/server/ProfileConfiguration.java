@@ -1,0 +1,71 @@
+package dev.pinfold.cli.server;
+
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.node.config.ClientProfile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Finds the configuration file of the server in a client profile. `pinfold init` writes that file
+/// into the same directory as the profile's token file, to which it refers.
+final class ProfileConfiguration {
+
+  private static final long BYTES_MAX = 1 << 20;
+
+  private ProfileConfiguration() {}
+
+  /// Returns the configuration file, or null if no profile was named and the default one has none.
+  ///
+  /// @param option the value of `--profile`, or null
+  /// @throws ProblemException `profile_not_found`, `file_not_found`
+  static @Nullable Path find(@Nullable String option, Map<String, String> environment)
+      throws IOException {
+    String name = option != null ? option : environment.getOrDefault("PINFOLD_PROFILE", "");
+    ClientProfile profile =
+        ClientProfile.read(ClientProfile.file(environment)).get(name.isEmpty() ? "default" : name);
+    Path token = profile == null ? null : profile.tokenFile();
+    Path found = token == null ? null : referringTo(token);
+    if (found != null || name.isEmpty()) {
+      return found;
+    }
+    throw new ProblemException(
+        profile == null
+            ? Problem.of(Problem.Kind.NOT_FOUND, "profile_not_found", "profile not found: " + name)
+            : Problem.of(
+                Problem.Kind.NOT_FOUND,
+                "file_not_found",
+                "cannot find the configuration of profile "
+                    + name
+                    + " on this machine: name it with --config"));
+  }
+
+  /// Returns the YAML file beside a token file that mentions it: `pinfold.yaml`, or the only one.
+  private static @Nullable Path referringTo(Path token) throws IOException {
+    Path folder = token.getParent();
+    if (folder == null || !Files.isDirectory(folder) || !Files.isReadable(folder)) {
+      return null;
+    }
+    List<Path> found = new ArrayList<>();
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*.{yaml,yml}")) {
+      for (Path file : files) {
+        if (!file.endsWith("profiles.yaml")
+            && Files.isRegularFile(file)
+            && Files.isReadable(file)
+            && Files.size(file) <= BYTES_MAX
+            && new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
+                .contains(String.valueOf(token.getFileName()))) {
+          found.add(file);
+        }
+      }
+    }
+    Path usual = folder.resolve("pinfold.yaml");
+    return found.contains(usual) ? usual : found.size() == 1 ? found.getFirst() : null;
+  }
+}

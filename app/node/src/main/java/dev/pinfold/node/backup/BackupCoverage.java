@@ -1,0 +1,32 @@
+package dev.pinfold.node.backup;
+
+import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.config.StoreKind;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/// Determines which of a server's data its continuous backup does not contain.
+final class BackupCoverage {
+
+  private BackupCoverage() {}
+
+  /// Returns the kinds of data that are not covered, each with the way to back it up.
+  static Map<String, String> missing(NodeConfig config) {
+    Map<String, String> missing = new LinkedHashMap<>();
+    if (config.backup() == null) {
+      missing.put(
+          "pins",
+          config.store() == StoreKind.CQL
+              ? "schedule `pinfold export --all` or snapshots of the keyspace"
+              : "set backup.to");
+    }
+    if (config.shards() != null) {
+      missing.put("documents", "schedule `pinfold cluster backup`");
+    } else if (config.mongodb().enabled()) {
+      missing.put(
+          "documents",
+          "copy " + config.data().resolve("documents") + " while the server is stopped");
+    }
+    return missing;
+  }
+}

@@ -1,0 +1,94 @@
+package dev.pinfold.shards.router;
+
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.documents.Database;
+import dev.pinfold.shards.map.ShardMap;
+import dev.pinfold.shards.wire.Json;
+import java.util.UUID;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/// Marks a cluster while a restore or load fills it, so that partial data is never served.
+///
+/// The marker is the collection `$restoring`. Every node has the list of collections in its shard
+/// map, so checking for it costs no request. Its only document describes the current run.
+public final class RestoreMarker {
+
+  /// The reason that nodes give for not serving.
+  public static final String UNFINISHED =
+      "a restore or load of the shards has not finished: wait for it, or run it again";
+
+  static final String COLLECTION = "$restoring";
+  private static final String ID = "run";
+
+  /// @param merges whether the cluster had documents before the first attempt
+  private record Run(String id, boolean merges) {}
+
+  private final Database database;
+
+  public RestoreMarker(Router router) {
+    this.database = new ShardedDatabase(new Catalog(router, true), () -> {});
+  }
+
+  /// Returns whether a shard map has the marker.
+  public static boolean isIn(ShardMap map) {
+    return map.listing(COLLECTION) != null;
+  }
+
+  /// Sets the marker, runs `body` and removes the marker; see [dev.pinfold.shards.Cluster#fill].
+  public <T> T fill(boolean merge, Function<Database, T> body) {
+    Run earlier = read();
+    boolean startsOver = earlier != null && !earlier.merges();
+    String used = startsOver ? null : firstWithDocuments();
+    if (used != null && !merge) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.CONFLICT,
+              "shards_not_empty",
+              "the cluster already has documents in collection " + used));
+    }
+    Run run = new Run(UUID.randomUUID().toString(), used != null);
+    write(run);
+    if (startsOver) {
+      database.collections().forEach(name -> database.collection(name).drop());
+    }
+    T result = body.apply(database);
+    Run last = read();
+    if (!run.equals(last)) {
+      // Changing the id makes the other run fail as well.
+      write(new Run(UUID.randomUUID().toString(), last == null || last.merges()));
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.CONFLICT,
+              "restore_concurrent",
+              "another restore or load ran at the same time, so the documents may be mixed: run"
+                  + " one of them again"));
+    }
+    remove();
+    return result;
+  }
+
+  /// Removes the marker, and returns whether it was set.
+  public boolean remove() {
+    boolean set = database.collectionNumber(COLLECTION) >= 0;
+    database.collection(COLLECTION).drop();
+    return set;
+  }
+
+  private @Nullable String firstWithDocuments() {
+    return database.collections().stream()
+        .filter(name -> database.collection(name).count() > 0)
+        .findFirst()
+        .orElse(null);
+  }
+
+  private @Nullable Run read() {
+    byte[] stored = database.collection(COLLECTION).get(ID);
+    return stored == null ? null : Json.decode(stored, Run.class);
+  }
+
+  private void write(Run run) {
+    database.collection(COLLECTION).put(ID, Json.encode(run));
+  }
+}
