@@ -1,5 +1,6 @@
 package dev.pinfold.agent;
 
+import dev.pinfold.agent.http.Deadline;
 import dev.pinfold.base.Backoff;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;

@@ -1,6 +1,10 @@
 package dev.pinfold.agent;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.agent.http.Deadline;
+import dev.pinfold.agent.http.HttpEndpoint;
+import dev.pinfold.agent.http.Request;
+import dev.pinfold.agent.http.Response;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
@@ -10,18 +14,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublisher;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.net.http.HttpTimeoutException;
-import java.nio.channels.UnresolvedAddressException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -74,14 +74,17 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
       List<URI> bases, @Nullable String token, Duration timeout, @Nullable SSLContext tls) {
     this.token = token;
     this.timeout = timeout;
-    this.servers = new ServerFailover(bases, () -> new ServerHttp(timeout, tls));
+    this.servers =
+        new ServerFailover(
+            bases, base -> new HttpEndpoint(base, timeout, tls, HttpEndpoint.Option.SYSTEM_PROXY));
   }
 
   @Override
   public Heartbeat.Answer heartbeat(Heartbeat heartbeat) {
-    HttpRequest.Builder request =
-        request(heartbeat.peer(), "", "application/json")
-            .PUT(BodyPublishers.ofString(Wire.encode(heartbeat).toString()));
+    Request request =
+        request("PUT", heartbeat.peer(), "")
+            .with("Content-Type", "application/json")
+            .body(Wire.encode(heartbeat).toString());
     return send(
         request,
         timeout,
@@ -105,17 +108,14 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
   private List<WorkItem> work(String peer, int max, String options, Duration wait) {
     String query = "/work?max=" + max + "&wait_ms=" + wait.toMillis() + options;
     return send(
-        request(peer, query, null).GET(),
-        timeout.plus(wait),
-        body -> lines(body, max, Wire::workItem));
+        request("GET", peer, query), timeout.plus(wait), body -> lines(body, max, Wire::workItem));
   }
 
   @Override
   public List<Acknowledgement.Answer> acknowledge(
       String peer, List<Acknowledgement> acknowledgements) {
     return send(
-        request(peer, "/acks", "application/x-ndjson")
-            .POST(ndjson(acknowledgements, each -> Wire.encode(each).toString())),
+        post(peer, "/acks", acknowledgements, Wire::encode),
         timeout,
         body -> answers(body, acknowledgements.size(), Wire::acknowledgementAnswer));
   }
@@ -126,7 +126,7 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
         "/placements?max="
             + max
             + (after == null ? "" : "&after=" + URLEncoder.encode(after, StandardCharsets.UTF_8));
-    return send(request(peer, query, null).GET(), timeout, body -> page(body, max));
+    return send(request("GET", peer, query), timeout, body -> page(body, max));
   }
 
   private static Placement.Page page(InputStream body, int max) throws IOException {
@@ -147,18 +147,19 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
   @Override
   public List<Drift.Answer> drift(String peer, List<Drift> drift) {
     return send(
-        request(peer, "/drift", "application/x-ndjson")
-            .POST(ndjson(drift, each -> Wire.encode(each).toString())),
+        post(peer, "/drift", drift, Wire::encode),
         timeout,
         body -> answers(body, drift.size(), Wire::driftAnswer));
   }
 
-  private static <T> BodyPublisher ndjson(List<T> items, Function<T, String> encode) {
+  private <T> Request post(String peer, String rest, List<T> items, Function<T, JsonNode> encode) {
     StringBuilder body = new StringBuilder();
     for (T item : items) {
       body.append(encode.apply(item)).append('\n');
     }
-    return BodyPublishers.ofString(body.toString());
+    return request("POST", peer, rest)
+        .with("Content-Type", "application/x-ndjson")
+        .body(body.toString());
   }
 
   private static <T> List<T> lines(InputStream body, int max, LineReader<T> reader)
@@ -183,33 +184,20 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
     return answers;
   }
 
-  private HttpRequest.Builder request(String peer, String rest, @Nullable String type) {
+  private Request request(String method, String peer, String rest) {
     // URLEncoder encodes a space as "+", which is not a space in a path.
     String name = URLEncoder.encode(peer, StandardCharsets.UTF_8).replace("+", "%20");
-    HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create(servers.base() + "/v1/peers/" + name + rest));
-    if (type != null) {
-      request.header("Content-Type", type);
-    }
-    if (token != null) {
-      request.header("Authorization", "Bearer " + token);
-    }
-    return request;
+    return new Request(method, "/v1/peers/" + name + rest)
+        .with("Authorization", token == null ? null : "Bearer " + token);
   }
 
-  private <T> T send(HttpRequest.Builder builder, Duration time, Reader<T> reader) {
-    HttpRequest request = builder.build();
-    Deadline deadline = Deadline.in(time);
-    try {
-      HttpResponse<TimedBody> answer = servers.send(request, deadline);
-      try (TimedBody body = answer.body()) {
-        return switch (answer.statusCode()) {
-          case HttpStatus.OK -> reader.read(body);
-          case HttpStatus.NO_CONTENT -> reader.read(InputStream.nullInputStream());
-          default -> throw failed(request, answer.statusCode(), body);
-        };
+  private <T> T send(Request request, Duration time, Reader<T> reader) {
+    try (Response answer = servers.send(request, Deadline.in(time))) {
+      if (answer.status() != HttpStatus.OK && answer.status() != HttpStatus.NO_CONTENT) {
+        throw failed(request, answer.status(), answer);
       }
-    } catch (HttpTimeoutException e) {
+      return reader.read(answer);
+    } catch (SocketTimeoutException e) {
       throw problem(
           request, Kind.UNAVAILABLE, "server_timeout", "The server did not respond in time.", e);
     } catch (InterruptedIOException e) {
@@ -231,7 +219,7 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
     }
   }
 
-  private static ProblemException failed(HttpRequest request, int status, InputStream body)
+  private static ProblemException failed(Request request, int status, InputStream body)
       throws IOException {
     Kind kind =
         switch (status) {
@@ -248,7 +236,7 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
                 kind,
                 never ? "server_refused" : "server_failed",
                 never ? "The server rejected the request." : "The server returned an error.")
-            .with("request", request.method() + " " + request.uri().getPath())
+            .with("request", request.method() + " " + request.target().split("\\?", -1)[0])
             .with("status", status)
             .with("said", said(body.readNBytes(ERROR_BYTES_MAX)));
     return new ProblemException(problem);
@@ -264,32 +252,22 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
   }
 
   private static ProblemException problem(
-      HttpRequest request, Kind kind, String code, String message, IOException cause) {
+      Request request, Kind kind, String code, String message, IOException cause) {
     Problem problem =
         Problem.of(kind, code, message)
-            .with("request", request.method() + " " + request.uri().getPath())
+            .with("request", request.method() + " " + request.target().split("\\?", -1)[0])
             .with("cause", words(cause));
     return new ProblemException(problem, cause);
   }
 
-  /// Describes a connection failure. The JDK's messages contain class names, or are empty when a
-  /// connection is refused.
+  /// Describes a connection failure. The JDK's TLS messages contain class names.
   private static String words(IOException cause) {
     TlsFailure tls = TlsFailure.of(cause);
     if (tls != null) {
       return tls == TlsFailure.OTHER ? tls.words() + ": " + cause.getMessage() : tls.words();
     }
-    return switch (cause) {
-      case ConnectException refused when refused.getCause() instanceof UnresolvedAddressException ->
-          "unknown host";
-      case ConnectException _ -> "connection refused";
-      // The JDK has no exception type for a response that is not HTTP.
-      default ->
-          String.valueOf(cause.getMessage()).contains("status line")
-              ? "the response is not HTTP; if the server uses TLS, start its address with"
-                  + " https://"
-              : String.valueOf(cause.getMessage());
-    };
+    String message = String.valueOf(cause.getMessage());
+    return cause instanceof ConnectException ? message.toLowerCase(Locale.ROOT) : message;
   }
 
   @Override

@@ -1,9 +1,11 @@
 package dev.pinfold.agent;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.agent.http.Deadline;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.model.Cid;
 import java.io.ByteArrayInputStream;
 import java.math.BigInteger;
 import java.net.URI;
@@ -160,7 +162,7 @@ public final class KuboClient implements AutoCloseable {
         call,
         deadline,
         line -> {
-          consumer.accept(new HeldPin(CidText.canonical(line.path("Cid").asText()), kind));
+          consumer.accept(new HeldPin(canonical(line.path("Cid").asText()), kind));
           deadline.extend();
         });
   }
@@ -247,7 +249,7 @@ public final class KuboClient implements AutoCloseable {
           line -> {
             String error = line.path("Error").asText();
             if (error.isEmpty()) {
-              removed.accept(CidText.canonical(line.path("Key").path("/").asText()));
+              removed.accept(canonical(line.path("Key").path("/").asText()));
             } else if (errors.isEmpty()) {
               errors.add(error);
             }
@@ -296,7 +298,7 @@ public final class KuboClient implements AutoCloseable {
     String body = "--b\r\nContent-Disposition: form-data; name=\"data\"\r\n\r\n\r\n--b--\r\n";
     rpc.lines(
         RpcCall.once("block/put").with("mhtype", hash),
-        new DaemonHttp.Upload(
+        new KuboRpc.Upload(
             "multipart/form-data; boundary=b",
             new ByteArrayInputStream(body.getBytes(StandardCharsets.UTF_8))),
         Deadline.in(timeouts.quick()),
@@ -355,6 +357,19 @@ public final class KuboClient implements AutoCloseable {
     String text = node.asText();
     boolean digits = !text.isEmpty() && text.chars().allMatch(Character::isDigit);
     return digits ? new BigInteger(text).min(LONG_MAX).longValue() : 0;
+  }
+
+  /// Kubo prints CIDs in canonical form, but js-ipfs prints base58 with a multibase prefix.
+  static String canonical(String cid) {
+    if (!cid.startsWith("z")) {
+      return cid;
+    }
+    try {
+      return cid.startsWith("zQm") ? cid.substring(1) : Cid.parse(cid).toString();
+    } catch (ProblemException _) {
+      // An unparsable CID matches no placement, whichever form it has.
+      return cid;
+    }
   }
 
   private static String seconds(Duration duration) {

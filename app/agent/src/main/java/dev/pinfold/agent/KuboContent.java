@@ -1,6 +1,7 @@
 package dev.pinfold.agent;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.agent.http.Deadline;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
@@ -63,7 +64,7 @@ public final class KuboContent {
     try (upload) {
       rpc.lines(
           call,
-          new DaemonHttp.Upload(contentType, upload),
+          new KuboRpc.Upload(contentType, upload),
           deadline,
           line -> {
             deadline.extend();
@@ -90,7 +91,7 @@ public final class KuboContent {
     try {
       rpc.lines(
           stores ? call.with("only-hash", "true") : call,
-          new DaemonHttp.Upload(contentType, new ByteArrayInputStream(head)),
+          new KuboRpc.Upload(contentType, new ByteArrayInputStream(head)),
           Deadline.in(timeouts.quick()),
           _ -> {});
     } catch (ProblemException e) {

@@ -1,6 +1,10 @@
 package dev.pinfold.agent;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.agent.http.Deadline;
+import dev.pinfold.agent.http.HttpEndpoint;
+import dev.pinfold.agent.http.Request;
+import dev.pinfold.agent.http.Response;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
@@ -8,8 +12,8 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
+import java.net.SocketTimeoutException;
 import java.net.URI;
-import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.function.Consumer;
@@ -31,12 +35,17 @@ final class KuboRpc implements AutoCloseable {
     T read(InputStream body) throws IOException;
   }
 
+  /// A request body.
+  record Upload(String contentType, InputStream body) {}
+
   private final URI api;
-  private final DaemonHttp http;
+  private final @Nullable String authorization;
+  private final HttpEndpoint http;
 
   KuboRpc(URI api, @Nullable String authorization, KuboTimeouts timeouts) {
     this.api = api;
-    this.http = new DaemonHttp(api, authorization, timeouts.connect());
+    this.authorization = authorization;
+    this.http = new HttpEndpoint(api, timeouts.connect(), null);
   }
 
   /// Runs a call whose response is one JSON object.
@@ -55,10 +64,7 @@ final class KuboRpc implements AutoCloseable {
 
   /// Runs a streaming call that may have a request body.
   void lines(
-      RpcCall call,
-      DaemonHttp.@Nullable Upload upload,
-      Deadline deadline,
-      Consumer<JsonNode> consumer) {
+      RpcCall call, @Nullable Upload upload, Deadline deadline, Consumer<JsonNode> consumer) {
     send(
         call,
         upload,
@@ -75,20 +81,26 @@ final class KuboRpc implements AutoCloseable {
         });
   }
 
-  private <T> T send(
-      RpcCall call, DaemonHttp.@Nullable Upload upload, Deadline deadline, Reader<T> reader) {
-    try (DaemonResponse answer = http.send(call, upload, deadline)) {
+  private <T> T send(RpcCall call, @Nullable Upload upload, Deadline deadline, Reader<T> reader) {
+    Request request =
+        new Request("POST", call.path())
+            .with("Authorization", authorization)
+            .retried(call.repeatable());
+    if (upload != null) {
+      request = request.with("Content-Type", upload.contentType()).body(upload.body(), -1);
+    }
+    try (Response answer = http.send(request, deadline)) {
       if (answer.status() != HttpStatus.OK) {
-        throw failed(call, answer.status(), message(answer.body()));
+        throw failed(call, answer.status(), message(answer));
       }
-      return reader.read(answer.body());
-    } catch (HttpTimeoutException e) {
+      return reader.read(answer);
+    } catch (SocketTimeoutException e) {
       throw new ProblemException(timedOut(call), e);
     } catch (InterruptedIOException e) {
       throw new ProblemException(
           problem(call, Kind.CANCELLED, "daemon_call_cancelled", "The IPFS call was cancelled."),
           e);
-    } catch (DaemonResponse.StreamErrorException e) {
+    } catch (Response.StreamErrorException e) {
       throw failed(call, HttpStatus.SERVER_ERROR, String.valueOf(e.getMessage()));
     } catch (JsonLines.BadAnswerException e) {
       throw new ProblemException(daemonFailed(call, Kind.UNAVAILABLE, e.getMessage()), e);

@@ -1,14 +1,16 @@
 package dev.pinfold.agent;
 
+import dev.pinfold.agent.http.Deadline;
+import dev.pinfold.agent.http.HttpEndpoint;
+import dev.pinfold.agent.http.Request;
+import dev.pinfold.agent.http.Response;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /// Selects one of the agent's servers and fails over between them. With several servers, the
 /// current one's readiness is checked every second. A machine that fails does not close its
@@ -18,77 +20,77 @@ import java.util.function.Supplier;
 final class ServerFailover implements AutoCloseable {
 
   private static final System.Logger LOG = System.getLogger(ServerFailover.class.getName());
-  private static final Duration EVERY = Duration.ofSeconds(1);
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
-  private final List<String> bases;
-  private final Supplier<ServerHttp> lines;
+  private final List<URI> bases;
+  private final Function<URI, HttpEndpoint> endpoints;
   private final Thread watch = Thread.ofVirtual().name("agent-servers").unstarted(this::watch);
-  private volatile String base;
-  private volatile ServerHttp line;
+  private volatile URI base;
+  private volatile HttpEndpoint current;
   private boolean closed;
 
-  ServerFailover(List<URI> bases, Supplier<ServerHttp> lines) {
-    this.bases = bases.stream().map(one -> one.toString().replaceAll("/+$", "")).toList();
-    this.lines = lines;
-    this.base = this.bases.getFirst();
-    this.line = lines.get();
+  ServerFailover(List<URI> bases, Function<URI, HttpEndpoint> endpoints) {
+    this.bases = List.copyOf(bases);
+    this.endpoints = endpoints;
+    this.base = bases.getFirst();
+    this.current = endpoints.apply(base);
     if (bases.size() > 1) {
       watch.start();
     }
   }
 
-  /// Returns the URL of the current server.
-  String base() {
-    return base;
-  }
-
-  /// Sends a request like [ServerHttp#send]. A failover aborts the request.
-  HttpResponse<TimedBody> send(HttpRequest request, Deadline deadline) throws IOException {
-    return line.send(request, deadline);
+  /// Sends a request to the current server. A failover aborts the request.
+  Response send(Request request, Deadline deadline) throws IOException {
+    return current.send(request.retried(true), deadline);
   }
 
   private void watch() {
     while (!Thread.currentThread().isInterrupted()) {
-      if (!isReady(base)) {
-        bases.stream()
-            .filter(other -> !other.equals(base) && isReady(other))
-            .findFirst()
-            .ifPresent(this::use);
+      if (!isReady(current)) {
+        for (URI other : bases) {
+          if (!other.equals(base) && switchTo(other)) {
+            break;
+          }
+        }
       }
-      LockSupport.parkNanos(EVERY.toNanos());
+      LockSupport.parkNanos(INTERVAL.toNanos());
     }
   }
 
-  private boolean isReady(String server) {
-    try {
-      HttpResponse<TimedBody> answer =
-          send(
-              HttpRequest.newBuilder(URI.create(server + "/health/ready")).build(),
-              Deadline.in(PATIENCE));
-      try (TimedBody body = answer.body()) {
-        body.transferTo(OutputStream.nullOutputStream());
-      }
-      return answer.statusCode() == HttpStatus.OK;
+  private static boolean isReady(HttpEndpoint server) {
+    try (Response answer =
+        server.send(
+            new Request("GET", "/health/ready").retried(true), Deadline.in(PROBE_TIMEOUT))) {
+      answer.transferTo(OutputStream.nullOutputStream());
+      return answer.status() == HttpStatus.OK;
     } catch (IOException _) {
       return false;
     }
   }
 
-  private synchronized void use(String other) {
-    if (!closed) {
-      LOG.log(System.Logger.Level.INFO, "server " + base + " is not ready; switching to " + other);
-      ServerHttp old = line;
-      base = other;
-      line = lines.get();
-      old.close();
+  /// Makes another server the current one if it is ready.
+  private boolean switchTo(URI other) {
+    HttpEndpoint unused = endpoints.apply(other);
+    boolean ready = isReady(unused);
+    synchronized (this) {
+      if (ready && !closed) {
+        LOG.log(
+            System.Logger.Level.INFO, "server " + base + " is not ready; switching to " + other);
+        HttpEndpoint old = current;
+        base = other;
+        current = unused;
+        unused = old;
+      }
     }
+    unused.close();
+    return ready;
   }
 
   @Override
   public synchronized void close() {
     closed = true;
     watch.interrupt();
-    line.close();
+    current.close();
   }
 }

@@ -1,5 +1,6 @@
 package dev.pinfold.agent;
 
+import dev.pinfold.agent.http.Deadline;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.ByteArrayOutputStream;

@@ -1,6 +1,7 @@
 package dev.pinfold.agent;
 
 import dev.pinfold.agent.WorkItem.Action;
+import dev.pinfold.agent.http.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

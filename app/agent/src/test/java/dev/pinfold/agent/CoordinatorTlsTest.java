@@ -84,7 +84,7 @@ final class CoordinatorTlsTest {
     assertEquals(
         "its certificate does not match the host name", cause("https://localhost", trusting));
     assertEquals(
-        "the response is not HTTP; if the server uses TLS, start its address with https://",
+        "the server requires TLS; start its address with https://",
         cause("http://127.0.0.1", trusting));
     server.stop(0);
     assertEquals("connection refused", cause("https://127.0.0.1", trusting));

@@ -6,8 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.agent.KuboPassage.Answer;
-import dev.pinfold.agent.KuboPassage.Body;
-import dev.pinfold.agent.KuboPassage.Field;
+import dev.pinfold.agent.http.Request;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.systems.Kubo;
 import dev.pinfold.systems.Ports;
@@ -16,7 +15,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -64,10 +62,9 @@ final class KuboPassageTest {
             + "\r\n--b--\r\n";
     try (Answer answer =
         passage.send(
-            "POST",
-            "/api/v0/add?to-files=%2Fr%C3%A9seau%2Fa",
-            List.of(new Field("Content-Type", "multipart/form-data; boundary=b")),
-            new Body(new ByteArrayInputStream(form.getBytes(UTF_8)), -1),
+            new Request("POST", "/api/v0/add?to-files=%2Fr%C3%A9seau%2Fa")
+                .with("Content-Type", "multipart/form-data; boundary=b")
+                .body(new ByteArrayInputStream(form.getBytes(UTF_8)), -1),
             () -> true)) {
       assertEquals(200, answer.status());
       assertTrue(rest(answer).contains(kubo.add(content.getBytes(UTF_8), "--only-hash")));
@@ -77,7 +74,7 @@ final class KuboPassageTest {
 
   @Test
   void errorStatusIsAnOrdinaryResponse() {
-    try (Answer answer = passage.send("POST", "/api/v0/nothing", List.of(), null, () -> true)) {
+    try (Answer answer = passage.send(new Request("POST", "/api/v0/nothing"), () -> true)) {
       assertEquals(404, answer.status());
       assertEquals("404 page not found", rest(answer).strip());
     }
@@ -89,7 +86,7 @@ final class KuboPassageTest {
     ProblemException beforeHeaders =
         assertThrows(
             ProblemException.class,
-            () -> passage.send("POST", "/api/v0/cat?arg=" + missing, List.of(), null, () -> false));
+            () -> passage.send(new Request("POST", "/api/v0/cat?arg=" + missing), () -> false));
     assertEquals("daemon_call_cancelled", beforeHeaders.problem().code());
     while (!kubo.run("bitswap", "wantlist").isEmpty()) {
       Thread.sleep(50);
@@ -97,7 +94,7 @@ final class KuboPassageTest {
 
     AtomicBoolean wanted = new AtomicBoolean(true);
     String pin = "/api/v0/pin/add?progress=true&arg=" + missing;
-    try (Answer answer = passage.send("POST", pin, List.of(), null, wanted::get)) {
+    try (Answer answer = passage.send(new Request("POST", pin), wanted::get)) {
       wanted.set(false);
       kubo.freeze(true);
       ProblemException inBody = assertThrows(ProblemException.class, () -> rest(answer));
@@ -114,7 +111,7 @@ final class KuboPassageTest {
       ProblemException problem =
           assertThrows(
               ProblemException.class,
-              () -> nowhere.send("POST", "/api/v0/id", List.of(), null, () -> true));
+              () -> nowhere.send(new Request("POST", "/api/v0/id"), () -> true));
       assertEquals("daemon_unreachable", problem.problem().code());
     }
   }

@@ -2,6 +2,7 @@ package dev.pinfold.http.proxy;
 
 import dev.pinfold.agent.KuboPassage;
 import dev.pinfold.agent.KuboTimeouts;
+import dev.pinfold.agent.http.Request;
 import dev.pinfold.http.Header;
 import dev.pinfold.http.PassedAnswer;
 import java.io.InputStream;
@@ -46,15 +47,15 @@ public final class ProxiedDaemon implements AutoCloseable {
   /// @param wanted polled while the daemon sends nothing; `false` cancels the call
   /// @throws dev.pinfold.base.ProblemException if the daemon is unreachable
   Answer call(Call call, BooleanSupplier wanted) {
+    Request request =
+        new Request(call.method(), call.target())
+            .with(
+                call.headers().stream()
+                    .map(header -> new Request.Header(header.name(), header.value()))
+                    .toList());
     return new Answer(
         passage.send(
-            call.method(),
-            call.target(),
-            call.headers().stream()
-                .map(header -> new KuboPassage.Field(header.name(), header.value()))
-                .toList(),
-            call.body() == null ? null : new KuboPassage.Body(call.body(), call.length()),
-            wanted));
+            call.body() == null ? request : request.body(call.body(), call.length()), wanted));
   }
 
   /// A response of the daemon. Closing it aborts any transfer that is still in progress.
@@ -67,7 +68,7 @@ public final class ProxiedDaemon implements AutoCloseable {
 
     @Override
     public List<Header> headers() {
-      return answer.fields().stream()
+      return answer.headers().stream()
           .map(field -> new Header(field.name(), field.value()))
           .toList();
     }

@@ -1,11 +1,12 @@
 package dev.pinfold.cli.client;
 
+import dev.pinfold.agent.http.Deadline;
+import dev.pinfold.agent.http.HttpEndpoint;
+import dev.pinfold.agent.http.Request;
+import dev.pinfold.agent.http.Response;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -29,18 +30,24 @@ record Access(
   private static final Duration CONNECT = Duration.ofSeconds(10);
   private static final Duration PROBE = Duration.ofSeconds(2);
 
-  /// Connects, for one request.
-  DuplexExchange connect() throws IOException {
-    return new DuplexExchange(base, CONNECT, silence, tls);
+  /// Returns a client for one request.
+  HttpEndpoint endpoint() {
+    return new HttpEndpoint(base, CONNECT, tls);
+  }
+
+  /// Sends a request with the credentials.
+  Response send(HttpEndpoint endpoint, Request request) throws IOException {
+    return endpoint.send(
+        request.with("Authorization", authorization).with("Max-Staleness", staleness),
+        Deadline.idle(silence));
   }
 
   /// Whether the health check succeeds promptly. A connection is not enough, because a stalled
   /// server still accepts connections.
   boolean isReady() {
-    String path = base.getRawPath() + (api == Api.ADMIN ? "/health/ready" : "/health");
-    try (DuplexExchange exchange = new DuplexExchange(base, PROBE, PROBE, tls);
-        InputStream _ = exchange.send("GET", path, List.of(), new byte[0])) {
-      return exchange.status() < 500;
+    Request health = new Request("GET", api == Api.ADMIN ? "/health/ready" : "/health");
+    try (HttpEndpoint endpoint = new HttpEndpoint(base, PROBE, tls)) {
+      return endpoint.send(health, Deadline.idle(PROBE)).status() < 500;
     } catch (IOException _) {
       return false;
     }
@@ -48,23 +55,12 @@ record Access(
 
   /// Whether the address accepts connections.
   boolean isReachable() {
-    try (DuplexExchange _ = new DuplexExchange(base, PROBE, PROBE, tls)) {
+    try (HttpEndpoint endpoint = new HttpEndpoint(base, PROBE, tls)) {
+      endpoint.connect();
       return true;
     } catch (IOException _) {
       return false;
     }
-  }
-
-  /// The headers of a request.
-  List<String> headers() {
-    List<String> headers = new ArrayList<>();
-    if (authorization != null) {
-      headers.add("Authorization: " + authorization);
-    }
-    if (staleness != null) {
-      headers.add("Max-Staleness: " + staleness);
-    }
-    return headers;
   }
 
   /// Creates an endpoint without credentials.

@@ -3,6 +3,9 @@ package dev.pinfold.cli.client;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.agent.http.HttpEndpoint;
+import dev.pinfold.agent.http.Request;
+import dev.pinfold.agent.http.Response;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.Interruption;
 import dev.pinfold.cli.command.Json;
@@ -71,37 +74,58 @@ public final class ApiClient {
 
   /// Sends a request and returns the body of a successful response.
   InputStream open(String method, String path, @Nullable String body) {
+    HttpEndpoint endpoint = access.endpoint();
     try {
-      DuplexExchange exchange = access.connect();
-      try {
-        byte[] bytes = body == null ? new byte[0] : body.getBytes(StandardCharsets.UTF_8);
-        InputStream answer =
-            exchange.send(method, access.base().getRawPath() + path, access.headers(), bytes);
-        if (exchange.status() >= 400) {
-          throw new ErrorResponses(access).of(exchange.status(), answer);
+      Response response = call(endpoint, new Request(method, path).body(body == null ? "" : body));
+      return new FilterInputStream(response) {
+        @Override
+        public void close() {
+          endpoint.close();
         }
-        return new Answer(answer, exchange);
-      } catch (IOException | RuntimeException e) {
-        exchange.close();
-        throw e;
-      }
+      };
     } catch (IOException e) {
+      endpoint.close();
       throw ConnectionErrors.of(access, e);
+    } catch (RuntimeException e) {
+      endpoint.close();
+      throw e;
     }
   }
 
-  /// A response body that closes its connection when closed.
-  private static final class Answer extends FilterInputStream {
-    private final DuplexExchange exchange;
+  private Response call(HttpEndpoint endpoint, Request request) throws IOException {
+    Response response = access.send(endpoint, request);
+    if (response.status() >= 400) {
+      throw new ErrorResponses(access).of(response.status(), response);
+    }
+    return response;
+  }
 
-    Answer(InputStream in, DuplexExchange exchange) {
+  /// A request body that ends where reading it fails, so that the server reports on the part that
+  /// was read.
+  private static final class PartialBody extends FilterInputStream {
+    private volatile @Nullable Exception failure;
+
+    PartialBody(InputStream in) {
       super(in);
-      this.exchange = exchange;
     }
 
     @Override
-    public void close() throws IOException {
-      exchange.close();
+    public int read(byte[] bytes, int from, int length) {
+      try {
+        return in.read(bytes, from, length);
+      } catch (IOException | RuntimeException e) {
+        failure = e;
+        return -1;
+      }
+    }
+
+    void requireWhole() throws IOException {
+      if (failure instanceof IOException e) {
+        throw e;
+      }
+      if (failure instanceof RuntimeException e) {
+        throw e;
+      }
     }
   }
 
@@ -117,15 +141,11 @@ public final class ApiClient {
       InputStream body,
       Consumer<JsonNode> each,
       Interruption interruption) {
-    try (DuplexExchange exchange = access.connect();
-        Watch _ = Watch.of(interruption, exchange);
-        InputStream in =
-            exchange.send(method, access.base().getRawPath() + path, access.headers(), body)) {
-      if (exchange.status() >= 400) {
-        throw new ErrorResponses(access).of(exchange.status(), in);
-      }
-      read(in, Long.MAX_VALUE, each);
-      exchange.requireWholeBody();
+    PartialBody partial = new PartialBody(body);
+    try (HttpEndpoint endpoint = access.endpoint();
+        Watch _ = Watch.of(interruption, endpoint)) {
+      read(call(endpoint, new Request(method, path).body(partial, -1)), Long.MAX_VALUE, each);
+      partial.requireWhole();
     } catch (InterruptedIOException e) {
       throw new ProblemException(Interruption.problem("interrupted"), e);
     } catch (IOException e) {
@@ -139,7 +159,7 @@ public final class ApiClient {
   /// than the shutdown timeout.
   private record Watch(Thread thread) implements AutoCloseable {
 
-    static Watch of(Interruption interruption, DuplexExchange exchange) {
+    static Watch of(Interruption interruption, HttpEndpoint endpoint) {
       return new Watch(
           Thread.startVirtualThread(
               () -> {
@@ -148,8 +168,8 @@ public final class ApiClient {
                   while (!requested) {
                     requested = interruption.await(LOOK);
                   }
-                  exchange.close();
-                } catch (InterruptedException | IOException _) {
+                  endpoint.close();
+                } catch (InterruptedException _) {
                   // The exchange is over.
                 }
               }));

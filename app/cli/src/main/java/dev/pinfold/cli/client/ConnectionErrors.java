@@ -1,9 +1,9 @@
 package dev.pinfold.cli.client;
 
+import dev.pinfold.agent.http.Response.TlsRequiredException;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.tls.TlsFailure;
-import dev.pinfold.cli.client.DuplexExchange.TlsWantedException;
 import dev.pinfold.cli.command.NextStep;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -23,7 +23,7 @@ final class ConnectionErrors {
         access.profile().isEmpty()
             ? access.api().option() + " or " + access.api().variable()
             : "the profile " + access.profile() + " or " + access.api().option();
-    boolean wantsTls = e instanceof TlsWantedException;
+    boolean wantsTls = e instanceof TlsRequiredException;
     TlsFailure tls = TlsFailure.of(e);
     String why;
     String next;
@@ -43,6 +43,8 @@ final class ConnectionErrors {
     } else {
       why =
           switch (e) {
+            case ConnectException _ when e.getCause() instanceof SocketTimeoutException ->
+                "timed out";
             case ConnectException _ -> "connection refused";
             case UnknownHostException _ -> "unknown host";
             case NoRouteToHostException _ -> "no route to host";
@@ -50,7 +52,7 @@ final class ConnectionErrors {
             default -> String.valueOf(e.getMessage());
           };
       next =
-          e instanceof ConnectException
+          why.equals("connection refused")
               ? "start a server with pinfold serve, or set its address with " + named
               : "check the address in " + named;
     }

@@ -2,6 +2,10 @@ package dev.pinfold.cli.client;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.agent.http.Deadline;
+import dev.pinfold.agent.http.HttpEndpoint;
+import dev.pinfold.agent.http.Request;
+import dev.pinfold.agent.http.Response;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.Json;
@@ -9,7 +13,6 @@ import dev.pinfold.cli.command.NextStep;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -124,10 +127,10 @@ final class ErrorResponses {
 
   /// Returns the title of the server's OpenAPI document, or null if it has none.
   private @Nullable String title() {
-    try (DuplexExchange exchange = access.connect();
-        InputStream in = exchange.send("GET", DESCRIPTION, List.of(), new byte[0])) {
+    try (HttpEndpoint endpoint = access.endpoint()) {
+      Response in = endpoint.send(new Request("GET", DESCRIPTION), Deadline.idle(access.silence()));
       Matcher title = TITLE.matcher(new String(in.readNBytes(BYTES_MAX), StandardCharsets.UTF_8));
-      return exchange.status() == 200 && title.find() ? title.group(1) : null;
+      return in.status() == 200 && title.find() ? title.group(1) : null;
     } catch (IOException _) {
       // The title only improves the message. The caller already has an error to report.
       return null;

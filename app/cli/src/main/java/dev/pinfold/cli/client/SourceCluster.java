@@ -3,6 +3,10 @@ package dev.pinfold.cli.client;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.pinfold.agent.http.Deadline;
+import dev.pinfold.agent.http.HttpEndpoint;
+import dev.pinfold.agent.http.Request;
+import dev.pinfold.agent.http.Response;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.NextStep;
@@ -11,7 +15,6 @@ import dev.pinfold.files.JsonDocuments.Document;
 import dev.pinfold.http.exchange.PinLists;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -20,9 +23,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// A client for the REST API of the IPFS Cluster, of any version, that pins are imported from.
-///
-/// Only a complete listing is accepted. A cluster reports a mid-stream failure in an HTTP trailer,
-/// which `java.net.http` does not expose.
+/// Only a complete listing is accepted.
 final class SourceCluster {
 
   private static final JsonMapper JSON = new JsonMapper();
@@ -31,7 +32,6 @@ final class SourceCluster {
   /// The read timeout during a listing.
   private static final Duration SILENCE = Duration.ofMinutes(5);
 
-  private static final String FAILED = "X-Stream-Error";
   private static final int ERROR_BYTES_MAX = 1 << 10;
 
   private final URI base;
@@ -48,30 +48,25 @@ final class SourceCluster {
   /// @param each receives each CID and its pin as one line of JSON
   /// @throws ProblemException if the listing is incomplete
   void pins(BiConsumer<String, String> each) {
-    try {
-      HttpURLConnection connection =
-          (HttpURLConnection) URI.create(base + "/allocations?filter=all").toURL().openConnection();
-      connection.setConnectTimeout(Math.toIntExact(CONNECT.toMillis()));
-      connection.setReadTimeout(Math.toIntExact(SILENCE.toMillis()));
-      connection.setInstanceFollowRedirects(false);
-      String known = credentials;
-      if (known != null) {
-        byte[] bytes = known.getBytes(StandardCharsets.UTF_8);
-        connection.setRequestProperty(
-            "Authorization", "Basic " + Base64.getEncoder().encodeToString(bytes));
+    Request request = new Request("GET", "/allocations?filter=all");
+    if (credentials != null) {
+      byte[] bytes = credentials.getBytes(StandardCharsets.UTF_8);
+      request = request.with("Authorization", "Basic " + Base64.getEncoder().encodeToString(bytes));
+    }
+    try (HttpEndpoint cluster =
+        new HttpEndpoint(base, CONNECT, null, HttpEndpoint.Option.SYSTEM_PROXY)) {
+      Response response = cluster.send(request, Deadline.idle(SILENCE));
+      if (response.status() != 200 && response.status() != 204) {
+        throw refused(response.status(), response);
       }
-      int status = connection.getResponseCode();
-      if (status != 200 && status != 204) {
-        throw refused(status, connection.getErrorStream());
-      }
-      try (InputStream in = connection.getInputStream()) {
-        read(PinLists.documents(in), each);
+      try {
+        read(PinLists.documents(response), each);
       } catch (ProblemException e) {
-        throw new ProblemException(failed(e.problem().message()).problem(), e);
-      }
-      String failure = connection.getHeaderField(FAILED);
-      if (failure != null && !failure.isEmpty()) {
-        throw failed("the listing was interrupted: " + failure);
+        String reason =
+            e.getCause() instanceof Response.StreamErrorException late
+                ? "the listing was interrupted: " + late.getMessage()
+                : e.problem().message();
+        throw new ProblemException(failed(reason).problem(), e);
       }
     } catch (IOException e) {
       throw new ProblemException(failed(String.valueOf(e.getMessage())).problem(), e);
@@ -99,13 +94,8 @@ final class SourceCluster {
         Problem.Kind.UNAVAILABLE, "not_a_pin", "the response is not an IPFS Cluster pin listing");
   }
 
-  private ProblemException refused(int status, @Nullable InputStream answer) throws IOException {
-    String text = "";
-    if (answer != null) {
-      try (answer) {
-        text = new String(answer.readNBytes(ERROR_BYTES_MAX), StandardCharsets.UTF_8).strip();
-      }
-    }
+  private ProblemException refused(int status, InputStream answer) throws IOException {
+    String text = new String(answer.readNBytes(ERROR_BYTES_MAX), StandardCharsets.UTF_8).strip();
     String message = text;
     try {
       message = JSON.readTree(text).path("message").asText(text);

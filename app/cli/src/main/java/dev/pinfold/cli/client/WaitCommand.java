@@ -1,9 +1,9 @@
 package dev.pinfold.cli.client;
 
+import dev.pinfold.agent.http.Response.TlsRequiredException;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.tls.TlsFailure;
-import dev.pinfold.cli.client.DuplexExchange.TlsWantedException;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.NextStep;
@@ -75,7 +75,7 @@ public final class WaitCommand implements Callable<Integer> {
     } catch (ProblemException e) {
       boolean passes =
           e.problem().kind() == Problem.Kind.UNAVAILABLE
-              && !(e.getCause() instanceof TlsWantedException)
+              && !(e.getCause() instanceof TlsRequiredException)
               && (e.getCause() == null || TlsFailure.of(e.getCause()) == null);
       if (!passes) {
         throw e;

@@ -1,5 +1,9 @@
 package dev.pinfold.node.doctor;
 
+import dev.pinfold.agent.http.Deadline;
+import dev.pinfold.agent.http.HttpEndpoint;
+import dev.pinfold.agent.http.Request;
+import dev.pinfold.agent.http.Response;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.tls.PemContext;
 import dev.pinfold.node.config.Endpoint;
@@ -7,15 +11,14 @@ import dev.pinfold.node.config.ListenAddress;
 import dev.pinfold.node.config.Secret;
 import dev.pinfold.node.config.TlsConfig;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.HttpURLConnection;
 import java.net.InetAddress;
-import java.net.Proxy;
 import java.net.URI;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
-import javax.net.ssl.HttpsURLConnection;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -67,32 +70,29 @@ record HttpProbe(int timeoutMillis) {
       @Nullable Secret authorization,
       int bytesMax)
       throws IOException {
-    HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
-    connection.setRequestMethod(method);
-    connection.setConnectTimeout(timeoutMillis);
-    connection.setReadTimeout(timeoutMillis);
-    connection.setInstanceFollowRedirects(false);
-    connection.setUseCaches(false);
-    if (authorization != null) {
-      connection.setRequestProperty("Authorization", authorization.text());
+    Duration timeout = Duration.ofMillis(timeoutMillis);
+    // A listener is reached at a local address that its certificate need not list.
+    try (HttpEndpoint endpoint =
+        certificate == null
+            ? new HttpEndpoint(uri, timeout, null)
+            : new HttpEndpoint(
+                uri, timeout, trusting(certificate), HttpEndpoint.Option.ANY_HOST_NAME)) {
+      Request request =
+          new Request(method, uri.getRawQuery() == null ? "" : "?" + uri.getRawQuery())
+              .with("Authorization", authorization == null ? null : authorization.text());
+      Response response = endpoint.send(request, Deadline.idle(timeout));
+      byte[] body = response.readNBytes(response.status() == 200 ? bytesMax : 0);
+      return new Answer(response.status(), date(response.header("Date")), body);
     }
-    if (connection instanceof HttpsURLConnection secure && certificate != null) {
-      secure.setSSLSocketFactory(trusting(certificate).getSocketFactory());
-      // The listener is reached at a local address that its certificate need not list.
-      secure.setHostnameVerifier((_, _) -> true);
-    }
+  }
+
+  private static @Nullable Instant date(@Nullable String header) {
     try {
-      int status = connection.getResponseCode();
-      long date = connection.getDate();
-      byte[] body = new byte[0];
-      if (bytesMax > 0 && status == HttpURLConnection.HTTP_OK) {
-        try (InputStream in = connection.getInputStream()) {
-          body = in.readNBytes(bytesMax);
-        }
-      }
-      return new Answer(status, date == 0 ? null : Instant.ofEpochMilli(date), body);
-    } finally {
-      connection.disconnect();
+      return header == null
+          ? null
+          : DateTimeFormatter.RFC_1123_DATE_TIME.parse(header, Instant::from);
+    } catch (DateTimeParseException _) {
+      return null;
     }
   }
 

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-final class CidTextTest {
+final class CanonicalCidTest {
 
   @ParameterizedTest
   @CsvSource({
@@ -22,6 +22,6 @@ final class CidTextTest {
     "z0OIl, z0OIl"
   })
   void base58BecomesCanonical(String printed, String canonical) {
-    assertEquals(canonical, CidText.canonical(printed));
+    assertEquals(canonical, KuboClient.canonical(printed));
   }
 }
