@@ -36,15 +36,6 @@ lint() {
 # Runs tests on modules that are already compiled.
 run_tests() { maven -Pfast -Denforcer.skip -Dmaven.compiler.useIncrementalCompilation=false "$@"; }
 
-# Creates a CDS archive for the server. The tests start it more than a hundred times, and class loading dominates startup.
-archive_server() (
-  unset "${!PINFOLD_@}"
-  cd "$root/app/cli/target"
-  any=127.0.0.1:0
-  archive_classes "$JAVA_HOME" "$PWD" "demo --simulated --exit --cluster-listen $any --pinning-listen $any --admin-listen $any" || true
-  rm -rf pinfold-demo
-)
-
 # Maven tests a module after its dependencies, and the modules that depend on Cassandra form one long chain that often waits
 # for I/O. That chain starts first; the other modules and lint run at lower priority and use the idle processor time.
 quick_tests() {
@@ -61,9 +52,10 @@ quick_tests() {
   else
     # Run one test first, so that the parallel jobs do not download the test runner concurrently.
     run_tests test -pl base -Dtest=ProblemTest </dev/null
-    archive_server &
+    # The tests start the server more than a hundred times.
+    archive_server "$JAVA_HOME" "$root/app/cli/target" &
     jobs+=($!)
-    run_tests -Dtests.cassandraLane=true -Dpinfold.classes="$(classes_of "$JAVA_HOME" "$root/app/cli/target")" verify </dev/null &
+    run_tests -Dtests.cassandraLane=true -Dpinfold.classes="$(classes_of "$JAVA_HOME" "$root/app/cli/target" classes-server)" verify </dev/null &
     jobs+=($!)
     NICENESS=5 run_tests -T 2 test -pl "$others" </dev/null &
   fi
