@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.DisplayName;
@@ -79,6 +80,29 @@ class HouseTest {
             new ClassFileImporter()
                 .withImportOption(new ImportOption.DoNotIncludeTests())
                 .importPackages("dev.pinfold"));
+  }
+
+  @Test
+  @DisplayName("a background loop restarts after an exception")
+  void backgroundLoopsRestart() throws Exception {
+    // Executors cancel a periodic task silently when it throws.
+    Pattern bare =
+        Pattern.compile(
+            "\\.(unstarted|start)\\(this::run\\)|\\.schedule(AtFixedRate|WithFixedDelay)\\(");
+    List<Path> found = new ArrayList<>();
+    for (String module : modules().keySet()) {
+      Path sources = ROOT.resolve(module).resolve("src/main/java");
+      if (Files.isDirectory(sources) && !module.matches("(trials|testbeds)/.*")) {
+        try (Stream<Path> files = Files.walk(sources)) {
+          for (Path file : files.filter(Files::isRegularFile).toList()) {
+            if (bare.matcher(Files.readString(file)).find()) {
+              found.add(ROOT.relativize(file));
+            }
+          }
+        }
+      }
+    }
+    assertEquals(List.of(), found, "use PeriodicTask or Threads.restarting");
   }
 
   private static int floor(String module) {

@@ -2,6 +2,7 @@ package dev.pinfold.agent;
 
 import dev.pinfold.agent.http.Deadline;
 import dev.pinfold.base.Backoff;
+import dev.pinfold.base.Threads;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Clock;
@@ -317,13 +318,14 @@ public final class Agent implements AutoCloseable {
     return Thread.ofVirtual()
         .name("pinfold-agent-" + options.peer() + "-" + name)
         .start(
-            () -> {
-              try {
-                loop.run();
-              } catch (InterruptedException e) {
-                // The agent is closing.
-                Thread.currentThread().interrupt();
-              }
-            });
+            Threads.restarting(
+                () -> {
+                  try {
+                    loop.run();
+                  } catch (InterruptedException e) {
+                    // The agent is closing.
+                    Thread.currentThread().interrupt();
+                  }
+                }));
   }
 }

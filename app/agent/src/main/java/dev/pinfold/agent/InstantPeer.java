@@ -2,6 +2,7 @@ package dev.pinfold.agent;
 
 import dev.pinfold.agent.Acknowledgement.State;
 import dev.pinfold.base.Backoff;
+import dev.pinfold.base.Threads;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -86,8 +87,9 @@ public final class InstantPeer implements AutoCloseable {
         new Backoff(times.pauseMin(), times.pauseMax(), new SplittableRandom(random.nextLong()));
     this.heartbeatBackoff =
         new Backoff(times.pauseMin(), times.pauseMax(), new SplittableRandom(random.nextLong()));
-    this.heartbeats = Thread.ofVirtual().name(name + "-heartbeats").unstarted(this::beat);
-    this.work = Thread.ofVirtual().name(name + "-work").unstarted(this::work);
+    this.heartbeats =
+        Thread.ofVirtual().name(name + "-heartbeats").unstarted(Threads.restarting(this::beat));
+    this.work = Thread.ofVirtual().name(name + "-work").unstarted(Threads.restarting(this::work));
   }
 
   /// Starts a peer. If the server is reachable, the peer is registered when this method returns.

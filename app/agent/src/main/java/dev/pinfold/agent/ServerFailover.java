@@ -4,6 +4,7 @@ import dev.pinfold.agent.http.Deadline;
 import dev.pinfold.agent.http.HttpEndpoint;
 import dev.pinfold.agent.http.Request;
 import dev.pinfold.agent.http.Response;
+import dev.pinfold.base.Threads;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URI;
@@ -25,7 +26,8 @@ final class ServerFailover implements AutoCloseable {
 
   private final List<URI> bases;
   private final Function<URI, HttpEndpoint> endpoints;
-  private final Thread watch = Thread.ofVirtual().name("agent-servers").unstarted(this::watch);
+  private final Thread watch =
+      Thread.ofVirtual().name("agent-servers").unstarted(Threads.restarting(this::watch));
   private volatile URI base;
   private volatile HttpEndpoint current;
   private boolean closed;

@@ -1,9 +1,12 @@
 package dev.pinfold.http;
 
+import dev.pinfold.base.Cancellation;
+import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.auth.Authentication;
 import dev.pinfold.http.auth.Authenticator;
 import dev.pinfold.http.auth.Principal;
+import dev.pinfold.http.auth.Right;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -31,7 +34,7 @@ public final class Api {
   private final Cors cors;
   private final PageRules pages;
   private final RequestsInFlight inFlight;
-  private final RequestMemory memory;
+  private final MemoryPool memory;
   private final @Nullable String sharer;
   private final @Nullable OwnerRateLimit rateLimit;
   private final Duration sharedFor;
@@ -212,7 +215,11 @@ public final class Api {
           exchange.authenticated(principal, () -> authenticatedAgain(transport));
           permit.enter();
         }
-        match.handler().handle(exchange);
+        if (isRead(transport, match.route())) {
+          limit.watch(transport);
+        }
+        exchange.limitedBy(limit);
+        Cancellation.scope(() -> match.handler().handle(exchange));
       } catch (RuntimeException e) {
         throw limit.told(e);
       }
@@ -223,6 +230,13 @@ public final class Api {
     if (progress.status == 0) {
       throw new IllegalStateException("The handler of " + progress.route + " sent no response");
     }
+  }
+
+  /// Returns whether a request only reads, so that it can be abandoned at any point.
+  private static boolean isRead(Transport transport, Route route) {
+    return transport.method().equals("GET")
+        || transport.method().equals("HEAD")
+        || route.access().needs() == Right.READ;
   }
 
   /// Returns the key of the fair share that a request counts against: the caller, or the subject
@@ -367,7 +381,7 @@ public final class Api {
     private Cors cors = Cors.NONE;
     private @Nullable Set<String> hostNames;
     private RequestsInFlight inFlight = new RequestsInFlight(IN_FLIGHT_MAX);
-    private RequestMemory memory = RequestMemory.ofHeap();
+    private MemoryPool memory = MemoryPool.ofProcess();
     private @Nullable String sharer;
     private @Nullable OwnerRateLimit rateLimit;
     private Duration sharedFor = Duration.ZERO;
@@ -415,8 +429,8 @@ public final class Api {
       return this;
     }
 
-    /// Sets the memory budget shared by requests. The default is a fraction of the heap.
-    public Builder memory(RequestMemory value) {
+    /// Sets the memory budget shared by requests. The default is the pool of the process.
+    public Builder memory(MemoryPool value) {
       memory = value;
       return this;
     }

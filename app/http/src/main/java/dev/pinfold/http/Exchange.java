@@ -1,6 +1,7 @@
 package dev.pinfold.http;
 
 import dev.pinfold.http.auth.Principal;
+import dev.pinfold.http.json.JsonLimits;
 import dev.pinfold.http.json.JsonWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -8,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -27,6 +29,9 @@ public final class Exchange {
   /// The memory used per body byte, including the parsed document.
   private static final int BODY_COPIES = 3;
 
+  /// The memory used per parsed JSON value, in addition to its text.
+  private static final int VALUE_BYTES = 256;
+
   private final Transport transport;
   private final RequestPermit permit;
   private final String requestId;
@@ -39,6 +44,7 @@ public final class Exchange {
   private Duration sharedFor = Duration.ZERO;
   private @Nullable CacheHeaders cacheHeaders;
   private @Nullable BodyStream body;
+  private @Nullable TimeLimit timeLimit;
 
   Exchange(Transport transport, String requestId, Query query, RequestPermit permit) {
     this.transport = transport;
@@ -56,6 +62,15 @@ public final class Exchange {
   void matched(PathMatch found, BodyLimit declared) {
     match = found;
     limit = declared;
+  }
+
+  void limitedBy(TimeLimit started) {
+    timeLimit = started;
+  }
+
+  /// Cancels the request if its client disconnects. This is automatic for requests that only read.
+  public void cancelOnDisconnect() {
+    Objects.requireNonNull(timeLimit).watch(transport);
   }
 
   /// Returns the response status, or 0 before the response starts.
@@ -138,6 +153,16 @@ public final class Exchange {
     permit.hold(bytes);
   }
 
+  /// Reserves memory if that needs no waiting, and returns whether it did.
+  public boolean tryHold(long bytes) {
+    return permit.tryHold(bytes);
+  }
+
+  /// Releases reserved memory before the request ends.
+  public void release(long bytes) {
+    permit.release(bytes);
+  }
+
   /// Waits for a CPU slot before long computation, such as rendering a large page. The slots are
   /// limited so that other requests keep some processors. The slot is released when the response
   /// starts, or by [#endTurn].
@@ -193,7 +218,17 @@ public final class Exchange {
     if (hadPlace) {
       permit.enter();
     }
+    permit.hold((long) VALUE_BYTES * Math.min(commas(whole), JsonLimits.valuesMax(bytesMax)));
     return whole;
+  }
+
+  /// Estimates the number of JSON values.
+  private static int commas(byte[] body) {
+    int commas = 0;
+    for (byte b : body) {
+      commas += b == ',' ? 1 : 0;
+    }
+    return commas;
   }
 
   private byte[] readAll(int bytesMax) {
@@ -240,7 +275,7 @@ public final class Exchange {
 
   /// Returns the body as a stream of any number of lines.
   public Lines lines() {
-    return new Lines(transport, bodyLimit(BodyLimit.Form.LINES).bytesMax());
+    return new Lines(transport, permit, bodyLimit(BodyLimit.Form.LINES).bytesMax());
   }
 
   /// Sets a response header.

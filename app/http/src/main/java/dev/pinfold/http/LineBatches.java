@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 /// Reads the lines of a request body in batches. A batch has the lines that arrived while the
 /// previous one was processed, so a single line never waits and a burst shares one commit.
 /// A dedicated thread reads at most one batch ahead.
+///
+/// The memory for processing a batch is reserved when the batch is returned, and released at the
+/// next call, so a stream that waits for its client holds only the bytes that have arrived.
 public final class LineBatches implements AutoCloseable {
 
   /// The maximum number of lines per batch.
@@ -18,6 +21,12 @@ public final class LineBatches implements AutoCloseable {
 
   /// A batch accepts no more lines once it reaches this size.
   private static final int BYTES_MAX = 256 << 10;
+
+  /// The memory for the stored data that one line may read and write.
+  private static final int WORK_BYTES_PER_LINE = 256 << 10;
+
+  /// The memory for parsing, per byte of a line.
+  private static final int WORK_BYTES_PER_BYTE = 64;
 
   /// A line and its number.
   public static final class Line {
@@ -48,7 +57,12 @@ public final class LineBatches implements AutoCloseable {
   }
 
   private final int linesMax;
+  private final long workBytesMax;
+  private final RequestPermit permit;
   private final Thread reader;
+
+  /// The bytes reserved for the batch that was returned last.
+  private long reserved;
 
   /* Guarded by this. */
   private List<Line> arrived = new ArrayList<>();
@@ -56,19 +70,18 @@ public final class LineBatches implements AutoCloseable {
   private boolean ended;
   private @Nullable RuntimeException failure;
 
-  private LineBatches(Lines lines, int linesMax) {
+  private LineBatches(Lines lines, int linesMax, long workBytesMax) {
     this.linesMax = linesMax;
+    this.workBytesMax = workBytesMax;
+    this.permit = lines.permit();
     reader = Thread.ofVirtual().name("bulk-reader").unstarted(() -> read(lines));
   }
 
   /// Starts reading.
-  public static LineBatches of(Lines lines) {
-    return of(lines, LINES_MAX);
-  }
-
-  /// Starts reading in smaller batches, for lines whose lookups may be large.
-  public static LineBatches of(Lines lines, int linesMax) {
-    LineBatches batches = new LineBatches(lines, linesMax);
+  /// @param linesMax the maximum number of lines per batch
+  /// @param workBytesMax the most memory that processing one batch needs
+  public static LineBatches of(Lines lines, int linesMax, long workBytesMax) {
+    LineBatches batches = new LineBatches(lines, linesMax, workBytesMax);
     batches.reader.start();
     return batches;
   }
@@ -76,7 +89,20 @@ public final class LineBatches implements AutoCloseable {
   /// Returns the lines that arrived since the last call, waiting for at least one. Returns an empty
   /// list at the end of the body.
   /// @throws RuntimeException if reading failed, after all complete lines were returned
-  public synchronized List<Line> next() {
+  public List<Line> next() {
+    permit.release(reserved);
+    reserved = 0;
+    List<Line> batch = take();
+    long bytes = batch.stream().mapToLong(line -> line.bytes.length).sum();
+    long work =
+        Math.min(
+            workBytesMax, (long) WORK_BYTES_PER_LINE * batch.size() + WORK_BYTES_PER_BYTE * bytes);
+    permit.hold(work);
+    reserved = bytes + work;
+    return batch;
+  }
+
+  private synchronized List<Line> take() {
     awaitWhile(() -> arrived.isEmpty() && !ended);
     if (arrived.isEmpty() && failure != null) {
       throw failure;

@@ -10,12 +10,15 @@ import org.jspecify.annotations.Nullable;
 /// Iterates over the lines of a request body as they arrive, without waiting for the following
 /// line. Empty lines are skipped, and the last line needs no line break.
 /// The listener's read timeout applies to each line, starting when it is requested.
+/// Lines count against the request's memory from their arrival until [LineBatches] releases them or
+/// the request ends.
 public final class Lines implements Iterator<byte[]> {
 
   /// The error code for a line that is too long.
   static final String TOO_LONG = "line_too_long";
 
   private final Transport transport;
+  private final RequestPermit permit;
   private final int lineBytesMax;
   private @Nullable ByteBuffer part;
   private byte @Nullable [] next;
@@ -26,9 +29,14 @@ public final class Lines implements Iterator<byte[]> {
 
   private long number;
 
-  Lines(Transport transport, int lineBytesMax) {
+  Lines(Transport transport, RequestPermit permit, int lineBytesMax) {
+    this.permit = permit;
     this.transport = transport;
     this.lineBytesMax = lineBytesMax;
+  }
+
+  RequestPermit permit() {
+    return permit;
   }
 
   /// Returns the 1-based number of the line that [#next] last returned, counting empty lines.
@@ -83,11 +91,13 @@ public final class Lines implements Iterator<byte[]> {
       if (line.size() + (end - start) > lineBytesMax) {
         skipping = true;
         number++;
+        permit.release(line.size());
         throw Failure.of(413, TOO_LONG, "A line in the request body is too long.")
             .with("line", number)
             .with("bytes_max", lineBytesMax)
             .raise();
       }
+      permit.hold(end - start);
       line.write(bytes.array(), bytes.arrayOffset() + start, end - start);
       if (end < bytes.limit()) {
         bytes.position(end + 1);
@@ -113,9 +123,10 @@ public final class Lines implements Iterator<byte[]> {
     return false;
   }
 
-  private static byte[] trimmed(ByteArrayOutputStream line) {
+  private byte[] trimmed(ByteArrayOutputStream line) {
     byte[] bytes = line.toByteArray();
     boolean carriageReturn = bytes.length > 0 && bytes[bytes.length - 1] == '\r';
+    permit.release(carriageReturn ? 1 : 0);
     return carriageReturn ? Arrays.copyOf(bytes, bytes.length - 1) : bytes;
   }
 }

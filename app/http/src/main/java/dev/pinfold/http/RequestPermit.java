@@ -1,24 +1,33 @@
 package dev.pinfold.http;
 
+import dev.pinfold.base.Cancellation;
+import dev.pinfold.base.MemoryPool;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import java.time.Duration;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// The shared resources that one request holds: an in-flight slot, memory, and a CPU slot for long
-/// computation. Not thread-safe.
+/// computation. Any thread may reserve and release memory; the rest is for the request's thread.
 final class RequestPermit {
 
   /// Limits long computations to half of the processors.
   private static final Semaphore TURNS =
       new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors() / 2), true);
 
+  /// Most reservations are brief, so a request waits this long for memory before it is rejected.
+  private static final Duration MEMORY_TIMEOUT = Duration.ofSeconds(10);
+
   private final String caller;
   private final RequestsInFlight places;
-  private final RequestMemory memory;
+  private final MemoryPool memory;
   private boolean inside;
   private boolean hasTurn;
-  private long bytes;
+  private final AtomicLong bytes = new AtomicLong();
 
   /// @param caller the key of the fair share to charge
-  RequestPermit(String caller, RequestsInFlight places, RequestMemory memory) {
+  RequestPermit(String caller, RequestsInFlight places, MemoryPool memory) {
     this.caller = caller;
     this.places = places;
     this.memory = memory;
@@ -52,14 +61,45 @@ final class RequestPermit {
   /// Reserves memory until the request ends.
   /// @throws FailureException 503 if no memory is available
   void hold(long more) {
-    memory.take(caller, more);
-    bytes += more;
+    if (!memory.tryReserve(caller, more, MEMORY_TIMEOUT)) {
+      Cancellation.check();
+      throw Failure.of(
+              503,
+              "memory_in_use",
+              "The server has no memory available for this request. Retry later.")
+          .header("Retry-After", "1")
+          .raise();
+    }
+    bytes.addAndGet(more);
+  }
+
+  /// Reserves memory if that needs no waiting, and returns whether it did.
+  boolean tryHold(long more) {
+    boolean granted = memory.tryReserve(caller, more);
+    if (granted) {
+      bytes.addAndGet(more);
+    }
+    return granted;
+  }
+
+  /// Releases reserved memory before the request ends.
+  void release(long less) {
+    if (less > 0) {
+      bytes.addAndGet(-less);
+      memory.release(caller, less);
+    }
   }
 
   /// Waits for a CPU slot.
   void takeTurn() {
     if (!hasTurn) {
-      TURNS.acquireUninterruptibly();
+      try {
+        TURNS.acquire();
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new ProblemException(
+            Problem.of(Problem.Kind.CANCELLED, "interrupted", "The request was interrupted."), e);
+      }
       hasTurn = true;
     }
   }
@@ -75,9 +115,6 @@ final class RequestPermit {
   void end() {
     leave();
     endTurn();
-    if (bytes > 0) {
-      memory.give(caller, bytes);
-      bytes = 0;
-    }
+    release(bytes.get());
   }
 }

@@ -2,14 +2,19 @@ package dev.pinfold.http;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.Threads;
 import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// Enforces the client's `X-Request-Timeout` header, given in seconds. On expiry the request's
-/// thread is interrupted, which cancels whatever it is waiting for.
+/// Stops a request when its `X-Request-Timeout` (in seconds) expires or its client disconnects. The
+/// request's thread is interrupted, which ends any wait and fails the next
+/// [dev.pinfold.base.Cancellation#check].
 final class TimeLimit implements AutoCloseable {
 
   static final String HEADER = "X-Request-Timeout";
@@ -20,14 +25,25 @@ final class TimeLimit implements AutoCloseable {
       new ScheduledThreadPoolExecutor(
           1, Thread.ofPlatform().daemon().name("request-timeouts").factory());
 
+  private static final Duration POLL = Duration.ofMillis(200);
+
+  /// The requests that end when their clients disconnect.
+  private static final Map<TimeLimit, Transport> WATCHED = new ConcurrentHashMap<>();
+
   static {
     TIMER.setRemoveOnCancelPolicy(true);
+    Thread.ofPlatform()
+        .daemon()
+        .name("request-disconnects")
+        .start(Threads.restarting(TimeLimit::pollClients));
   }
 
   private final Thread thread = Thread.currentThread();
   private final @Nullable Future<?> end;
   private boolean over;
   private boolean passed;
+  private boolean disconnected;
+  private boolean polled;
 
   private TimeLimit(@Nullable Duration time) {
     this.end =
@@ -59,6 +75,27 @@ final class TimeLimit implements AutoCloseable {
             .with("found", seconds));
   }
 
+  /// Also stops the request if its client disconnects.
+  void watch(Transport transport) {
+    WATCHED.put(this, transport);
+  }
+
+  private static void pollClients() {
+    while (true) {
+      LockSupport.parkNanos(POLL.toNanos());
+      WATCHED.forEach(TimeLimit::poll);
+    }
+  }
+
+  /// Skips the first poll, so that short requests cost no system call.
+  private synchronized void poll(Transport transport) {
+    if (polled && !over && !passed && transport.clientGone()) {
+      disconnected = true;
+      pass();
+    }
+    polled = true;
+  }
+
   private synchronized void pass() {
     if (!over) {
       passed = true;
@@ -66,11 +103,16 @@ final class TimeLimit implements AutoCloseable {
     }
   }
 
-  /// Returns a `deadline_exceeded` problem if the timeout has expired, otherwise the given failure.
+  /// Returns the reason if this object has stopped the request, otherwise the given failure.
   RuntimeException told(RuntimeException failure) {
     synchronized (this) {
       if (!passed) {
         return failure;
+      }
+      if (disconnected) {
+        return new ProblemException(
+            Problem.of(Problem.Kind.CANCELLED, Transport.CLIENT_GONE, "The client disconnected."),
+            failure);
       }
     }
     return new ProblemException(
@@ -90,6 +132,7 @@ final class TimeLimit implements AutoCloseable {
         boolean _ = Thread.interrupted();
       }
     }
+    WATCHED.remove(this);
     if (end != null) {
       end.cancel(false);
     }

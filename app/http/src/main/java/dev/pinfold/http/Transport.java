@@ -72,9 +72,8 @@ public interface Transport {
   /// not empty, aborts the connection so that the response looks incomplete.
   void end(byte[] bytes, int offset, int length, String trailerValue);
 
-  /// Checks without blocking whether the client has closed the connection. The request body must be
-  /// fully read. Only one thread may call this at a time, and not while the response is being
-  /// ended.
+  /// Checks without blocking whether the client has closed the connection. A close may go unnoticed
+  /// until the request body is fully read. Any thread may call this until the handler returns.
   boolean clientGone();
 
   /// Returns whether any part of the response may have been sent.

@@ -7,6 +7,7 @@ import dev.pinfold.agent.HttpCoordinator;
 import dev.pinfold.agent.KuboClient;
 import dev.pinfold.agent.KuboTimeouts;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.Threads;
 import java.net.URI;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -50,7 +51,8 @@ final class EmbeddedAgent implements AutoCloseable {
     this.api = api;
     this.kubo = new KuboClient(api, authorization, KuboTimeouts.DEFAULT);
     this.coordinators = coordinators;
-    this.thread = Thread.ofPlatform().name("agent " + name).daemon().unstarted(this::run);
+    this.thread =
+        Thread.ofPlatform().name("agent " + name).daemon().unstarted(Threads.restarting(this::run));
   }
 
   void start() {

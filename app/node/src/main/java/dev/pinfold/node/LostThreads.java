@@ -6,7 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Detects background threads that died of an [Error], such as running out of memory, because their
-/// work has then stopped. Request threads catch their errors and never get here.
+/// work has then stopped. Request threads catch their errors and never get here. Other
+/// exceptions are only logged, because background loops restart after them.
 final class LostThreads implements Thread.UncaughtExceptionHandler, AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(LostThreads.class);
@@ -37,7 +38,7 @@ final class LostThreads implements Thread.UncaughtExceptionHandler, AutoCloseabl
               .with("thread", thread.getName())
               .with("error", thrown.toString());
     }
-    LOG.error("thread {} terminated unexpectedly", thread.getName(), thrown);
+    LOG.error("thread {} failed unexpectedly", thread.getName(), thrown);
   }
 
   /// Returns the recorded failure, or null.

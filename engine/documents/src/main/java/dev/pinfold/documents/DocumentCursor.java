@@ -1,5 +1,6 @@
 package dev.pinfold.documents;
 
+import dev.pinfold.base.Cancellation;
 import dev.pinfold.documents.query.DocumentSource;
 import dev.pinfold.documents.storage.RecordCursor;
 import dev.pinfold.documents.value.ValueReader;
@@ -24,6 +25,7 @@ public final class DocumentCursor implements AutoCloseable {
     if (closed) {
       throw new IllegalStateException("the cursor is closed");
     }
+    Cancellation.check();
     at = documents.next();
     return at;
   }

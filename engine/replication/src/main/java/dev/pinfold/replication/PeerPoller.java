@@ -1,6 +1,7 @@
 package dev.pinfold.replication;
 
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.Threads;
 import dev.pinfold.replication.link.Dialer;
 import dev.pinfold.replication.link.Link;
 import dev.pinfold.replication.link.Topic;
@@ -38,7 +39,8 @@ final class PeerPoller implements AutoCloseable {
   private final Consumer<Report> returned;
   private final Map<String, Heard> heard = new ConcurrentHashMap<>();
   private final Set<String> asking = ConcurrentHashMap.newKeySet();
-  private final Thread thread = Thread.ofVirtual().name("member-survey").unstarted(this::run);
+  private final Thread thread =
+      Thread.ofVirtual().name("member-survey").unstarted(Threads.restarting(this::run));
 
   /// @param returned is called when a member responds again after several timeouts
   PeerPoller(Dialer dialer, Supplier<Set<String>> addresses, Consumer<Report> returned) {

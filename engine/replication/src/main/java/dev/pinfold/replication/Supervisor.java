@@ -38,7 +38,8 @@ final class Supervisor implements AutoCloseable {
   private final Tenant tenant;
   private final Joining joining;
   private final Seldom seldom = new Seldom();
-  private final Thread thread = Thread.ofPlatform().daemon().name("member").unstarted(this::run);
+  private final Thread thread =
+      Thread.ofPlatform().daemon().name("member").unstarted(Threads.restarting(this::run));
   private volatile boolean closing;
   private volatile @Nullable Session session;
   private volatile Absence absence = new Absence(Report.State.JOINING, "it is starting");

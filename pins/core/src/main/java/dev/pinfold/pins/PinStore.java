@@ -33,6 +33,10 @@ public interface PinStore extends AutoCloseable {
   /// Applies commands independently: a refusal leaves the others alone. Commands on one pin are
   /// applied in their order.
   ///
+  /// If the outcomes of a batch exceed [dev.pinfold.base.MemoryPool#batchBytes], the pins and
+  /// removed
+  /// requests in further outcomes may be [abridged][Pin#abridged].
+  ///
   /// @return an outcome for each, in their order
   List<Outcome> apply(List<Submission> batch);
 

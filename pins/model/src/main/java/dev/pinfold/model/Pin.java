@@ -106,20 +106,32 @@ public record Pin(
 
   /// This pin without its metadata, which may be most of it.
   public Pin withoutMetadata() {
-    return spec.metadata().isEmpty()
-        ? this
-        : new Pin(
-            cid,
-            spec.toBuilder().metadata(Map.of()).build(),
-            created,
-            lead,
-            requests,
-            allocations,
-            placements,
-            status,
-            size,
-            updated,
-            version);
+    return spec.metadata().isEmpty() ? this : with(spec.toBuilder().metadata(Map.of()).build());
+  }
+
+  /// Returns a copy with an [abridged][PinSpec#abridged] spec, for lists of many pins.
+  public Pin abridged() {
+    return spec.metadata().isEmpty() && spec.origins().isEmpty() ? this : with(spec.abridged());
+  }
+
+  private Pin with(PinSpec other) {
+    return new Pin(
+        cid,
+        other,
+        created,
+        lead,
+        requests,
+        allocations,
+        placements,
+        status,
+        size,
+        updated,
+        version);
+  }
+
+  /// Estimates the memory that its variable parts take on the heap.
+  public int heapBytes() {
+    return spec.heapBytes() + 128 * (requests.size() + placements.size());
   }
 
   /// The same with content of this size.

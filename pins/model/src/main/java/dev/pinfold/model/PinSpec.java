@@ -1,6 +1,7 @@
 package dev.pinfold.model;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -70,6 +71,28 @@ public record PinSpec(
       length += origin.length();
     }
     return length;
+  }
+
+  /// Estimates the memory that its variable parts take on the heap.
+  public int heapBytes() {
+    return textLength()
+        + 128 * (metadata.size() + origins.size() + tags.size() + userAllocations.size());
+  }
+
+  /// Returns a copy of limited size, without metadata and with at most 16,000 characters of
+  /// origins.
+  public PinSpec abridged() {
+    List<String> kept = new ArrayList<>();
+    int chars = 0;
+    for (String origin : origins) {
+      chars += origin.length();
+      if (chars <= 16_000) {
+        kept.add(origin);
+      }
+    }
+    return metadata.isEmpty() && kept.size() == origins.size()
+        ? this
+        : toBuilder().metadata(Map.of()).origins(kept).build();
   }
 
   public Builder toBuilder() {

@@ -124,12 +124,13 @@ final class BulkResource {
     String name = exchange.path("owner");
     owners.require(name);
     IdempotencyKey key = IdempotencyKey.of(exchange);
-    exchange.hold(PinStreams.CHANGING_BYTES);
+
     exchange.stream(
         Ndjson.CONTENT_TYPE,
         WhenEmpty.EMPTY_BODY,
         sink -> {
-          try (LineBatches batches = LineBatches.of(exchange.lines(), linesMax)) {
+          try (LineBatches batches =
+              LineBatches.of(exchange.lines(), linesMax, PinStreams.CHANGING_BYTES)) {
             for (List<Line> batch = batches.next(); !batch.isEmpty(); batch = batches.next()) {
               exchange.principalNow();
               answer(exchange, owners.require(name), key, step, batch).forEach(sink::item);

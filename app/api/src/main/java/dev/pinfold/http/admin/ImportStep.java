@@ -9,6 +9,7 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.PinService.Imported;
@@ -211,7 +212,8 @@ final class ImportStep {
       return Collections.nCopies(entries.size(), null);
     }
     List<@Nullable PinRequest> present = new ArrayList<>(entries.size());
-    for (Pin pin : service.store().pins(entries.stream().map(ImportStep::cid).toList())) {
+    for (Pin pin :
+        PinBatches.abridged(service.store(), entries.stream().map(ImportStep::cid).toList())) {
       RequestRef ref = pin == null ? null : OwnedPinsResource.keyed(pin, whose);
       present.add(ref == null ? null : service.store().request(ref.id()));
     }

@@ -11,6 +11,7 @@ import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.Rfc3339;
+import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.service.Outages;
 import dev.pinfold.pins.service.Owners;
@@ -68,7 +69,7 @@ final class PinJson {
             .map(PinRequest::cid)
             .distinct()
             .toList();
-    return service.store().pins(cids).stream()
+    return PinBatches.abridged(service.store(), cids).stream()
         .filter(Objects::nonNull)
         .filter(outages::isUnavailable)
         .collect(Collectors.toMap(Pin::cid, pin -> pin));

@@ -2,6 +2,7 @@ package dev.pinfold.http.cluster;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.Threads;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
@@ -86,7 +87,8 @@ public final class Uploads implements AutoCloseable {
   private final ReadWriteLock pinning = new ReentrantReadWriteLock();
 
   private final CountDownLatch closing = new CountDownLatch(1);
-  private final Thread thread = Thread.ofPlatform().name("uploads").daemon().unstarted(this::run);
+  private final Thread thread =
+      Thread.ofPlatform().name("uploads").daemon().unstarted(Threads.restarting(this::run));
 
   public Uploads(
       PinService service, Peers peers, Registry registry, IpfsDaemon daemon, Clock clock) {

@@ -1,5 +1,6 @@
 package dev.pinfold.http.exchange;
 
+import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Threads;
@@ -27,10 +28,11 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 public final class PinStreams {
 
-  /// The memory reserved for a response with pins: one page, or the unsent lines.
-  public static final long HELD_BYTES = 2L * PinStore.PAGE_BYTES;
+  /// The memory reserved for a response with pins: one page or the unsent lines, and the
+  /// pins that are being read.
+  public static final long HELD_BYTES = 2L * PinStore.PAGE_BYTES + MemoryPool.batchBytes();
 
-  /// The memory reserved for a stream of writes: its lines, the affected pins and requests, and
+  /// The memory reserved for a batch of writes: its lines, the affected pins and requests, and
   /// their updates. It also limits how many of one caller's writes can delay those of others.
   public static final long CHANGING_BYTES = 4 * HELD_BYTES;
 

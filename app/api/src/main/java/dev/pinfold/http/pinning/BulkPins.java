@@ -195,8 +195,8 @@ final class BulkPins {
   private void run(Exchange exchange, boolean tells, BatchWork work) {
     // A short line asks for a request with all its metadata.
     int linesMax = tells ? PinStreams.PINS : LineBatches.LINES_MAX;
-    exchange.hold(tells ? PinStreams.HELD_BYTES : PinStreams.CHANGING_BYTES);
-    try (LineBatches batches = LineBatches.of(exchange.lines(), linesMax)) {
+    long workBytes = tells ? PinStreams.HELD_BYTES : PinStreams.CHANGING_BYTES;
+    try (LineBatches batches = LineBatches.of(exchange.lines(), linesMax, workBytes)) {
       exchange.stream(
           CONTENT_TYPE,
           WhenEmpty.EMPTY_BODY,

@@ -10,6 +10,7 @@ import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.Rfc3339;
+import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.service.Outages;
 import dev.pinfold.pins.service.PinService;
 import java.time.Instant;
@@ -127,7 +128,7 @@ final class PinStatusJson {
       return Map.of();
     }
     Map<Cid, Pin> pins = new HashMap<>();
-    for (Pin pin : service.store().pins(cids)) {
+    for (Pin pin : PinBatches.abridged(service.store(), cids)) {
       if (pin != null) {
         pins.put(pin.cid(), pin);
       }

@@ -22,8 +22,12 @@ final class JsonReading {
   /// The initial capacity of the root object, enough for the fields of a pin.
   private static final int ROOT_MEMBERS = 24;
 
+  /// Every value has its own copy of its path, so longer paths are abbreviated.
+  private static final int PLACE_CHARS_MAX = 128;
+
   private final JsonFactory factory;
   private final JsonLimits limits;
+  private int values;
 
   JsonReading(JsonFactory factory, JsonLimits limits) {
     this.factory = factory;
@@ -50,8 +54,13 @@ final class JsonReading {
     }
   }
 
-  private JsonValue value(JsonParser in, @Nullable JsonToken token, String place)
+  private JsonValue value(JsonParser in, @Nullable JsonToken token, String path)
       throws IOException {
+    if (++values > JsonLimits.valuesMax(limits.bytesMax())) {
+      throw limit(
+          "The JSON document exceeds a limit.", "values", JsonLimits.valuesMax(limits.bytesMax()));
+    }
+    String place = abbreviated(path);
     return switch (token) {
       case null -> throw malformed("unexpected end of input", in.currentLocation());
       case START_OBJECT -> object(in, place);
@@ -64,6 +73,14 @@ final class JsonReading {
       case NOT_AVAILABLE, END_OBJECT, END_ARRAY, FIELD_NAME, VALUE_EMBEDDED_OBJECT ->
           throw malformed("expected a value", in.currentTokenLocation());
     };
+  }
+
+  private static String abbreviated(String path) {
+    if (path.length() <= PLACE_CHARS_MAX) {
+      return path;
+    }
+    boolean splitsPair = Character.isLowSurrogate(path.charAt(PLACE_CHARS_MAX));
+    return path.substring(0, PLACE_CHARS_MAX - (splitsPair ? 1 : 0)) + "...";
   }
 
   private JsonValue object(JsonParser in, String place) throws IOException {

@@ -49,6 +49,17 @@ final class JettyTransport implements Transport {
   private volatile boolean begun;
   private boolean ended;
   private boolean unreadable;
+
+  /* Guarded by the read lock. */
+  private long bytesRead;
+  private boolean bodyEnded;
+
+  /// Guards `ending`.
+  private final Object probing = new Object();
+
+  /// Set before the last write, after which the connection belongs to the next request.
+  private boolean ending;
+
   private long bytesSent;
   private @Nullable String trailerName;
 
@@ -142,11 +153,13 @@ final class JettyTransport implements Transport {
         ByteBuffer bytes = ByteBuffer.allocate(chunk.remaining());
         bytes.put(chunk.getByteBuffer()).flip();
         chunk.release();
+        bytesRead += bytes.remaining();
         return bytes;
       } else {
         boolean last = chunk.isLast();
         chunk.release();
         if (last) {
+          bodyEnded = true;
           return null;
         }
       }
@@ -237,9 +250,9 @@ final class JettyTransport implements Transport {
   /// it, and the client may then lose the response.
   private void discardRest() {
     HttpFields headers = request.getHeaders();
-    boolean hasBody = request.getLength() > 0 || headers.contains(HttpHeader.TRANSFER_ENCODING);
+
     // A client that is waiting for 100 Continue has not sent its body yet.
-    if (!hasBody || unreadable || headers.contains(HttpHeader.EXPECT)) {
+    if (!hasBody() || unreadable || headers.contains(HttpHeader.EXPECT)) {
       return;
     }
     long deadlineNanos = System.nanoTime() + DISCARD_TIME_MAX.toNanos();
@@ -316,6 +329,11 @@ final class JettyTransport implements Transport {
 
   private void sendPart(boolean last, ByteBuffer bytes) {
     throwIfGone();
+    if (last) {
+      synchronized (probing) {
+        ending = true;
+      }
+    }
     Callback.Completable sent = new Callback.Completable();
     connection.waitsSince(System.nanoTime());
     response.write(last, bytes, sent);
@@ -340,7 +358,25 @@ final class JettyTransport implements Transport {
 
   @Override
   public boolean clientGone() {
-    return gone != null || connection.isClosedByClient();
+    if (gone != null) {
+      return true;
+    }
+    if (!reading.tryLock()) {
+      return false;
+    }
+    try {
+      synchronized (probing) {
+        return !ending
+            && (bodyEnded || !hasBody() || bytesRead == request.getLength())
+            && connection.isClosedByClient();
+      }
+    } finally {
+      reading.unlock();
+    }
+  }
+
+  private boolean hasBody() {
+    return request.getLength() > 0 || request.getHeaders().contains(HttpHeader.TRANSFER_ENCODING);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.pinfold.http.server;
 
 import dev.pinfold.base.Seldom;
+import dev.pinfold.base.Threads;
 import java.nio.channels.SelectableChannel;
 import java.time.Duration;
 import java.util.Set;
@@ -42,7 +43,10 @@ final class OpenConnections implements SelectorManager.AcceptListener {
     this.max = max;
     this.headTimeout = headTimeout;
     this.accepting = accepting;
-    this.watcher = Thread.ofVirtual().name(listener + "-connections").unstarted(this::watch);
+    this.watcher =
+        Thread.ofVirtual()
+            .name(listener + "-connections")
+            .unstarted(Threads.restarting(this::watch));
   }
 
   void start() {

@@ -11,6 +11,7 @@ import dev.pinfold.mongo.commands.VirtualCollection;
 import dev.pinfold.mongo.language.Filters;
 import dev.pinfold.mongo.store.Namespace;
 import dev.pinfold.mongo.values.Values;
+import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.service.Owner;
@@ -60,9 +61,9 @@ record PinsCollection(Services services) implements VirtualCollection {
     if (owner == null) {
       return requests(
           Stream.iterate(
-                  store.page(null, PAGE),
+                  PinBatches.page(store, null, PAGE),
                   page -> !page.isEmpty(),
-                  page -> store.page(page.getLast().cid(), PAGE))
+                  page -> PinBatches.page(store, page.getLast().cid(), PAGE))
               .flatMap(List::stream));
     }
     RequestQuery hers = RequestQuery.of(owner.number());

@@ -2,6 +2,7 @@ package dev.pinfold.node.listen;
 
 import static java.util.stream.Collectors.toSet;
 
+import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Api;
@@ -9,7 +10,6 @@ import dev.pinfold.http.Cors;
 import dev.pinfold.http.ErrorShape;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.OwnerRateLimit;
-import dev.pinfold.http.RequestMemory;
 import dev.pinfold.http.RequestObserver;
 import dev.pinfold.http.RequestsInFlight;
 import dev.pinfold.http.Router;
@@ -54,7 +54,7 @@ public final class Apis {
   private final Callers callers;
   private final RequestObserver observer;
   private final Clock clock;
-  private final RequestMemory memory;
+  private final MemoryPool memory;
   private final OwnerRateLimit rateLimit;
   private final ConfiguredUsers clusterUsers;
   private final ConfiguredUsers pinningUsers;
@@ -74,9 +74,9 @@ public final class Apis {
       Function<String, byte @Nullable []> bySession) {}
 
   /// The memory budget and rate limiter shared by all APIs of a process, across leader terms.
-  public record Budgets(RequestMemory memory, OwnerRateLimit rates) {
+  public record Budgets(MemoryPool memory, OwnerRateLimit rates) {
     public Budgets() {
-      this(RequestMemory.ofHeap(), new OwnerRateLimit(_ -> 0, RATED_OWNERS_MAX, System::nanoTime));
+      this(MemoryPool.ofProcess(), new OwnerRateLimit(_ -> 0, RATED_OWNERS_MAX, System::nanoTime));
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.pinfold.node.log;
 
+import dev.pinfold.base.Threads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -48,7 +49,10 @@ public final class LineFile implements AutoCloseable {
     this.file = file;
     this.bytesMax = bytesMax;
     this.thread =
-        Thread.ofPlatform().name("lines of " + file.getFileName()).daemon().unstarted(this::run);
+        Thread.ofPlatform()
+            .name("lines of " + file.getFileName())
+            .daemon()
+            .unstarted(Threads.restarting(this::run));
   }
 
   /// Creates the file and its directory. A failure is logged.

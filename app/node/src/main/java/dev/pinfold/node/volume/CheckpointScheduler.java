@@ -3,6 +3,7 @@ package dev.pinfold.node.volume;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.Threads;
 import dev.pinfold.documents.Database;
 import dev.pinfold.http.admin.Checkpoints;
 import dev.pinfold.volumes.checkpoint.Catalogue;
@@ -59,7 +60,11 @@ public final class CheckpointScheduler implements Checkpoints, AutoCloseable {
     this.grid = Grid.parse(volume.spec().checkpoints().keep());
     this.catalogue = new Catalogue(volume.zfs().tool());
     this.pruning = new Pruning(volume.zfs(), volume.place());
-    this.thread = Thread.ofPlatform().daemon().name("pinfold-checkpoints").unstarted(this::run);
+    this.thread =
+        Thread.ofPlatform()
+            .daemon()
+            .name("pinfold-checkpoints")
+            .unstarted(Threads.restarting(this::run));
   }
 
   /// Starts the schedule, if one is configured.

@@ -1,5 +1,6 @@
 package dev.pinfold.documents.transaction;
 
+import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Threads;
 import dev.pinfold.documents.index.IndexEntry;
@@ -37,7 +38,7 @@ public final class Expiry implements AutoCloseable {
   public Expiry(Engine engine, Clock clock) {
     this.engine = engine;
     this.clock = clock;
-    this.thread = Thread.ofPlatform().daemon().name("expiry").start(this::run);
+    this.thread = Thread.ofPlatform().daemon().name("expiry").start(Threads.restarting(this::run));
   }
 
   private void run() {
@@ -88,38 +89,46 @@ public final class Expiry implements AutoCloseable {
           ids.add(IndexEntry.documentId(ended.key(), index.fields()));
         }
         if (ids.size() == AT_ONCE || !more) {
-          delete(collection, index, ids, last);
-          ids.clear();
+          while (!ids.isEmpty()) {
+            ids.subList(0, delete(collection, index, ids, last)).clear();
+          }
         }
       }
     }
   }
 
-  /// Deletes those that still end then.
-  private void delete(
+  /// Deletes those of the first documents that are still expired, up to one batch of bytes.
+  ///
+  /// @return the number of documents examined
+  private int delete(
       CollectionState collection, IndexDefinition index, List<String> ids, byte[] last) {
     List<LockRequest> requests = new ArrayList<>(ids.size());
     for (String id : ids) {
       requests.add(new LockRequest.WriteDocument(collection.id(), engine.idBytes(id)));
     }
-    engine.transact(
+    return engine.transact(
         "end documents",
         Durability.BUFFERED,
         requests,
         transaction -> {
-          if (collection.readableIndexes().contains(index)) {
-            for (String id : ids) {
-              byte[] packed = transaction.get(collection, id);
+          if (!collection.readableIndexes().contains(index)) {
+            return ids.size();
+          }
+          int examined = 0;
+          long bytes = 0;
+          while (examined < ids.size() && bytes < MemoryPool.batchBytes()) {
+            String id = ids.get(examined++);
+            byte[] packed = transaction.get(collection, id);
+            if (packed != null) {
+              bytes += packed.length;
               List<byte[]> ends =
-                  packed == null
-                      ? List.of()
-                      : collection.rule(index).entriesOf(index, packed, collection.schema());
+                  collection.rule(index).entriesOf(index, packed, collection.schema());
               if (!ends.isEmpty() && Arrays.compareUnsigned(ends.getFirst(), last) <= 0) {
                 transaction.delete(collection, id);
               }
             }
           }
-          return Boolean.TRUE;
+          return examined;
         });
   }
 

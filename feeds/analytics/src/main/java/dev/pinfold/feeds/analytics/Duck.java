@@ -1,5 +1,6 @@
 package dev.pinfold.feeds.analytics;
 
+import dev.pinfold.base.MemoryPool;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,14 +20,22 @@ import org.duckdb.DuckDBDriver;
 ///
 /// Used by one thread.
 final class Duck implements Closeable {
+  /// The least memory that DuckDB recommends per thread.
+  private static final long THREAD_BYTES = 128L << 20;
+
+  private static final long BYTES_MAX = 2L << 30;
+
   private final Connection connection;
 
-  Duck(Path scratch, int threads, String memory) throws IOException {
+  /// @param threadsMax fewer threads are used if the memory limit is too low for them
+  Duck(Path scratch, int threadsMax) throws IOException {
+    long bytes = Math.clamp(MemoryPool.nativeBytes(), THREAD_BYTES, BYTES_MAX);
+    long threads = Math.min(threadsMax, bytes / THREAD_BYTES);
     Properties options = new Properties();
     options.setProperty("autoinstall_known_extensions", "false");
     options.setProperty("autoload_known_extensions", "false");
     options.setProperty("threads", String.valueOf(threads));
-    options.setProperty("memory_limit", memory);
+    options.setProperty("memory_limit", (bytes >> 20) + "MiB");
     options.setProperty("temp_directory", scratch.resolve("spilled").toString());
     options.setProperty("jdbc_stream_results", "true");
     try {

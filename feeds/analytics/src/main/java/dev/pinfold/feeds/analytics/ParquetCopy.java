@@ -52,7 +52,7 @@ final class ParquetCopy implements Copy {
     this.count = files.names().size();
     Disk.deleteTree(scratch);
     Files.createDirectories(scratch);
-    this.duck = new Duck(scratch, 1, "512MB");
+    this.duck = new Duck(scratch, 1);
   }
 
   @Override

@@ -56,7 +56,7 @@ public final class Report implements Closeable {
 
   private Report() throws IOException {
     this.scratch = Files.createTempDirectory("pinfold-report");
-    this.duck = new Duck(scratch, Runtime.getRuntime().availableProcessors(), "2GB");
+    this.duck = new Duck(scratch, Runtime.getRuntime().availableProcessors());
   }
 
   private void define(ParquetFiles files, List<String> names, LocalDate from, LocalDate to)

@@ -10,6 +10,7 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.MovablePinStore;
+import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.PinStore;
 import java.time.Instant;
@@ -82,7 +83,13 @@ public final class PinSource implements Source {
   public List<@Nullable Row> read(List<String> keys) {
     List<String> some = keys.subList(0, Math.min(READ_MAX, keys.size()));
     Map<String, Pin> pins = new HashMap<>();
-    for (Pin pin : store().pins(some.stream().flatMap(PinSource::cid).toList())) {
+    List<Cid> cids = some.stream().flatMap(PinSource::cid).toList();
+    List<@Nullable Pin> read = PinBatches.first(store(), cids);
+    if (read.size() < cids.size()) {
+      // Invalid keys have no CID, so this may leave some pins that were read for the next call.
+      some = some.subList(0, read.size());
+    }
+    for (Pin pin : read) {
       if (pin != null) {
         pins.put(pin.cid().toString(), pin);
       }
@@ -113,7 +120,7 @@ public final class PinSource implements Source {
     Cid behind = after == null ? null : Cid.parse(after);
     long bytes = 0;
     while (true) {
-      List<Pin> pins = store().page(behind, Math.min(READ_MAX, max - rows.size()));
+      List<Pin> pins = PinBatches.page(store(), behind, Math.min(READ_MAX, max - rows.size()));
       if (pins.isEmpty()) {
         return new Page<>(rows, null);
       }

@@ -50,7 +50,8 @@ public final class Jobs implements AutoCloseable {
   private final String runner = UUID.randomUUID().toString();
   private final Seldom seldom = new Seldom();
   private final Semaphore news = new Semaphore(0);
-  private final Thread thread = Thread.ofPlatform().name("jobs").daemon().unstarted(this::run);
+  private final Thread thread =
+      Thread.ofPlatform().name("jobs").daemon().unstarted(Threads.restarting(this::run));
   private volatile boolean closed;
 
   public Jobs(Services services) {

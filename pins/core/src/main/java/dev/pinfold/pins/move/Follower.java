@@ -4,6 +4,7 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.pins.MovablePinStore;
+import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinImage;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,10 +53,10 @@ final class Follower {
 
   /// Copies pins as they are now.
   void bring(List<Cid> cids) {
-    if (cids.isEmpty()) {
-      return;
-    }
-    List<@Nullable Pin> now = from.pins(cids);
+    PinBatches.forEach(from, cids, this::install);
+  }
+
+  private void install(List<Cid> cids, List<@Nullable Pin> now) {
     // A pin that is changing comes again with its next change.
     List<PinImage> images =
         new ArrayList<>(
@@ -66,7 +67,7 @@ final class Follower {
         gone.add(cids.get(i));
       }
     }
-    for (Pin old : to.pins(gone)) {
+    for (Pin old : PinBatches.abridged(to, gone)) {
       if (old != null) {
         // Greater than the version that went, and less than that of a pin that comes back: its
         // removal and its return were a change each.

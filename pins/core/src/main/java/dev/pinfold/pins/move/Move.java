@@ -3,9 +3,11 @@ package dev.pinfold.pins.move;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.Threads;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.pins.MovablePinStore;
+import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.PinStore.OperationPage;
@@ -92,7 +94,8 @@ public final class Move implements AutoCloseable {
     this.clock = clock;
     this.state = state;
     this.follower = follower(state);
-    this.thread = Thread.ofPlatform().name("move").daemon().unstarted(this::run);
+    this.thread =
+        Thread.ofPlatform().name("move").daemon().unstarted(Threads.restarting(this::run));
   }
 
   /// The recorded state of a move from or to a store, or null.
@@ -489,7 +492,7 @@ public final class Move implements AutoCloseable {
   }
 
   private static List<Pin> page(PinStore store, String cursor, int max) {
-    return store.page(cursor.isEmpty() ? null : Cid.parse(cursor), max);
+    return PinBatches.page(store, cursor.isEmpty() ? null : Cid.parse(cursor), max);
   }
 
   /// At most the work of a second.

@@ -4,6 +4,7 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import java.time.Duration;
 import java.time.Instant;
@@ -136,14 +137,15 @@ final class FairQueue {
       if (hints.isEmpty()) {
         continue;
       }
-      List<@Nullable Pin> pins = store.pins(hints.stream().map(RecentWork.Hint::cid).toList());
+      List<@Nullable Pin> pins =
+          PinBatches.abridged(store, hints.stream().map(RecentWork.Hint::cid).toList());
       for (int i = 0; i < hints.size(); i++) {
         Pin pin = pins.get(i);
         Placement placement = pin == null ? null : pin.placements().get(peer);
         if (pin != null && placement != null && isDue(placement, poll.now())) {
           boolean outdated = group.owner() < 0 || placement.status().intent() != PinIntent.HELD;
           WorkGroup actual = outdated ? WorkGroup.of(pin, placement) : group;
-          take(pin.withoutMetadata(), actual, hints.get(i).changed(), poll, selected);
+          take(pin, actual, hints.get(i).changed(), poll, selected);
         }
       }
       // Stale hints may have used the group's turn, and may have hidden newer ones.

@@ -2,6 +2,7 @@ package dev.pinfold.pins.service;
 
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
+import dev.pinfold.base.Threads;
 import dev.pinfold.model.PlacementStatus;
 import java.lang.System.Logger;
 import java.time.Clock;
@@ -69,7 +70,8 @@ public final class Housekeeping implements AutoCloseable {
     this.others = List.of(others);
     this.settings = settings;
     this.clock = clock;
-    this.thread = Thread.ofPlatform().name("housekeeping").daemon().unstarted(this::run);
+    this.thread =
+        Thread.ofPlatform().name("housekeeping").daemon().unstarted(Threads.restarting(this::run));
   }
 
   public void start() {

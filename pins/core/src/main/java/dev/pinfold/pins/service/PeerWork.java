@@ -6,6 +6,7 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.Submission;
 import java.time.Clock;
 import java.time.Duration;
@@ -256,10 +257,10 @@ public final class PeerWork {
     int looked = 0;
     // Limits the number of pins scanned in one call.
     while (found.size() < max && looked < 100 * max) {
-      List<Pin> page = service.store().page(last, Math.min(PAGE, max));
+      List<Pin> page = PinBatches.page(service.store(), last, Math.min(PAGE, max));
       for (Pin pin : page) {
         if (pin.placements().containsKey(peer)) {
-          found.add(pin.withoutMetadata());
+          found.add(pin.abridged());
         }
         last = pin.cid();
         if (found.size() == max) {
@@ -267,7 +268,7 @@ public final class PeerWork {
         }
       }
       looked += page.size();
-      if (page.size() < Math.min(PAGE, max)) {
+      if (page.isEmpty()) {
         return new Held(found, null);
       }
     }

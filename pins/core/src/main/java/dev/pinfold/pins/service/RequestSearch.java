@@ -6,6 +6,7 @@ import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
+import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.RequestQuery;
 import java.time.Instant;
@@ -141,7 +142,7 @@ public final class RequestSearch {
     List<Integer> numbers =
         query.cids().isEmpty()
             ? everybody()
-            : store.pins(query.cids()).stream()
+            : PinBatches.abridged(store, query.cids()).stream()
                 .filter(Objects::nonNull)
                 .flatMap(pin -> pin.requests().stream())
                 .filter(ref -> !ref.id().isRetention())

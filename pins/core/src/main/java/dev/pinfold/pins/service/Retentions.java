@@ -10,6 +10,7 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.Submission;
@@ -214,8 +215,10 @@ final class Retentions {
     for (int i = 0; i < links.size(); i++) {
       watched.merge(links.get(i).successorCid(), Set.of(retentions.get(i).id()), Retentions::union);
     }
-    List<@Nullable Pin> roots = store.pins(retentions.stream().map(PinRequest::cid).toList());
-    List<@Nullable Pin> next = store.pins(links.stream().map(Retention::successorCid).toList());
+    List<@Nullable Pin> roots =
+        PinBatches.abridged(store, retentions.stream().map(PinRequest::cid).toList());
+    List<@Nullable Pin> next =
+        PinBatches.abridged(store, links.stream().map(Retention::successorCid).toList());
     Outages outages = service.outages();
     List<Submission> releases = new ArrayList<>();
     for (int i = 0; i < links.size(); i++) {

@@ -9,6 +9,7 @@ import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.Submission;
 import java.io.IOException;
@@ -153,7 +154,7 @@ public final class Sweeps {
     Reason reason = Reason.valueOf(id.substring(0, space));
     String about = id.substring(space + 1);
     @Nullable Cid last = progress.after().isEmpty() ? null : Cid.parse(progress.after());
-    List<Pin> page = service.store().page(last, PAGE);
+    List<Pin> page = PinBatches.page(service.store(), last, PAGE);
     // The sweep may be of another server, for a peer that has joined there.
     peers.gracePeriod().refresh();
     List<Submission> changes = new ArrayList<>();
@@ -169,7 +170,7 @@ public final class Sweeps {
       // The page is repeated: changes that were made have no effect then.
       return false;
     }
-    if (page.size() == PAGE) {
+    if (!page.isEmpty() && !service.store().page(page.getLast().cid(), 1).isEmpty()) {
       registry.put(SWEEPS, id, new Progress(page.getLast().cid().toString()).encode());
     } else {
       registry.remove(SWEEPS, id);

@@ -5,6 +5,7 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.pins.MovablePinStore;
+import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.PinStore.OperationPage;
 import dev.pinfold.pins.move.Backend;
@@ -52,10 +53,10 @@ public final class StateExport {
     pins.awaitSettled();
     ChangedPins changed = new ChangedPins(pins, pins.lastChange());
     line(StateLine.of(new Begin(StateLine.FORMAT, now, from.name(), pins.pinCount())));
-    List<Pin> page = pins.page(null, PINS);
+    List<Pin> page = PinBatches.page(pins, null, PINS);
     while (!page.isEmpty()) {
       pins.images(page, PinImage.EVENTS_MAX).forEach(image -> line(StateLine.of(image)));
-      page = pins.page(page.getLast().cid(), PINS);
+      page = PinBatches.page(pins, page.getLast().cid(), PINS);
     }
     changed.catchUp(this::again);
     String token = null;
@@ -73,7 +74,10 @@ public final class StateExport {
 
   /// Writes pins as they are now.
   private void again(List<Cid> cids) {
-    List<@Nullable Pin> now = from.pins().pins(cids);
+    PinBatches.forEach(from.pins(), cids, this::write);
+  }
+
+  private void write(List<Cid> cids, List<@Nullable Pin> now) {
     for (int i = 0; i < cids.size(); i++) {
       if (now.get(i) == null) {
         line(StateLine.gone(cids.get(i)));

@@ -2,6 +2,7 @@ package dev.pinfold.pins.state;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.MappingIterator;
+import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
@@ -42,6 +43,7 @@ public final class StateImport {
   private final Map<Cid, PinImage> pins = new LinkedHashMap<>();
   private final List<PastOperation> operations = new ArrayList<>();
   private long lines;
+  private long batchBytes;
 
   private StateImport(Backend into) {
     this.into = into;
@@ -159,6 +161,7 @@ public final class StateImport {
     Small small = line.record();
     if (image != null) {
       pins.put(image.cid(), image);
+      image.requests().forEach(request -> batchBytes += request.spec().heapBytes());
     } else if (gone != null) {
       pins.remove(gone);
       Pin old = into.pins().pin(gone);
@@ -170,7 +173,7 @@ public final class StateImport {
     } else if (small != null) {
       into.registry().put(small.kind(), small.id(), bytes(small));
     }
-    if (pins.size() + operations.size() >= BATCH) {
+    if (pins.size() + operations.size() >= BATCH || batchBytes >= MemoryPool.batchBytes()) {
       flush();
     }
   }
@@ -188,5 +191,6 @@ public final class StateImport {
     into.pins().installOperations(List.copyOf(operations));
     pins.clear();
     operations.clear();
+    batchBytes = 0;
   }
 }

@@ -230,14 +230,18 @@ public final class CqlPinStore implements MovablePinStore {
 
   @Override
   public List<Outcome> apply(List<Submission> batch) {
-    List<Attempt> attempts = new ArrayList<>(batch.size());
-    for (Submission submission : batch) {
-      attempts.add(
-          new Attempt(
-              new CommandProposal(rules, submission.command(), submission.audited()),
-              submission.operation()));
-    }
-    return apply(attempts, "commands");
+    Rounds.checkSize(batch.size(), "commands");
+    return Rounds.applyCommands(
+        batch,
+        Submission::command,
+        ROUND_MAX,
+        round -> writing.apply(round.stream().map(this::attempt).toList()));
+  }
+
+  private Attempt attempt(Submission submission) {
+    return new Attempt(
+        new CommandProposal(rules, submission.command(), submission.audited()),
+        submission.operation());
   }
 
   @Override
@@ -247,12 +251,9 @@ public final class CqlPinStore implements MovablePinStore {
     for (PinImage image : images) {
       attempts.add(new Attempt(new Installed(image), null));
     }
-    apply(attempts, "pins").forEach(Outcome::orThrow);
-  }
-
-  private List<Outcome> apply(List<Attempt> attempts, String what) {
-    Rounds.checkSize(attempts.size(), what);
-    return Rounds.apply(attempts, attempt -> attempt.cid, ROUND_MAX, writing::apply);
+    Rounds.checkSize(attempts.size(), "pins");
+    Rounds.apply(attempts, attempt -> attempt.cid, ROUND_MAX, writing::apply)
+        .forEach(Outcome::orThrow);
   }
 
   @Override

@@ -85,15 +85,29 @@ final class CommandWriter {
     return new Outcome.Done(first.pin(), first.request(), true);
   }
 
-  /// Applies submissions about different pins.
-  List<Outcome> apply(DatabaseTransaction transaction, List<Submission> submissions) {
+  /// Applies submissions about different pins, until their pins and requests reach `bytesMax`.
+  ///
+  /// @return the outcomes of those that were applied
+  List<Outcome> apply(
+      DatabaseTransaction transaction, List<Submission> submissions, long bytesMax) {
+    long bytes = 0;
     CounterDeltas counting = new CounterDeltas();
     List<Outcome> outcomes = new ArrayList<>(submissions.size());
     for (Submission submission : submissions) {
       outcomes.add(apply(transaction, counting, submission));
+      bytes += heapBytes(outcomes.getLast());
+      if (bytes >= bytesMax) {
+        break;
+      }
     }
     counting.addTo(transaction);
     return outcomes;
+  }
+
+  static long heapBytes(Outcome outcome) {
+    return outcome instanceof Outcome.Done(Pin pin, PinRequest request, _)
+        ? (pin == null ? 0L : pin.heapBytes()) + (request == null ? 0 : request.spec().heapBytes())
+        : 0;
   }
 
   private Outcome apply(

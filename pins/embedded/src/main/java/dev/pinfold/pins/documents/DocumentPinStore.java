@@ -1,5 +1,6 @@
 package dev.pinfold.pins.documents;
 
+import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Access;
@@ -108,21 +109,27 @@ public final class DocumentPinStore implements MovablePinStore {
   @Override
   public List<Outcome> apply(List<Submission> batch) {
     Rounds.checkSize(batch.size(), "commands");
-    return Rounds.apply(batch, submission -> submission.command().cid(), TRANSACTION_MAX, applying);
+    return Rounds.applyCommands(batch, Submission::command, TRANSACTION_MAX, applying);
   }
 
+  /// Applies the submissions that fit into one transaction, and returns their outcomes.
   private List<Outcome> transact(List<Submission> submissions) {
     Access access = database.access();
     for (Submission submission : submissions) {
       writing.plan(submission, access);
     }
     try {
-      return database.transact(access, transaction -> writing.apply(transaction, submissions));
+      return database.transact(
+          access, transaction -> writing.apply(transaction, submissions, MemoryPool.batchBytes()));
     } catch (ProblemException e) {
       if (submissions.size() > 1 && isOfOne(e.problem().kind())) {
         // One of them was refused, which must not touch the others.
         List<Outcome> outcomes = new ArrayList<>(submissions.size());
-        submissions.forEach(submission -> outcomes.addAll(transact(List.of(submission))));
+        long bytes = 0;
+        while (outcomes.size() < submissions.size() && bytes < MemoryPool.batchBytes()) {
+          outcomes.addAll(transact(List.of(submissions.get(outcomes.size()))));
+          bytes += CommandWriter.heapBytes(outcomes.getLast());
+        }
         return outcomes;
       }
       // A failed write may or may not have reached the disk.

@@ -224,7 +224,7 @@ final class Lists {
           List<@Nullable ValueReader> documents = view.read(DocumentPinStore.PINS, some);
           for (int i = 0; i < some.size(); i++) {
             ValueReader document = Objects.requireNonNull(documents.get(i));
-            work.add(PinDocument.decode(Cid.parse(some.get(i)), document).withoutMetadata());
+            work.add(PinDocument.decode(Cid.parse(some.get(i)), document).abridged());
           }
         }
       }

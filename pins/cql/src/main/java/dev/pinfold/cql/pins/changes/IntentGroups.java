@@ -2,6 +2,7 @@ package dev.pinfold.cql.pins.changes;
 
 import com.datastax.oss.driver.api.core.cql.BatchStatement;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.pinfold.base.Threads;
 import dev.pinfold.cql.pins.changes.ChangeLog.Intent;
 import dev.pinfold.cql.session.Cql;
 import java.util.ArrayList;
@@ -50,7 +51,7 @@ public final class IntentGroups {
     waiting.add(mine);
     if (underWay < UNDER_WAY_MAX) {
       underWay++;
-      Thread _ = Thread.ofVirtual().name("intents").start(this::run);
+      Thread _ = Thread.ofVirtual().name("intents").start(Threads.restarting(this::run));
     }
     return mine.done();
   }

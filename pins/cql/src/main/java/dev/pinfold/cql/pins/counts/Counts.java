@@ -6,6 +6,7 @@ import dev.pinfold.base.Backoff;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.Threads;
 import dev.pinfold.cql.pins.writers.OpenNumbers;
 import dev.pinfold.cql.pins.writers.Writers;
 import dev.pinfold.cql.session.Cql;
@@ -108,7 +109,7 @@ public final class Counts implements AutoCloseable {
     this.writers = writers;
     this.numbers = numbers;
     this.writer = writers.number();
-    this.flusher = Thread.ofVirtual().name("counts").start(this::run);
+    this.flusher = Thread.ofVirtual().name("counts").start(Threads.restarting(this::run));
   }
 
   /// Adds an applied change of this node. Visible here at once; readers of one subject see all or

@@ -5,6 +5,7 @@ import com.datastax.oss.driver.api.core.uuid.Uuids;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.Threads;
 import dev.pinfold.cql.session.Cql;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -197,16 +198,17 @@ public final class Writers implements AutoCloseable {
     return Thread.ofVirtual()
         .name(name)
         .start(
-            () -> {
-              while (pause(pause)) {
-                try {
-                  task.run();
-                } catch (ProblemException e) {
-                  // Retried; if it goes on, the lease ends and reports the cause.
-                  own.failed(e);
-                }
-              }
-            });
+            Threads.restarting(
+                () -> {
+                  while (pause(pause)) {
+                    try {
+                      task.run();
+                    } catch (ProblemException e) {
+                      // Retried; if it goes on, the lease ends and reports the cause.
+                      own.failed(e);
+                    }
+                  }
+                }));
   }
 
   /// @return false if this was closed
