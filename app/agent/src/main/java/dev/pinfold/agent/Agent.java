@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs next to an IPFS daemon, and pins and unpins there what the server assigns to its peer.
 ///
-/// The agent stores nothing on disk. A restart of the agent, the daemon or the server loses no
+/// The agent stores no work on disk. A restart of the agent, the daemon or the server loses no
 /// work, because the server hands an item out again until its result is acknowledged.
 ///
 /// ```text

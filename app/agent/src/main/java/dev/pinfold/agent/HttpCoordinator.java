@@ -1,6 +1,7 @@
 package dev.pinfold.agent;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.pinfold.agent.http.Deadline;
 import dev.pinfold.agent.http.HttpEndpoint;
 import dev.pinfold.agent.http.Request;
@@ -77,6 +78,16 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
     this.servers =
         new ServerFailover(
             bases, base -> new HttpEndpoint(base, timeout, tls, HttpEndpoint.Option.SYSTEM_PROXY));
+  }
+
+  /// Registers a new peer's token. This client must have a join token.
+  public void enroll(String peer, String peerToken) {
+    send(
+        request("POST", peer, "/enrollment")
+            .with("Content-Type", "application/json")
+            .body(JsonNodeFactory.instance.objectNode().put("token", peerToken).toString()),
+        timeout,
+        _ -> true);
   }
 
   @Override

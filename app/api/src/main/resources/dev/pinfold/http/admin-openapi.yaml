@@ -392,13 +392,16 @@ paths:
               properties:
                 label:
                   type: string
-                  pattern: "^[A-Za-z0-9._@-]{1,64}$"
-                  description: The person or program that uses the token.
+                  pattern: "^([A-Za-z0-9._@-]{1,64}|[A-Za-z0-9._:-]{1,128})$"
+                  description: |-
+                    The person or program that uses the token, in up to 64 characters. For the permission
+                    `peer`, the peer's ID.
                 right:
-                  enum: [read, pin, administer]
+                  enum: [read, pin, administer, peer, join]
                   description: |-
                     `read` allows reading, `pin` allows changing pins, and `administer` allows managing
-                    owners, tokens and the server. Each includes the ones before it. An agent needs `pin`.
+                    owners, tokens and the server. Each includes the ones before it. `peer` allows only the
+                    agent routes of one peer, and `join` allows only enrolling new peers.
                 expires_at:
                   type: string
                   format: date-time
@@ -706,6 +709,39 @@ paths:
       responses:
         "204":
           description: The peer was removed.
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/peers/{peer}/enrollment:
+    parameters:
+      - $ref: "#/components/parameters/peer"
+    post:
+      operationId: enrollPeer
+      tags: [peers]
+      summary: Enroll a new peer with a join token
+      description: |-
+        Stores a token that can do only this peer's work. The agent generates the token, so repeating the
+        request is safe.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [token]
+              properties:
+                token:
+                  type: string
+                  pattern: "^pf_[A-Za-z0-9_-]{43}$"
+                  description: The prefix `pf_` and 32 random bytes in base64url.
+      responses:
+        "204":
+          description: The token is valid for this peer.
+        "409":
+          description: The peer is already registered, or has another token (`peer_enrolled`).
+          content:
+            application/problem+json:
+              schema:
+                $ref: "#/components/schemas/Problem"
         default:
           $ref: "#/components/responses/Problem"
   /v1/peers/{peer}/work:
@@ -2967,7 +3003,7 @@ components:
           description: Always null, because an admin API token has no owner.
         label: {type: string}
         right:
-          enum: [read, pin, administer]
+          enum: [read, pin, administer, peer, join]
         created: {type: string, format: date-time}
         expires_at:
           type: [string, "null"]

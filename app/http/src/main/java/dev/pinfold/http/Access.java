@@ -1,6 +1,8 @@
 package dev.pinfold.http;
 
+import dev.pinfold.http.auth.Principal;
 import dev.pinfold.http.auth.Right;
+import org.jspecify.annotations.Nullable;
 
 /// The callers that a route accepts. Only the `OWNER_` levels accept a confined principal, and
 /// their handlers must restrict it to its own data.
@@ -11,7 +13,16 @@ public enum Access {
   PIN(Right.PIN),
   ADMINISTER(Right.ADMINISTER),
   OWNER_READ(Right.READ),
-  OWNER_PIN(Right.PIN);
+  OWNER_PIN(Right.PIN),
+
+  /// Like [#READ], and also the token of the peer in the path parameter `peer`.
+  PEER_READ(Right.READ),
+
+  /// Like [#PIN], and also the token of the peer in the path parameter `peer`.
+  PEER_PIN(Right.PIN),
+
+  /// Like [#ADMINISTER], and also a join token.
+  JOIN(Right.ADMINISTER);
 
   private final Right needs;
 
@@ -22,6 +33,17 @@ public enum Access {
   /// Returns the required permission.
   public Right needs() {
     return needs;
+  }
+
+  /// Returns whether a caller has the permission for a route.
+  ///
+  /// @param peer the path parameter `peer`; null if the route has none
+  boolean permits(Principal caller, @Nullable String peer) {
+    return switch (caller.right()) {
+      case PEER -> (this == PEER_READ || this == PEER_PIN) && caller.owner().equals(peer);
+      case JOIN -> this == JOIN;
+      case NONE, READ, PIN, ADMINISTER -> caller.right().compareTo(needs) >= 0;
+    };
   }
 
   /// Returns whether a confined principal may call the route.

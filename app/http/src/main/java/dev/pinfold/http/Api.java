@@ -189,7 +189,7 @@ public final class Api {
       }
       case Router.Found.Match match -> {
         progress.route = match.path().pattern();
-        Failure forbidden = principal == null ? null : forbidden(principal, match.route().access());
+        Failure forbidden = principal == null ? null : forbidden(principal, match);
         if (forbidden != null) {
           fail(transport, progress, forbidden);
           return;
@@ -243,7 +243,8 @@ public final class Api {
   /// named in the path.
   private String sharer(@Nullable Principal principal, PathMatch match) {
     String named = sharer == null ? null : match.values().get(sharer);
-    if (named != null) {
+    // A join token can name any peer, and must not use up that peer's share.
+    if (named != null && (principal == null || principal.right() != Right.JOIN)) {
       return sharer + " " + named;
     }
     if (principal == null) {
@@ -275,12 +276,13 @@ public final class Api {
   }
 
   /// Returns the failure if the principal may not use the route, otherwise null.
-  private static @Nullable Failure forbidden(Principal principal, Access access) {
+  private static @Nullable Failure forbidden(Principal principal, Router.Found.Match match) {
+    Access access = match.route().access();
     if (principal.confined() && !access.admitsOwners()) {
       return Failure.of(
           403, "right_missing", "An owner's token cannot be used for this operation.");
     }
-    return principal.right().compareTo(access.needs()) >= 0
+    return access.permits(principal, match.path().values().get("peer"))
         ? null
         : Failure.of(
                 403, "right_missing", "The token lacks the permission required for this operation.")

@@ -8,6 +8,7 @@ import dev.pinfold.agent.KuboClient;
 import dev.pinfold.agent.KuboTimeouts;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Threads;
+import dev.pinfold.node.doctor.AgentTokenCheck;
 import java.net.URI;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -105,7 +106,7 @@ final class EmbeddedAgent implements AutoCloseable {
     return new AgentOptions(
         peer,
         name,
-        "pinfold",
+        AgentTokenCheck.EMBEDDED,
         Map.of(),
         AgentOptions.Limits.DEFAULT,
         new AgentOptions.Times(

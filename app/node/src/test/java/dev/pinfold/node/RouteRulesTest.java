@@ -120,6 +120,7 @@ class RouteRulesTest {
         admin POST /v1/owners/{owner}/bulk/unpin LINES 131072 0
         admin POST /v1/peers/{peer}/acks LINES 65536 1000
         admin POST /v1/peers/{peer}/drift LINES 65536 1000
+        admin POST /v1/peers/{peer}/enrollment WHOLE 4096 0
         admin POST /v1/requests WHOLE 262144 0
         admin POST /v1/tokens WHOLE 16384 0
         admin PUT /v1/cluster/members/{name} WHOLE 4096 0
@@ -196,6 +197,7 @@ class RouteRulesTest {
         admin POST /v1/owners/{owner}/bulk/status
         admin POST /v1/peers/{peer}/acks
         admin POST /v1/peers/{peer}/drift
+        admin POST /v1/peers/{peer}/enrollment
         admin POST /v1/session
         admin PUT /v1/cluster/members/{name}
         admin PUT /v1/peers/{peer}

@@ -1,8 +1,11 @@
 package dev.pinfold.http.admin;
 
 import static dev.pinfold.http.Access.ADMINISTER;
+import static dev.pinfold.http.Access.JOIN;
 import static dev.pinfold.http.Access.OWNER_PIN;
 import static dev.pinfold.http.Access.OWNER_READ;
+import static dev.pinfold.http.Access.PEER_PIN;
+import static dev.pinfold.http.Access.PEER_READ;
 import static dev.pinfold.http.Access.PIN;
 import static dev.pinfold.http.Access.READ;
 import static dev.pinfold.http.BodyLimit.NONE;
@@ -59,12 +62,13 @@ public final class AdminApi {
           .add("DELETE /v1/tokens/{id}", ADMINISTER, ONCE, NONE, a -> a.tokens::revoke)
           .add("GET /v1/peers", READ, RETRY, a -> a.peers::list)
           .add("GET /v1/peers/{peer}", READ, RETRY, a -> a.peers::get)
-          .add("PUT /v1/peers/{peer}", PIN, RETRY, kib(256), a -> a.agent::heartbeat)
+          .add("PUT /v1/peers/{peer}", PEER_PIN, RETRY, kib(256), a -> a.agent::heartbeat)
           .add("DELETE /v1/peers/{peer}", ADMINISTER, ONCE, NONE, a -> a.peers::remove)
-          .add("GET /v1/peers/{peer}/work", PIN, RETRY, a -> a.agent::work)
-          .add("POST /v1/peers/{peer}/acks", PIN, RETRY, REPORTS, a -> a.agent::acknowledge)
-          .add("GET /v1/peers/{peer}/placements", READ, RETRY, a -> a.agent::placements)
-          .add("POST /v1/peers/{peer}/drift", PIN, RETRY, REPORTS, a -> a.agent::drift)
+          .add("POST /v1/peers/{peer}/enrollment", JOIN, RETRY, kib(4), a -> a.tokens::enroll)
+          .add("GET /v1/peers/{peer}/work", PEER_PIN, RETRY, a -> a.agent::work)
+          .add("POST /v1/peers/{peer}/acks", PEER_PIN, RETRY, REPORTS, a -> a.agent::acknowledge)
+          .add("GET /v1/peers/{peer}/placements", PEER_READ, RETRY, a -> a.agent::placements)
+          .add("POST /v1/peers/{peer}/drift", PEER_PIN, RETRY, REPORTS, a -> a.agent::drift)
           .add("GET /v1/pins", OWNER_READ, FOLLOWER, a -> a.pins::list)
           .add("GET /v1/placements", READ, RETRY, a -> a.pins::unsettled)
           .add("GET /v1/pins/count", OWNER_READ, FOLLOWER, a -> a.pins::count)

@@ -23,7 +23,8 @@ final class TokensResource {
 
   private static final int LABEL_CHARS_MAX = 255;
   private static final List<Right> OF_OWNERS = List.of(Right.READ, Right.PIN);
-  private static final List<Right> OF_SERVER = List.of(Right.READ, Right.PIN, Right.ADMINISTER);
+  private static final List<Right> OF_SERVER =
+      List.of(Right.READ, Right.PIN, Right.ADMINISTER, Right.PEER, Right.JOIN);
   private static final Pattern ID = Pattern.compile("[0-9a-f]{6,64}");
 
   private final Owners owners;
@@ -52,12 +53,26 @@ final class TokensResource {
   void issueForServer(Exchange exchange) {
     Members body = Members.body(exchange);
     body.only("label", "right", "expires_at", "expires_in");
+    String label = body.required("label", LABEL_CHARS_MAX);
+    String right = right(body, OF_SERVER);
+    Instant expires = body.end("expires_at", "expires_in", clock);
     issued(
         exchange,
-        tokens.issueForServer(
-            body.required("label", LABEL_CHARS_MAX),
-            right(body, OF_SERVER),
-            body.end("expires_at", "expires_in", clock)));
+        right.equals(Token.PEER)
+            ? tokens.issueForPeer(label, expires)
+            : tokens.issueForServer(label, right, expires));
+  }
+
+  /// Stores the token that a new peer has generated.
+  void enroll(Exchange exchange) {
+    Parameters.of(exchange);
+    Members body = Members.body(exchange);
+    Token token =
+        tokens.enroll(PeersResource.id(exchange), body.required("token", LABEL_CHARS_MAX));
+    if (token != null) {
+      audit.note(exchange, AuditEvent.Kind.TOKEN_CREATED, null, named(token));
+    }
+    exchange.empty(204);
   }
 
   private static String right(Members body, List<Right> allowed) {

@@ -60,7 +60,8 @@ public final class TokenCommand {
         "Examples:",
         "  pinfold token create alice --label laptop --expire-in 720h",
         "  pinfold token create alice --right read",
-        "  pinfold token create --right pin --label agent-7 --to agent.token"
+        "  pinfold token create --join --expire-in 24h --to join.token",
+        "  pinfold token create --peer 12D3KooW... --to agent.token"
       })
   static final class Create implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();
@@ -80,6 +81,19 @@ public final class TokenCommand {
               + " includes the previous ones."
         })
     @Nullable String right;
+
+    @Option(
+        names = "--join",
+        description =
+            "Create a join token, with which any number of new agents can each get a token for"
+                + " their own peer.")
+    boolean join;
+
+    @Option(
+        names = "--peer",
+        paramLabel = "ID",
+        description = "Create a token that can do only this peer's work, for its agent.")
+    @Nullable String peer;
 
     @Option(
         names = "--label",
@@ -104,8 +118,19 @@ public final class TokenCommand {
 
     @Override
     public Integer call() {
+      if (join || peer != null) {
+        if (owner != null || right != null || (peer != null && (join || label != null))) {
+          throw common.usage(
+              "--join and --peer cannot be combined with each other, an owner or --right, nor"
+                  + " --peer with --label");
+        }
+        right = join ? "join" : "peer";
+        label = peer != null ? peer : label != null ? label : "join";
+      }
       if (owner == null && (right == null || label == null)) {
-        throw common.usage("specify an owner, or both --right and --label for an admin API token");
+        throw common.usage(
+            "specify an owner, or both --right and --label for an admin API token, or --join or"
+                + " --peer for agents");
       }
       if (to != null) {
         PrivateFile.requireAbsent(to);

@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -43,7 +44,7 @@ import picocli.CommandLine.Spec;
     footer = {
       "",
       "Examples:",
-      "  pinfold agent --server http://10.0.0.1:9096 --token-file token",
+      "  pinfold agent --server http://10.0.0.1:9096 --join-token-file join.token",
       "  pinfold agent --peer 12D3KooW... --tag region=eu",
       "  pinfold agent --from ~/.ipfs-cluster",
       "With --from or --peer, the agent replaces an IPFS Cluster peer and takes over the",
@@ -156,8 +157,24 @@ public final class AgentCommand implements Callable<Integer> {
       names = "--token-file",
       paramLabel = "FILE",
       defaultValue = "${env:PINFOLD_TOKEN_FILE}",
-      description = "A file containing an admin API token with permission to pin.")
+      description = "A file containing this peer's token, from \"pinfold token create --peer\".")
   @Nullable Path tokenFile;
+
+  @Option(
+      names = "--join-token-file",
+      paramLabel = "FILE",
+      description = {
+        "A file containing a join token, used instead of --token-file. At its",
+        "first start, the agent exchanges it for a token of its own peer."
+      })
+  @Nullable Path joinTokenFile;
+
+  @Option(
+      names = "--state-dir",
+      paramLabel = "DIR",
+      defaultValue = "${env:STATE_DIRECTORY}",
+      description = "Where the agent keeps that token (default: next to the join token).")
+  @Nullable Path stateDirectory;
 
   @Option(
       names = "--ca",
@@ -191,17 +208,20 @@ public final class AgentCommand implements Callable<Integer> {
       common.output().note("ignoring the password in --server; use --token-file to authenticate");
     }
     String authorization = secret == null ? null : ApiSecret.header(secret);
-    try (KuboClient kubo = new KuboClient(daemon.uri(), authorization, timeouts);
-        HttpCoordinator coordinator =
-            new HttpCoordinator(
-                coordinating.stream().map(Address::uri).toList(),
-                TokenFile.read(tokenFile),
-                CALL,
-                tls)) {
+    Function<@Nullable String, HttpCoordinator> servers =
+        token ->
+            new HttpCoordinator(coordinating.stream().map(Address::uri).toList(), token, CALL, tls);
+    Enrollment enrollment = enrollment(servers);
+    String given = enrollment == null ? TokenFile.read(tokenFile) : null;
+    try (KuboClient kubo = new KuboClient(daemon.uri(), authorization, timeouts)) {
       // Report readiness before the daemon is up, so that a service manager can start both at once.
       life.ready();
       String id = peer == null ? daemonId(kubo, daemon) : peer;
       if (id == null) {
+        return ExitCode.DONE.number();
+      }
+      String token = enrollment == null ? given : enrollment.token(id);
+      if (common.interruption().isRequested()) {
         return ExitCode.DONE.number();
       }
       AgentOptions.Limits limits = AgentOptions.Limits.DEFAULT;
@@ -231,8 +251,9 @@ public final class AgentCommand implements Callable<Integer> {
                   times.pauseMin(),
                   times.pauseMax()),
               !noUnpin);
-      try (Agent agent =
-          new Agent(options, kubo, coordinator, Clock.systemUTC(), new SecureRandom())) {
+      try (HttpCoordinator coordinator = servers.apply(token);
+          Agent agent =
+              new Agent(options, kubo, coordinator, Clock.systemUTC(), new SecureRandom())) {
         agent.start();
         common
             .output()
@@ -251,6 +272,18 @@ public final class AgentCommand implements Callable<Integer> {
       }
     }
     return ExitCode.DONE.number();
+  }
+
+  /// Returns null without a join token.
+  private @Nullable Enrollment enrollment(Function<@Nullable String, HttpCoordinator> servers) {
+    if (joinTokenFile == null) {
+      return null;
+    }
+    if (spec.commandLine().getParseResult().hasMatchedOption("--token-file")) {
+      throw common.usage("--token-file and --join-token-file cannot be combined");
+    }
+    Path directory = stateDirectory == null ? joinTokenFile.resolveSibling("") : stateDirectory;
+    return new Enrollment(joinTokenFile, directory.toAbsolutePath(), servers, common);
   }
 
   /// Applies the settings of an IPFS Cluster peer to the options that were not given.

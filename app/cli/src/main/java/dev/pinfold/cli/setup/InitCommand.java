@@ -300,10 +300,10 @@ public final class InitCommand implements Callable<Integer> {
             : "  " + program + " serve --config " + file + " &");
     lines.add("  " + program + " wait");
     lines.add("  " + program + " import state.json");
-    lines.add("  " + program + " token create --right pin --label agents --to agent.token");
+    lines.add("  " + program + " token create --join --expire-in 24h --to join.token");
     lines.add("");
     lines.add(
-        "On each IPFS host, copy agent.token"
+        "On each IPFS host, copy join.token"
             + (tls ? " and " + made.server().authority().getFileName() : "")
             + " there and run:");
     lines.add(
@@ -311,10 +311,14 @@ public final class InitCommand implements Callable<Integer> {
             + program
             + " agent --server "
             + made.url(made.config().admin().endpoint())
-            + " --token-file agent.token"
+            + " --join-token-file join.token"
             + (tls ? " --ca authority.pem" : "")
             + " --from ~/.ipfs-cluster");
     lines.add("--from takes over that host's IPFS Cluster peer. Omit it on a new host.");
+    List<String> tags = made.config().service().allocateBy();
+    if (!tags.isEmpty()) {
+      lines.add("A new host needs --tag KEY=VALUE for each of: " + String.join(", ", tags) + ".");
+    }
     lines.add("");
     if (made.migrated() != null) {
       lines.add("The APIs have the addresses and credentials that they had in IPFS Cluster.");

@@ -73,7 +73,7 @@ class InitCommandTest {
       assertEquals("cluster\n", run("owner", "ls", "-o", "name").out());
       Path token = directory.resolve("agent.token");
       String[] create = {
-        "token", "create", "--right", "pin", "--label", "agents", "--to", token.toString()
+        "token", "create", "--join", "--expire-in", "24h", "--to", token.toString()
       };
       assertEquals(0, run(create).code());
       assertTrue(Files.readString(token).matches("\\S{20,}\n"));

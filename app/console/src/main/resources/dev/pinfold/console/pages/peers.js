@@ -27,5 +27,5 @@ export default ({ cursor }) => html`
   ${card(t('peer.add'), html`
     <p>${t('peer.how')}</p>
     ${session().key
-      ? [command`pinfold token create --right pin --label agents --to agent.token`, command`pinfold agent --server ${address()} --token-file agent.token`]
+      ? [command`pinfold token create --join --expire-in 24h --to join.token`, command`pinfold agent --server ${address()} --join-token-file join.token`]
       : command`pinfold agent --server ${address()}`}`)}`

@@ -10,7 +10,7 @@ import { live } from './live.js'
 import { actions, PAGE, pager, table } from './table.js'
 
 async function create (target, owner) {
-  const rights = owner ? ['pin', 'read'] : ['read', 'pin', 'administer']
+  const rights = owner ? ['pin', 'read'] : ['read', 'pin', 'administer', 'join', 'peer']
   let made
   await dialog(t('token.create'), [
     field('label', t('token.label'), '', { required: !owner }),

@@ -219,6 +219,8 @@ export default {
   'tokens.open': 'Authentication is off until admin.token-file is set. These tokens have no effect until then.',
   'right.read': 'Read',
   'right.pin': 'Read and pin',
+  'right.peer': "One peer's work",
+  'right.join': 'Enroll peers',
   'right.administer': 'Administer',
 
   // System

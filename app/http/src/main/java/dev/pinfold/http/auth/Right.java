@@ -5,10 +5,17 @@ import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// A permission that a caller has or a route requires. Each level includes the ones before it.
+/// A permission that a caller has or a route requires. From [#READ] on, each level includes the
+/// ones before it.
 public enum Right {
   /// No credentials are required.
   NONE,
+  /// Only the agent routes of the peer whose ID is the caller's name.
+  PEER,
+
+  /// Only enrolling new peers.
+  JOIN,
+
   /// Read-only access.
   READ,
   /// Adding and removing pins.
@@ -27,7 +34,13 @@ public enum Right {
     if (word == null) {
       return hasOwner ? PIN : NONE;
     }
-    return of(word).orElse(NONE);
+    return of(word).filter(right -> !hasOwner || right.isGeneral()).orElse(NONE);
+  }
+
+  /// Returns whether this permission includes [#READ]. A caller with any other permission may use
+  /// only what names that permission explicitly.
+  public boolean isGeneral() {
+    return compareTo(READ) >= 0;
   }
 
   /// Returns the name used in tokens and responses.

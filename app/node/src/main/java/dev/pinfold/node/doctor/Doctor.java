@@ -110,6 +110,9 @@ public final class Doctor {
             config.admin(),
             listeners.served().contains(config.admin().endpoint()),
             findings);
+    if (!config.admin().isOpen()) {
+      findings.addAll(AgentTokenCheck.examine(running, clock.instant()));
+    }
     parts.forEach(part -> findings.addAll(part.examine(config, running, clock.instant())));
     IpfsCheck.Result ipfs = new IpfsCheck(probe).examine(config.ipfs());
     ClockCheck.OtherClock daemon =

@@ -71,7 +71,7 @@ public final class DocumentsListener implements AutoCloseable {
 
   /// Maps a token to an account. Only administrator tokens may access more than the pins.
   static @Nullable Account account(@Nullable Token token) {
-    if (token == null || Right.ofToken(token.right(), token.owner() != null) == Right.NONE) {
+    if (token == null || !Right.ofToken(token.right(), token.owner() != null).isGeneral()) {
       return null;
     }
     String name = "token " + token.id();

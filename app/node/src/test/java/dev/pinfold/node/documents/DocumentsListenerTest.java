@@ -13,7 +13,8 @@ class DocumentsListenerTest {
   @ParameterizedTest
   @CsvSource({
     "alice, , true", "alice, read, true", "alice, none, false", "alice, audit, false",
-    ", read, true", ", administer, true", ", , false", ", audit, false"
+    ", read, true", ", administer, true", ", , false", ", audit, false",
+    ", peer, false", ", join, false", "alice, peer, false"
   })
   void aTokenNeedsARightThatIsKnown(
       @Nullable String owner, @Nullable String right, boolean isLetIn) {

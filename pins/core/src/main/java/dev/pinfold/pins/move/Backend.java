@@ -25,6 +25,7 @@ public record Backend(String name, MovablePinStore pins, Registry registry)
           "owners",
           "owner-numbers",
           "tokens",
+          "enrollments",
           "departures",
           "feed-orders",
           "feed-refusals",

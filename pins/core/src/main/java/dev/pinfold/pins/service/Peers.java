@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe.
 public final class Peers {
 
-  private static final String PEERS = "peers";
+  static final String PEERS = "peers";
   private static final String REMOVED = "removed-peers";
   private static final String AWAY = "awaited-peers";
   private static final String FULL = "awaited-room";
@@ -211,11 +211,7 @@ public final class Peers {
   /// @throws ProblemException `too_many_peers`, `invalid_peer`, and `peer_removed` if the peer was
   ///     removed and its agent has not been started again since
   public synchronized boolean heartbeat(Peer told, String session) {
-    if (!Peer.isId(told.id())) {
-      throw new ProblemException(
-          Problem.of(Problem.Kind.INVALID, "invalid_peer", "a peer id must consist of " + Peer.IDS)
-              .with("peer", told.id()));
-    }
+    requireId(told.id());
     Instant now = clock.instant();
     Peer before = peers.get(told.id());
     if (before == null && peers.size() >= PEERS_MAX) {
@@ -265,6 +261,14 @@ public final class Peers {
       sessions.put(peer.id(), session);
     }
     return before == null;
+  }
+
+  static void requireId(String id) {
+    if (!Peer.isId(id)) {
+      throw new ProblemException(
+          Problem.of(Problem.Kind.INVALID, "invalid_peer", "a peer id must consist of " + Peer.IDS)
+              .with("peer", id));
+    }
   }
 
   /// An agent that runs on after its peer was removed does not bring it back.

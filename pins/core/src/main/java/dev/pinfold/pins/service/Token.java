@@ -28,6 +28,14 @@ public record Token(
     this(hash, owner, label, null, created, expires);
   }
 
+  /// The permission of a token that can do only one peer's work. Its label is the peer's ID.
+  public static final String PEER = "peer";
+
+  /// Returns the ID of the peer that this token is restricted to, or null for any other token.
+  public @Nullable String peer() {
+    return owner == null && PEER.equals(right) ? label : null;
+  }
+
   /// First digits of the hash, enough to tell tokens apart.
   public String id() {
     return hash.substring(0, 12);

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Manages the tokens of owners and of admin API users. Only hashes are stored. A revocation
@@ -31,6 +32,7 @@ public final class Tokens {
   private static final int PAGE = 100_000;
   private static final int LABEL_MAX = 255;
   private static final int SECRET_BYTES = 32;
+  private static final Pattern SECRET = Pattern.compile("pf_[A-Za-z0-9_-]{43}");
 
   /// The fewest digits of its hash that identify a token.
   private static final int ID_MIN = 6;
@@ -40,9 +42,11 @@ public final class Tokens {
   private final Clock clock;
   private final SecureRandom random;
   private final ReadCache cache;
+  private final Enrollments enrollments;
 
   Tokens(Owners owners, Registry registry, ReadCache cache, Clock clock, SecureRandom random) {
     this.cache = cache;
+    this.enrollments = new Enrollments(registry);
     this.owners = owners;
     this.registry = registry;
     this.clock = clock;
@@ -88,11 +92,60 @@ public final class Tokens {
     return issued(null, name, right, expires);
   }
 
-  private Issued issued(
-      @Nullable String owner, String label, @Nullable String right, @Nullable Instant expires) {
+  /// Issues a token that can do only one peer's work. The peer need not exist yet, and may have
+  /// other tokens.
+  ///
+  /// @param expires null for never
+  /// @throws ProblemException `invalid_peer`
+  public Issued issueForPeer(String peer, @Nullable Instant expires) {
+    Peers.requireId(peer);
+    String text = newSecret(random);
+    enrollments.add(peer, hash(text));
+    return new Issued(text, store(text, null, peer, Token.PEER, expires));
+  }
+
+  /// Stores the first token of a new peer. The peer chooses the secret, so that it can repeat the
+  /// call if the response is lost.
+  ///
+  /// @param text a secret from [#newSecret]
+  /// @return the token, or null if an earlier call has stored it
+  /// @throws ProblemException `peer_enrolled` if the peer is registered or has another token;
+  ///     `invalid_peer`, `invalid_token`, `too_many_peers`
+  public @Nullable Token enroll(String peer, String text) {
+    Peers.requireId(peer);
+    String hash = hash(text);
+    Token existing = stored(hash);
+    if (!SECRET.matcher(text).matches() || (existing != null && !peer.equals(existing.peer()))) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.INVALID,
+              "invalid_token",
+              "a peer's token must be new, and consist of pf_ and 43 random base64url characters"));
+    }
+    if (existing != null) {
+      return null;
+    }
+    enrollments.claim(peer, hash);
+    Token token = new Token(hash, null, peer, Token.PEER, clock.instant(), null);
+    registry.update(KIND, hash, old -> old == null ? encode(token) : old);
+    // A revocation removes the claim first, so a concurrent call cannot restore a revoked token.
+    if (!enrollments.has(peer, hash)) {
+      remove(token);
+      throw Enrollments.taken(peer);
+    }
+    return token;
+  }
+
+  /// Generates the text of a token.
+  public static String newSecret(SecureRandom random) {
     byte[] secret = new byte[SECRET_BYTES];
     random.nextBytes(secret);
-    String text = "pf_" + Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
+    return "pf_" + Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
+  }
+
+  private Issued issued(
+      @Nullable String owner, String label, @Nullable String right, @Nullable Instant expires) {
+    String text = newSecret(random);
     return new Issued(text, store(text, owner, label, right, expires));
   }
 
@@ -211,6 +264,10 @@ public final class Tokens {
   }
 
   private void remove(Token token) {
+    String peer = token.peer();
+    if (peer != null) {
+      enrollments.remove(peer, token.hash());
+    }
     registry.remove(KIND, token.hash());
     cache.changed(List.of(subject(token.hash())));
   }

@@ -7,14 +7,23 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.service.Owners;
+import dev.pinfold.pins.service.Tokens;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +48,41 @@ public abstract class RegistryContract {
 
   private static byte[] json(String text) {
     return text.getBytes(UTF_8);
+  }
+
+  private Tokens tokens() {
+    return new Owners(registry, Clock.systemUTC(), new SecureRandom()).tokens();
+  }
+
+  /// Each attempt has its own [Tokens], like the servers that share a store.
+  @Test
+  void onlyOneOfConcurrentEnrollmentsGetsThePeer() throws Exception {
+    List<String> secrets =
+        Stream.generate(() -> Tokens.newSecret(new SecureRandom())).limit(6).toList();
+    List<Callable<String>> attempts = new ArrayList<>();
+    for (String secret : secrets) {
+      attempts.add(
+          () -> {
+            try {
+              tokens().enroll("a", secret);
+              return secret;
+            } catch (ProblemException e) {
+              return e.problem().code();
+            }
+          });
+    }
+    List<String> winners = new ArrayList<>();
+    try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      for (Future<String> attempt : threads.invokeAll(attempts)) {
+        winners.add(attempt.get());
+      }
+    }
+    winners.removeIf("peer_enrolled"::equals);
+    registry = reopen();
+
+    assertEquals(1, winners.size(), winners.toString());
+    assertEquals(
+        winners, secrets.stream().filter(secret -> tokens().authenticate(secret) != null).toList());
   }
 
   @Test

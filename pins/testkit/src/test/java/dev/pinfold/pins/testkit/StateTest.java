@@ -25,7 +25,9 @@ import dev.pinfold.pins.documents.DocumentPinStore;
 import dev.pinfold.pins.documents.DocumentRegistry;
 import dev.pinfold.pins.move.Backend;
 import dev.pinfold.pins.rules.PinRules;
+import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.RestoreMark;
+import dev.pinfold.pins.service.Tokens;
 import dev.pinfold.pins.state.StateExport;
 import dev.pinfold.pins.state.StateImport;
 import java.io.ByteArrayInputStream;
@@ -34,6 +36,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -164,6 +167,21 @@ class StateTest {
 
   private static StateImport.Restored restore(byte[] lines, Backend into) throws IOException {
     return StateImport.run(new ByteArrayInputStream(lines), into, _ -> {});
+  }
+
+  @Test
+  void enrolledPeersKeepTheirTokensAndIds() throws IOException {
+    SecureRandom random = new SecureRandom();
+    String secret = Tokens.newSecret(random);
+    Backend from = store("from");
+    new Owners(from.registry(), clock, random).tokens().enroll("a", secret);
+    Backend into = store("into");
+
+    restore(export(from, () -> {}), into);
+
+    Tokens tokens = new Owners(into.registry(), clock, random).tokens();
+    assertEquals("a", Objects.requireNonNull(tokens.authenticate(secret)).peer());
+    assertThrows(ProblemException.class, () -> tokens.enroll("a", Tokens.newSecret(random)));
   }
 
   @Test

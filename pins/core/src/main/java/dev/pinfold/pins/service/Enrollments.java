@@ -1,0 +1,98 @@
+package dev.pinfold.pins.service;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.pins.Registry;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Records which tokens belong to each peer, so that a peer ID can be claimed atomically. A peer
+/// has a record while it has a token that was not revoked.
+///
+/// Thread-safe, also across servers.
+final class Enrollments {
+  private static final String KIND = "enrollments";
+
+  private final Registry registry;
+
+  Enrollments(Registry registry) {
+    this.registry = registry;
+  }
+
+  /// Claims a peer ID for a token. Does nothing if the token already has the claim.
+  ///
+  /// @throws ProblemException `peer_enrolled` if the peer is registered or has another token, and
+  ///     `too_many_peers`
+  void claim(String peer, String hash) {
+    if (has(peer, hash)) {
+      return;
+    }
+    if (registry.get(Peers.PEERS, peer) != null) {
+      throw taken(peer);
+    }
+    if (registry.list(KIND, "", Peers.PEERS_MAX).size() == Peers.PEERS_MAX) {
+      throw new ProblemException(
+          Problem.of(
+                  Problem.Kind.LIMIT,
+                  "too_many_peers",
+                  "the maximum number of peers have tokens; revoke those of unused peers")
+              .with("allowed", Peers.PEERS_MAX));
+    }
+    byte[] stored = registry.update(KIND, peer, old -> old == null ? encode(Set.of(hash)) : old);
+    if (!decode(stored).contains(hash)) {
+      throw taken(peer);
+    }
+  }
+
+  static ProblemException taken(String peer) {
+    return new ProblemException(
+        Problem.of(
+                Problem.Kind.CONFLICT,
+                "peer_enrolled",
+                "the peer already exists or has a token, so a join token cannot enroll it; create"
+                    + " a token for it with \"pinfold token create --peer\"")
+            .with("peer", peer));
+  }
+
+  boolean has(String peer, String hash) {
+    return decode(registry.get(KIND, peer)).contains(hash);
+  }
+
+  /// Adds a token to a peer, whether or not it has others.
+  void add(String peer, String hash) {
+    change(peer, hashes -> hashes.add(hash));
+  }
+
+  void remove(String peer, String hash) {
+    change(peer, hashes -> hashes.remove(hash));
+  }
+
+  private void change(String peer, Consumer<Set<String>> edit) {
+    registry.update(
+        KIND,
+        peer,
+        old -> {
+          Set<String> hashes = decode(old);
+          edit.accept(hashes);
+          return hashes.isEmpty() ? null : encode(hashes);
+        });
+  }
+
+  private static byte[] encode(Set<String> hashes) {
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    hashes.forEach(json.putArray("tokens")::add);
+    return Owners.write(json);
+  }
+
+  private static Set<String> decode(byte @Nullable [] json) {
+    Set<String> hashes = new TreeSet<>();
+    if (json != null) {
+      Owners.read(json).path("tokens").forEach(hash -> hashes.add(hash.asText()));
+    }
+    return hashes;
+  }
+}
