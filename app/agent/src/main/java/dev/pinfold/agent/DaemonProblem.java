@@ -1,6 +1,10 @@
 package dev.pinfold.agent;
 
+import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.URI;
 import java.util.Map;
 
 /// The codes of the problems that [KuboClient] throws.
@@ -31,6 +35,19 @@ public final class DaemonProblem {
   public static final String NO_SUCH_COMMAND = "daemon_lacks_command";
 
   private DaemonProblem() {}
+
+  /// Describes a call that was cancelled, or whose connection to the daemon failed.
+  public static Problem ofConnection(URI api, IOException failure) {
+    if (failure instanceof InterruptedIOException) {
+      return Problem.of(
+          Problem.Kind.CANCELLED, "daemon_call_cancelled", "The IPFS call was cancelled.");
+    }
+    String cause = failure.getMessage();
+    return Problem.of(
+            Problem.Kind.UNAVAILABLE, UNREACHABLE, "The connection to the IPFS daemon failed.")
+        .with("address", api)
+        .with("cause", cause == null ? failure.getClass().getSimpleName() : cause);
+  }
 
   /// Returns whether an offline call failed because a block is not in the daemon's repository.
   static boolean lacksBlock(ProblemException failure) {

@@ -76,13 +76,6 @@ public final class KuboClient implements AutoCloseable {
         answer.path("ID").asText(), List.copyOf(addresses), answer.path("AgentVersion").asText());
   }
 
-  /// Returns the daemon's software version.
-  public String version() {
-    return rpc.object(RpcCall.of("version"), Deadline.in(timeouts.quick()))
-        .path("Version")
-        .asText();
-  }
-
   /// Returns the size of the repository.
   public RepoStat repoStat() {
     JsonNode answer = call(RpcCall.of("repo/stat").with("size-only", "true"));

@@ -11,7 +11,6 @@ import dev.pinfold.base.ProblemException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -96,30 +95,14 @@ final class KuboRpc implements AutoCloseable {
       return reader.read(answer);
     } catch (SocketTimeoutException e) {
       throw new ProblemException(timedOut(call), e);
-    } catch (InterruptedIOException e) {
-      throw new ProblemException(
-          problem(call, Kind.CANCELLED, "daemon_call_cancelled", "The IPFS call was cancelled."),
-          e);
     } catch (Response.StreamErrorException e) {
       throw failed(call, HttpStatus.SERVER_ERROR, String.valueOf(e.getMessage()));
     } catch (JsonLines.BadAnswerException e) {
       throw new ProblemException(daemonFailed(call, Kind.UNAVAILABLE, e.getMessage()), e);
     } catch (IOException e) {
       throw new ProblemException(
-          problem(
-                  call,
-                  Kind.UNAVAILABLE,
-                  DaemonProblem.UNREACHABLE,
-                  "The connection to the IPFS daemon failed.")
-              .with("address", api)
-              .with("cause", cause(e)),
-          e);
+          DaemonProblem.ofConnection(api, e).with("command", call.command()), e);
     }
-  }
-
-  private static String cause(IOException failure) {
-    String message = failure.getMessage();
-    return message == null ? failure.getClass().getSimpleName() : message;
   }
 
   private static String message(InputStream body) throws IOException {

@@ -230,34 +230,34 @@ final class KuboAnswersTest {
   void connectionThatBreaksBeforeTheAnswerIsTriedOnceMore() {
     AtomicInteger calls = new AtomicInteger();
     kubo.script(
-        "version",
+        "id",
         exchange -> {
           if (calls.incrementAndGet() > 1) {
-            exchange.send(200, "{\"Version\":\"0.43.1\"}");
+            exchange.send(200, "{\"AgentVersion\":\"0.43.1\"}");
           }
         });
     try (KuboClient client = client(LONG)) {
-      assertEquals("0.43.1", client.version());
+      assertEquals("0.43.1", client.id().agentVersion());
     }
     assertEquals(2, calls.get());
   }
 
   @Test
   void longAnswersAreRefused() {
-    kubo.script("version", exchange -> exchange.send(200, "{\"V\":\"" + "x".repeat(2 << 20)));
+    kubo.script("repo/stat", exchange -> exchange.send(200, "{\"V\":\"" + "x".repeat(2 << 20)));
     kubo.script("pin/ls", exchange -> exchange.send(200, "{\"C\":\"" + "x".repeat(1 << 17)));
     try (KuboClient client = client(LONG)) {
-      assertEquals(DaemonProblem.FAILED, code(client::version));
+      assertEquals(DaemonProblem.FAILED, code(client::repoStat));
       assertEquals(DaemonProblem.FAILED, code(() -> client.pinLs(PinKind.DIRECT, _ -> {})));
     }
   }
 
   @Test
   void answersThatAreNoJsonAreRefused() {
-    kubo.script("version", exchange -> exchange.send(200, "<html>"));
+    kubo.script("repo/stat", exchange -> exchange.send(200, "<html>"));
     kubo.script("id", exchange -> exchange.send(502, "<html>bad gateway</html>"));
     try (KuboClient client = client(LONG)) {
-      assertEquals(DaemonProblem.FAILED, code(client::version));
+      assertEquals(DaemonProblem.FAILED, code(client::repoStat));
       ProblemException failure = assertThrows(ProblemException.class, client::id);
       assertEquals("<html>bad gateway</html>", DaemonProblem.text(failure));
     }

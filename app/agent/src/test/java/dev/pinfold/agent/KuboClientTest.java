@@ -63,11 +63,11 @@ final class KuboClientTest {
   }
 
   @Test
-  void daemonTellsWhoItIs() {
+  void daemonTellsWhoItIs() throws IOException {
     KuboClient.Id id = client.id();
     assertTrue(id.peerId().startsWith("12D3KooW"), id.toString());
     assertTrue(id.agentVersion().startsWith("kubo/"), id.toString());
-    assertEquals(id.agentVersion(), "kubo/" + client.version());
+    assertEquals(id.agentVersion(), "kubo/" + daemon.run("version", "--number").strip());
   }
 
   @Test

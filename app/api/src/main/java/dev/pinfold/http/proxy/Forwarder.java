@@ -1,10 +1,10 @@
 package dev.pinfold.http.proxy;
 
+import dev.pinfold.agent.http.Request;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.Handler;
 import dev.pinfold.http.Header;
 import dev.pinfold.http.proxy.ProxiedDaemon.Answer;
-import dev.pinfold.http.proxy.ProxiedDaemon.Call;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -54,29 +54,27 @@ final class Forwarder {
 
   /// Forwards a request with another encoded query. The caller must close the response.
   Answer call(Exchange exchange, @Nullable String query) {
-    boolean hasBody = exchange.hasBody();
-    String length = exchange.header("Content-Length");
-    return daemon.call(
-        new Call(
-            exchange.method(),
-            exchange.rawPath() + (query == null ? "" : "?" + query),
-            headers(exchange, null),
-            hasBody ? exchange.body() : null,
-            length == null ? -1 : Long.parseLong(length)),
-        () -> !exchange.clientGone());
+    Request request =
+        new Request(exchange.method(), exchange.rawPath() + (query == null ? "" : "?" + query))
+            .with(headers(exchange, null));
+    if (exchange.hasBody()) {
+      String length = exchange.header("Content-Length");
+      request = request.body(exchange.body(), length == null ? -1 : Long.parseLong(length));
+    }
+    return daemon.call(request, () -> !exchange.clientGone());
   }
 
   /// Returns the headers to forward.
   ///
   /// @param only the lowercase names to include; null for all
-  private List<Header> headers(Exchange exchange, @Nullable Set<String> only) {
+  private List<Request.Header> headers(Exchange exchange, @Nullable Set<String> only) {
     Set<String> named = new HashSet<>();
     for (String names : exchange.headers("Connection")) {
       for (String name : names.split(",", -1)) {
         named.add(name.strip().toLowerCase(Locale.ROOT));
       }
     }
-    List<Header> headers = new ArrayList<>();
+    List<Request.Header> headers = new ArrayList<>();
     for (Header header : exchange.headers()) {
       String name = header.name().toLowerCase(Locale.ROOT);
       boolean credentials = name.equals("authorization");
@@ -87,10 +85,10 @@ final class Forwarder {
           || (only != null && !credentials && !only.contains(name))) {
         continue;
       }
+      boolean page = name.equals("origin") || name.equals("referer");
       headers.add(
-          name.equals("origin") || name.equals("referer")
-              ? new Header(header.name(), withDaemonOrigin(header.value(), exchange))
-              : header);
+          new Request.Header(
+              header.name(), page ? withDaemonOrigin(header.value(), exchange) : header.value()));
     }
     return headers;
   }
@@ -137,8 +135,8 @@ final class Forwarder {
   }
 
   private boolean daemonAccepts(Exchange exchange) {
-    Call harmless =
-        new Call(exchange.method(), HARMLESS, headers(exchange, BROWSER_HEADERS), null, -1);
+    Request harmless =
+        new Request(exchange.method(), HARMLESS).with(headers(exchange, BROWSER_HEADERS));
     try (Answer answer = daemon.call(harmless, () -> !exchange.clientGone())) {
       if (answer.status() != 200) {
         exchange.pass(answer);

@@ -1,39 +1,36 @@
 package dev.pinfold.http.proxy;
 
-import dev.pinfold.agent.KuboPassage;
+import dev.pinfold.agent.DaemonProblem;
 import dev.pinfold.agent.KuboTimeouts;
+import dev.pinfold.agent.http.Deadline;
+import dev.pinfold.agent.http.HttpEndpoint;
 import dev.pinfold.agent.http.Request;
+import dev.pinfold.agent.http.Response;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Header;
 import dev.pinfold.http.PassedAnswer;
-import java.io.InputStream;
+import java.io.IOException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
 
 /// The RPC API of the daemon behind the proxy. The server adds no credentials to these requests.
+/// Thread-safe; an interrupt cancels a call.
 public final class ProxiedDaemon implements AutoCloseable {
 
-  private final URI api;
-  private final KuboPassage passage;
+  /// The interval at which an idle call checks whether its client is still waiting.
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-  /// @param api an HTTP URL, or `/unix/` followed by the path of a socket
+  private final URI api;
+  private final HttpEndpoint http;
+
+  /// Creates a client for an HTTP URL, or for `/unix/` followed by the path of a socket.
   public ProxiedDaemon(URI api) {
     this.api = api;
-    this.passage = new KuboPassage(api, KuboTimeouts.DEFAULT.connect());
+    this.http = new HttpEndpoint(api, KuboTimeouts.DEFAULT.connect(), null);
   }
-
-  /// A request to the daemon.
-  ///
-  /// @param target the encoded path and query
-  /// @param body null for a request without a body
-  /// @param length the length of the body, or -1 if it is unknown
-  record Call(
-      String method,
-      String target,
-      List<Header> headers,
-      @Nullable InputStream body,
-      long length) {}
 
   /// Returns the origin of the pages that the daemon serves locally, such as
   /// `http://127.0.0.1:5001`.
@@ -45,52 +42,66 @@ public final class ProxiedDaemon implements AutoCloseable {
   /// Sends a request and waits for the response headers. The caller must close the response.
   ///
   /// @param wanted polled while the daemon sends nothing; `false` cancels the call
-  /// @throws dev.pinfold.base.ProblemException if the daemon is unreachable
-  Answer call(Call call, BooleanSupplier wanted) {
-    Request request =
-        new Request(call.method(), call.target())
-            .with(
-                call.headers().stream()
-                    .map(header -> new Request.Header(header.name(), header.value()))
-                    .toList());
-    return new Answer(
-        passage.send(
-            call.body() == null ? request : request.body(call.body(), call.length()), wanted));
+  /// @throws ProblemException `daemon_unreachable`, `daemon_call_cancelled` or `invalid_target`
+  Answer call(Request request, BooleanSupplier wanted) {
+    try {
+      URI _ = URI.create("http://localhost" + request.target());
+      return new Answer(http.send(request, Deadline.whileWanted(POLL_INTERVAL, wanted)));
+    } catch (IllegalArgumentException e) {
+      throw new ProblemException(
+          Problem.of(Problem.Kind.INVALID, "invalid_target", "The URI of the request is malformed.")
+              .with("target", request.target()),
+          e);
+    } catch (IOException e) {
+      throw new ProblemException(DaemonProblem.ofConnection(api, e), e);
+    }
   }
 
   /// A response of the daemon. Closing it aborts any transfer that is still in progress.
-  record Answer(KuboPassage.Answer answer) implements PassedAnswer, AutoCloseable {
+  final class Answer implements PassedAnswer, AutoCloseable {
+
+    private final Response response;
+    private String streamError = "";
+
+    private Answer(Response response) {
+      this.response = response;
+    }
 
     @Override
     public int status() {
-      return answer.status();
+      return response.status();
     }
 
     @Override
     public List<Header> headers() {
-      return answer.headers().stream()
-          .map(field -> new Header(field.name(), field.value()))
-          .toList();
+      return response.headers().stream().map(one -> new Header(one.name(), one.value())).toList();
     }
 
     @Override
     public int read(byte[] into) {
-      return answer.read(into);
+      try {
+        return response.read(into);
+      } catch (Response.StreamErrorException e) {
+        streamError = String.valueOf(e.getMessage());
+        return -1;
+      } catch (IOException e) {
+        throw new ProblemException(DaemonProblem.ofConnection(api, e), e);
+      }
     }
 
     @Override
     public String streamError() {
-      return answer.streamError();
+      return streamError;
     }
 
     @Override
     public void close() {
-      answer.close();
+      response.close();
     }
   }
 
   @Override
   public void close() {
-    passage.close();
+    http.close();
   }
 }

@@ -1,20 +1,19 @@
-package dev.pinfold.agent;
+package dev.pinfold.http.proxy;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.pinfold.agent.KuboPassage.Answer;
 import dev.pinfold.agent.http.Request;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.http.proxy.ProxiedDaemon.Answer;
 import dev.pinfold.systems.Kubo;
 import dev.pinfold.systems.Ports;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URI;
-import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -23,23 +22,21 @@ import org.junit.jupiter.api.Timeout;
 
 /// Requests and responses that are forwarded to and from Kubo unchanged.
 @Timeout(180)
-final class KuboPassageTest {
-
-  private static final Duration CONNECT = Duration.ofSeconds(5);
+final class ProxiedDaemonTest {
 
   private static Kubo kubo;
-  private static KuboPassage passage;
+  private static ProxiedDaemon daemon;
 
   @BeforeAll
   static void start() throws IOException {
     kubo = Kubo.start();
-    passage = new KuboPassage(kubo.api(), CONNECT);
+    daemon = new ProxiedDaemon(kubo.api());
   }
 
   @AfterAll
   static void stop() throws IOException {
     if (kubo != null) {
-      passage.close();
+      daemon.close();
       kubo.close();
     }
   }
@@ -61,7 +58,7 @@ final class KuboPassageTest {
             + content
             + "\r\n--b--\r\n";
     try (Answer answer =
-        passage.send(
+        daemon.call(
             new Request("POST", "/api/v0/add?to-files=%2Fr%C3%A9seau%2Fa")
                 .with("Content-Type", "multipart/form-data; boundary=b")
                 .body(new ByteArrayInputStream(form.getBytes(UTF_8)), -1),
@@ -74,7 +71,7 @@ final class KuboPassageTest {
 
   @Test
   void errorStatusIsAnOrdinaryResponse() {
-    try (Answer answer = passage.send(new Request("POST", "/api/v0/nothing"), () -> true)) {
+    try (Answer answer = daemon.call(new Request("POST", "/api/v0/nothing"), () -> true)) {
       assertEquals(404, answer.status());
       assertEquals("404 page not found", rest(answer).strip());
     }
@@ -86,7 +83,7 @@ final class KuboPassageTest {
     ProblemException beforeHeaders =
         assertThrows(
             ProblemException.class,
-            () -> passage.send(new Request("POST", "/api/v0/cat?arg=" + missing), () -> false));
+            () -> daemon.call(new Request("POST", "/api/v0/cat?arg=" + missing), () -> false));
     assertEquals("daemon_call_cancelled", beforeHeaders.problem().code());
     while (!kubo.run("bitswap", "wantlist").isEmpty()) {
       Thread.sleep(50);
@@ -94,7 +91,7 @@ final class KuboPassageTest {
 
     AtomicBoolean wanted = new AtomicBoolean(true);
     String pin = "/api/v0/pin/add?progress=true&arg=" + missing;
-    try (Answer answer = passage.send(new Request("POST", pin), wanted::get)) {
+    try (Answer answer = daemon.call(new Request("POST", pin), wanted::get)) {
       wanted.set(false);
       kubo.freeze(true);
       ProblemException inBody = assertThrows(ProblemException.class, () -> rest(answer));
@@ -106,12 +103,12 @@ final class KuboPassageTest {
 
   @Test
   void daemonThatIsDownIsUnreachable() throws IOException {
-    try (KuboPassage nowhere =
-        new KuboPassage(URI.create("http://127.0.0.1:" + Ports.free()), CONNECT)) {
+    try (ProxiedDaemon nowhere =
+        new ProxiedDaemon(URI.create("http://127.0.0.1:" + Ports.free()))) {
       ProblemException problem =
           assertThrows(
               ProblemException.class,
-              () -> nowhere.send(new Request("POST", "/api/v0/id"), () -> true));
+              () -> nowhere.call(new Request("POST", "/api/v0/id"), () -> true));
       assertEquals("daemon_unreachable", problem.problem().code());
     }
   }
