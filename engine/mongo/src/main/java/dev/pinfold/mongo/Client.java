@@ -1,8 +1,10 @@
 package dev.pinfold.mongo;
 
+import dev.pinfold.base.Operation;
 import dev.pinfold.mongo.access.Account;
 import dev.pinfold.mongo.access.Login;
 import dev.pinfold.mongo.commands.Commands;
+import dev.pinfold.mongo.commands.Exchange;
 import dev.pinfold.mongo.commands.ServerCommands;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.CommandException;
@@ -13,9 +15,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.ProtocolException;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import javax.net.ssl.SSLContext;
 import org.bson.BSONException;
+import org.bson.BsonDocument;
 import org.bson.io.BasicOutputBuffer;
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +27,13 @@ import org.jspecify.annotations.Nullable;
 final class Client {
   private static final System.Logger LOG = System.getLogger(Client.class.getName());
 
-  /// Storing a command's documents takes about this multiple of the heap that decoding it does.
-  private static final int WRITE_AMPLIFICATION = 3;
+  /// A message up to this size is decoded without a reservation.
+  private static final int UNCOUNTED_BYTES_MAX = 1 << 10;
+
+  private static final Duration MEMORY_TIMEOUT = Duration.ofSeconds(30);
+
+  /// How often a running command checks whether the client has closed the connection.
+  private static final Duration PROBE_INTERVAL = Duration.ofMillis(200);
 
   /// The timeout for transferring a message, and the idle timeout before authentication.
   private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -33,10 +42,20 @@ final class Client {
   private final Commands commands;
   private final Login login;
   private final Uploads uploads;
+  private final Connections connections;
+
+  /// The user for whom this connection is counted.
+  private @Nullable String user;
+
+  private long probedNanos;
+  private boolean abandoned;
+  private boolean refused;
+  private volatile boolean isAnonymous = true;
   private volatile boolean isAwaited = true;
   private volatile long sinceNanos = System.nanoTime();
 
-  Client(Socket socket, Commands commands, Login login, Uploads uploads) {
+  Client(Socket socket, Commands commands, Login login, Uploads uploads, Connections connections) {
+    this.connections = connections;
     this.socket = socket;
     this.commands = commands;
     this.login = login;
@@ -53,7 +72,7 @@ final class Client {
       DataInputStream in = new DataInputStream(new BufferedInputStream(line.getInputStream()));
       while (true) {
         exchange(Integer.reverseBytes(in.readInt()), in, line.getOutputStream());
-        await(login.account() == null);
+        await(isAnonymous);
       }
     } catch (IOException e) {
       LOG.log(
@@ -78,6 +97,9 @@ final class Client {
         answer.pipe(out);
       }
     }
+    if (refused) {
+      throw new ProtocolException("the user has too many connections");
+    }
   }
 
   /// Reads and runs a command. Returns the response, or null if the client wants none.
@@ -85,35 +107,100 @@ final class Client {
       int length, DataInputStream in, @Nullable Account account, MemoryBudget memory)
       throws IOException {
     Message message;
-    try (Uploads.Upload upload = uploads.new Upload(account)) {
+    Exchange exchange;
+    try (Uploads.Upload upload = uploads.new Upload(account, memory)) {
       await(true);
       message = upload.read(length, in, socket);
       if (!message.isKnown()) {
         throw new ProtocolException("unsupported message opcode or flags");
       }
       await(false);
+      probedNanos = System.nanoTime();
+      // A client that wants no response may close the connection right after sending a write.
+      exchange = new Exchange(memory, message.wantsAnswer() ? () -> isAbandoned(in) : () -> false);
       try {
-        if (length > Uploads.SMALL_BYTES) {
-          long decoded = message.heapBytes();
-          memory.await(
-              decoded,
-              decoded * WRITE_AMPLIFICATION,
-              () -> Code.HOST_UNREACHABLE.unless(!socket.isClosed(), "the connection was closed"));
+        if (length > UNCOUNTED_BYTES_MAX) {
+          reserve(message, exchange);
         }
       } catch (CommandException e) {
-        return message.wantsAnswer() ? message.answer(Commands.failure(e)) : null;
+        return message.wantsAnswer() ? message.answer(Commands.failure(e), memory) : null;
       }
     }
-    BasicOutputBuffer answer = answer(message, memory);
+    BasicOutputBuffer answer = answer(message, exchange);
     return message.wantsAnswer() ? answer : null;
   }
 
-  private BasicOutputBuffer answer(Message message, MemoryBudget memory) {
+  /// Waits for the memory to decode and run a message.
+  private void reserve(Message message, Exchange exchange) {
+    long decoded = message.heapBytes();
+    new Operation() {
+      @Override
+      public @Nullable RuntimeException cancellation() {
+        return socket.isClosed() || exchange.isAbandoned().getAsBoolean()
+            ? Code.CLIENT_DISCONNECT.of("the connection was closed")
+            : null;
+      }
+    }.run(
+        () -> {
+          exchange
+              .memory()
+              .await(decoded, decoded * ServerCommands.WRITE_AMPLIFICATION, 0, MEMORY_TIMEOUT);
+          return true;
+        });
+  }
+
+  private BasicOutputBuffer answer(Message message, Exchange exchange) {
     try {
-      return message.answer(commands.answer(message.command(), login, memory));
+      BsonDocument answer = commands.answer(message.command(), login, exchange);
+      countForUser();
+      return message.answer(answer, exchange.memory());
     } catch (CommandException | BSONException e) {
-      return message.answer(Commands.failure(CommandException.of(e)));
+      return message.answer(Commands.failure(CommandException.of(e)), exchange.memory());
     }
+  }
+
+  /// Counts the connection for its user once it has authenticated. A server without users has only
+  /// the total limit.
+  private void countForUser() {
+    Account account = login.account();
+    isAnonymous = account == null;
+    if (account != null && !account.name().isEmpty() && !account.client().equals(user)) {
+      user = account.client();
+      refused = !connections.assign(this, user);
+      Code.EXCEEDED_MEMORY_LIMIT.unless(!refused, "this user has too many connections: close some");
+    }
+  }
+
+  /// Returns whether the client has closed the connection. Only the connection's thread calls this,
+  /// while it runs a command.
+  private boolean isAbandoned(DataInputStream in) {
+    if (!abandoned && System.nanoTime() - probedNanos > PROBE_INTERVAL.toNanos()) {
+      probedNanos = System.nanoTime();
+      try {
+        socket.setSoTimeout(1);
+        try {
+          // Look past any requests that the client has sent ahead.
+          in.mark(Uploads.SMALL_BYTES);
+          abandoned = in.readNBytes(Uploads.SMALL_BYTES - 1).length < Uploads.SMALL_BYTES - 1;
+        } finally {
+          in.reset();
+          socket.setSoTimeout(0);
+        }
+      } catch (SocketTimeoutException _) {
+        // The connection is open, and the client is waiting.
+      } catch (IOException _) {
+        abandoned = true;
+      }
+    }
+    return abandoned;
+  }
+
+  boolean isAnonymous() {
+    return isAnonymous;
+  }
+
+  long idleNanos() {
+    return System.nanoTime() - sinceNanos;
   }
 
   private void await(boolean awaited) {
@@ -122,7 +209,7 @@ final class Client {
   }
 
   boolean isOverdue() {
-    return isAwaited && System.nanoTime() - sinceNanos > PATIENCE.toNanos();
+    return isAwaited && idleNanos() > PATIENCE.toNanos();
   }
 
   /// Closes the connection. Any thread may call this.

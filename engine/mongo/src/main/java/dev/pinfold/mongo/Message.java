@@ -9,6 +9,7 @@ import dev.pinfold.mongo.values.Values;
 import java.io.ByteArrayOutputStream;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.zip.CRC32C;
@@ -19,7 +20,9 @@ import org.bson.BsonBinaryReader;
 import org.bson.BsonBinarySubType;
 import org.bson.BsonBinaryWriter;
 import org.bson.BsonDocument;
+import org.bson.BsonString;
 import org.bson.BsonType;
+import org.bson.BsonValue;
 import org.bson.codecs.BsonValueCodec;
 import org.bson.codecs.DecoderContext;
 import org.bson.codecs.EncoderContext;
@@ -30,6 +33,12 @@ import org.bson.io.BasicOutputBuffer;
 /// @param bytes the complete message, including its header
 record Message(ByteBuffer bytes) {
   static final int HEADER_BYTES = 16;
+
+  private static final int SECTIONS_MAX = 16;
+  private static final String TOO_LARGE = "the response exceeds the maximum message size";
+
+  /// The most that a value needs for its type, array index, length and fixed-size data.
+  private static final int VALUE_BYTES = 25;
 
   private static final int REPLY = 1;
   private static final int QUERY = 2_004;
@@ -137,7 +146,8 @@ record Message(ByteBuffer bytes) {
     }
     BsonDocument command = new BsonDocument();
     BsonDocument sequences = new BsonDocument();
-    while (bytes.hasRemaining()) {
+    for (int sections = 1; bytes.hasRemaining(); sections++) {
+      Code.FAILED_TO_PARSE.unless(sections <= SECTIONS_MAX, "the message has too many sections");
       if (bytes.get() == 0) {
         command = document(decoder);
       } else {
@@ -201,9 +211,41 @@ record Message(ByteBuffer bytes) {
     }
   }
 
-  /// Encodes the response to this message.
-  BasicOutputBuffer answer(BsonDocument document) {
-    BasicOutputBuffer out = new BasicOutputBuffer();
+  /// Returns an upper bound for the encoded size of a value and its array index.
+  private static long encodedBytes(BsonValue value, long before) {
+    long bytes = before + VALUE_BYTES;
+    switch (value) {
+      case BsonDocument document -> {
+        for (Map.Entry<String, BsonValue> field : document.entrySet()) {
+          bytes = encodedBytes(field.getValue(), bytes + utf8Bytes(field.getKey()));
+        }
+      }
+      case BsonArray array -> {
+        for (BsonValue element : array) {
+          bytes = encodedBytes(element, bytes);
+        }
+      }
+      case BsonString text -> bytes += utf8Bytes(text.getValue());
+      default -> bytes += Values.length(value);
+    }
+    Code.B_S_O_N_OBJECT_TOO_LARGE.unless(bytes <= 3L * ServerCommands.MESSAGE_BYTES_MAX, TOO_LARGE);
+    return bytes;
+  }
+
+  private static long utf8Bytes(String text) {
+    long bytes = text.length();
+    for (int at = 0; at < text.length(); at++) {
+      bytes += text.charAt(at) < 0x80 ? 0 : text.charAt(at) < 0x800 ? 1 : 2;
+    }
+    return bytes;
+  }
+
+  /// Encodes the response to this message. The buffer is allocated once, and charged to the budget.
+  BasicOutputBuffer answer(BsonDocument document, MemoryBudget memory) {
+    long size = encodedBytes(document, 4L * HEADER_BYTES);
+    // The command has run, so its response is sent even if memory is short.
+    memory.resetTo(memory.held() + size);
+    BasicOutputBuffer out = new BasicOutputBuffer((int) size);
     out.writeInt64(0);
     out.writeInt32(bytes.getInt(4));
     out.writeInt32(isQuery() ? REPLY : MSG);
@@ -218,8 +260,7 @@ record Message(ByteBuffer bytes) {
     }
     VALUES.encode(new BsonBinaryWriter(out), document, ENCODING);
     Code.B_S_O_N_OBJECT_TOO_LARGE.unless(
-        out.getSize() <= ServerCommands.MESSAGE_BYTES_MAX,
-        "the response exceeds the maximum message size");
+        out.getSize() <= ServerCommands.MESSAGE_BYTES_MAX, TOO_LARGE);
     out.writeInt32(0, out.getSize());
     return out;
   }

@@ -1,5 +1,6 @@
 package dev.pinfold.mongo;
 
+import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
@@ -16,13 +17,9 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
-import java.net.SocketTimeoutException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /// Safe for use by many threads.
 public final class MongoServer implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(MongoServer.class.getName());
-  private static final int CONNECTIONS_MAX = 1_000;
+  private static final Duration ACCEPT_BACKOFF = Duration.ofMillis(10);
   private static final Duration SWEEP = Duration.ofSeconds(1);
 
   /// The configuration of a server.
@@ -72,11 +69,19 @@ public final class MongoServer implements AutoCloseable {
   private final Users users;
   private final Commands commands;
   private final ServerSocket listener;
-  private final Map<Client, Thread> clients = new ConcurrentHashMap<>();
+  private final Connections clients = new Connections();
   private final Uploads uploads = new Uploads();
   private final Seldom seldom = new Seldom();
-  private final Thread acceptor =
-      Thread.ofPlatform().name("mongodb").daemon().unstarted(this::accept);
+  private final PeriodicTask acceptor =
+      new PeriodicTask(
+          Thread.ofPlatform().name("mongodb").daemon(),
+          this::accept,
+          e -> failed("cannot accept a MongoDB connection", e, ACCEPT_BACKOFF));
+  private final PeriodicTask sweeper =
+      new PeriodicTask(
+          Thread.ofPlatform().name("mongodb-expiry").daemon(),
+          this::sweep,
+          e -> failed("cannot expire MongoDB cursors and sessions", e, SWEEP));
   private volatile @Nullable SSLContext tls;
 
   private MongoServer(Database database, Options options) throws IOException {
@@ -97,8 +102,8 @@ public final class MongoServer implements AutoCloseable {
     }
     this.commands =
         new Commands(database, users, options.foreign(), clients::size, options.clock());
-    this.listener = new ServerSocket(options.address().getPort(), CONNECTIONS_MAX, host);
-    listener.setSoTimeout((int) SWEEP.toMillis());
+    this.listener =
+        new ServerSocket(options.address().getPort(), Connections.CONNECTIONS_MAX, host);
   }
 
   /// Starts a server. Close it before closing the database.
@@ -108,6 +113,7 @@ public final class MongoServer implements AutoCloseable {
     try {
       MongoServer server = new MongoServer(database, options);
       server.acceptor.start();
+      server.sweeper.startAfter(SWEEP);
       return server;
     } catch (IOException e) {
       throw new ProblemException(
@@ -148,37 +154,29 @@ public final class MongoServer implements AutoCloseable {
     users.setRoot(password);
   }
 
-  private void accept() {
-    for (long swept = System.nanoTime(); !listener.isClosed(); ) {
-      try {
-        admit(listener.accept());
-      } catch (SocketTimeoutException _) {
-        // The timeout only wakes this thread for the periodic sweep.
-      } catch (IOException e) {
-        if (!listener.isClosed()) {
-          seldom.say(
-              "",
-              more ->
-                  LOG.log(
-                      System.Logger.Level.WARNING,
-                      "cannot accept a MongoDB connection: " + e.getMessage() + more));
-          LockSupport.parkNanos(SWEEP.toNanos() / 100);
-        }
-      }
-      if (System.nanoTime() - swept >= SWEEP.toNanos()) {
-        swept = System.nanoTime();
-        commands.sweep();
-        clients.keySet().stream().filter(Client::isOverdue).forEach(Client::cut);
-      }
+  private Duration failed(String what, Exception failure, Duration backoff) {
+    if (!listener.isClosed()) {
+      seldom.say(
+          what,
+          more ->
+              LOG.log(
+                  System.Logger.Level.WARNING,
+                  what + ": " + failure.getMessage() + more,
+                  failure instanceof IOException ? null : failure));
     }
+    return backoff;
   }
 
-  private void admit(Socket socket) throws IOException {
-    if (clients.size() >= CONNECTIONS_MAX) {
-      socket.close();
-      throw new IOException("the limit of " + CONNECTIONS_MAX + " connections is reached");
-    }
-    Client client = new Client(socket, commands, new Login(users, options.tokens()), uploads);
+  private Duration sweep() {
+    clients.all().keySet().stream().filter(Client::isOverdue).forEach(Client::cut);
+    commands.sweep();
+    return SWEEP;
+  }
+
+  private Duration accept() throws IOException {
+    Client client =
+        new Client(
+            listener.accept(), commands, new Login(users, options.tokens()), uploads, clients);
     // Use a platform thread: the engine's native calls would pin a virtual thread's carrier.
     Thread thread =
         Thread.ofPlatform()
@@ -192,22 +190,37 @@ public final class MongoServer implements AutoCloseable {
                     clients.remove(client);
                   }
                 });
-    clients.put(client, thread);
-    thread.start();
+    try {
+      if (!clients.add(client, thread)) {
+        throw new IOException(
+            "the limit of " + Connections.CONNECTIONS_MAX + " connections is reached");
+      }
+      thread.start();
+    } finally {
+      if (thread.getState() == Thread.State.NEW) {
+        client.cut();
+        clients.remove(client);
+      }
+    }
+    return Duration.ZERO;
   }
 
   /// Closes all connections, aborts open transactions, and waits for commands in flight.
   @Override
   public void close() {
+    acceptor.stop();
+    sweeper.stop();
     try {
       listener.close();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    Threads.join(acceptor);
-    clients.keySet().forEach(Client::cut);
+    acceptor.join();
+    sweeper.join();
+    Map<Client, Thread> open = clients.all();
+    open.keySet().forEach(Client::cut);
     commands.cancel();
-    clients.values().forEach(Threads::join);
+    open.values().forEach(Threads::join);
     commands.close();
   }
 }

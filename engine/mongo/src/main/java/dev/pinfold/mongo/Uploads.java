@@ -1,9 +1,9 @@
 package dev.pinfold.mongo;
 
+import dev.pinfold.base.MemoryPool;
 import dev.pinfold.mongo.access.Account;
 import dev.pinfold.mongo.commands.ServerCommands;
 import dev.pinfold.mongo.values.MemoryBudget;
-import dev.pinfold.mongo.values.MemoryPool;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.Socket;
@@ -25,27 +25,28 @@ final class Uploads {
   /// memory.
   static final int SMALL_BYTES = 16 << 10;
 
-  /// The buffers may together use the heap size divided by this number.
-  private static final int HEAP_SHARE = 16;
   private static final Duration RETRY = Duration.ofMillis(10);
 
-  private final MemoryPool pool =
+  /// Limits the part of the process's memory budget that incomplete messages can occupy, so that
+  /// complete ones find the memory to run.
+  private final MemoryPool quota =
       new MemoryPool(
-          Math.max(
-              Runtime.getRuntime().maxMemory() / HEAP_SHARE,
-              2L * ServerCommands.MESSAGE_BYTES_MAX));
+          Math.max(MemoryPool.ofProcess().capacity() / 8, 2L * ServerCommands.MESSAGE_BYTES_MAX));
 
-  /// Lets one writer exceed the pool, so that partial uploads cannot all wait for each other.
+  /// Lets one writer exceed the quota, so that partial uploads cannot all wait for each other.
   private final Semaphore overdraft = new Semaphore(1);
 
   /// The buffer of one message. For use by one thread.
   final class Upload implements AutoCloseable {
+    private final MemoryBudget share;
     private final MemoryBudget memory;
     private final boolean writes;
     private boolean overdrawn;
 
-    Upload(@Nullable Account account) {
-      this.memory = new MemoryBudget(pool, account == null ? "" : account.name());
+    /// @param memory is charged for the buffer, also after this upload is closed
+    Upload(@Nullable Account account, MemoryBudget memory) {
+      this.share = new MemoryBudget(quota, account == null ? "" : account.client());
+      this.memory = memory;
       this.writes =
           account != null
               && account.rights().values().stream().anyMatch(right -> right != Account.Right.READ);
@@ -58,7 +59,9 @@ final class Uploads {
       while (bytes.length < length) {
         int filled = bytes.length;
         int capacity = Math.min(length, Math.max(SMALL_BYTES, 2 * filled));
-        reserve(capacity - filled, socket);
+        if (filled > Integer.BYTES) {
+          reserve(capacity - filled, socket);
+        }
         bytes = Arrays.copyOf(bytes, capacity);
         in.readFully(bytes, filled, capacity - filled);
       }
@@ -66,18 +69,25 @@ final class Uploads {
     }
 
     private void reserve(int bytes, Socket socket) throws SocketException {
-      while (!overdrawn && !memory.tryReserve(bytes)) {
-        if (socket.isClosed()) {
-          throw new SocketException("closed while waiting for memory");
-        }
-        LockSupport.parkNanos(RETRY.toNanos());
+      while (!overdrawn && !share.tryReserve(bytes)) {
+        pause(socket);
         overdrawn = writes && overdraft.tryAcquire();
       }
+      while (!memory.tryReserve(bytes)) {
+        pause(socket);
+      }
+    }
+
+    private static void pause(Socket socket) throws SocketException {
+      if (socket.isClosed()) {
+        throw new SocketException("closed while waiting for memory");
+      }
+      LockSupport.parkNanos(RETRY.toNanos());
     }
 
     @Override
     public void close() {
-      memory.close();
+      share.close();
       if (overdrawn) {
         overdraft.release();
       }

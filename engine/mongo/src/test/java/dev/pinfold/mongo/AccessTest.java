@@ -10,28 +10,43 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.mongodb.MongoSecurityException;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
+import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
+import com.mongodb.client.model.IndexOptions;
+import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
 import dev.pinfold.mongo.access.Login;
 import dev.pinfold.mongo.access.Users;
 import dev.pinfold.mongo.commands.Commands;
+import dev.pinfold.mongo.commands.Exchange;
 import dev.pinfold.mongo.values.CommandException;
+import dev.pinfold.mongo.values.MemoryBudget;
 import dev.pinfold.mongo.values.Values;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URLEncoder;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class AccessTest {
   @TempDir Path directory;
@@ -107,7 +122,7 @@ final class AccessTest {
               commands.answer(
                   json(write + number + "}"),
                   new Login(users, _ -> null),
-                  commands.memoryBudget(null));
+                  new Exchange(commands.memoryBudget(null), () -> false));
           told.add(
               (answer.containsKey("code")
                       ? answer.getInt32("code")
@@ -123,7 +138,9 @@ final class AccessTest {
   void aDamagedMessageIsReadOrRefused() {
     byte[] whole =
         new Message(ByteBuffer.allocate(32))
-            .answer(Values.document("insert", "c", "documents", new Chance(2).documents(12)))
+            .answer(
+                Values.document("insert", "c", "documents", new Chance(2).documents(12)),
+                new MemoryBudget(new MemoryPool(0), ""))
             .toByteArray();
     SplittableRandom random = new SplittableRandom(28);
     int refused = 0;
@@ -138,5 +155,89 @@ final class AccessTest {
       }
     }
     assertTrue(refused > 500 && refused < 4_500, "" + refused);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "..",
+        "../other",
+        "a.b",
+        "a b",
+        "0/x",
+        "*x",
+        "%2F",
+        "'\"\\",
+        "\u001b[2J",
+        "имя😀",
+        "system.x"
+      })
+  void namesAreData(String name) {
+    try (Served served = new Served(directory, Served.HERE)) {
+      MongoCollection<BsonDocument> named = served.collection(name);
+      served.collection("c").insertOne(json("{_id: 1}"));
+      String field = name.replace(".", "_");
+      named.createIndex(Values.document(field, 1), new IndexOptions().name(name).unique(true));
+      named.insertOne(Values.document("_id", 2, field, 2));
+      assertCode(11_000, () -> named.insertOne(Values.document("_id", 3, field, 2)));
+      assertEquals(1, named.countDocuments(Values.document(field, 2)));
+      assertEquals(
+          Set.of("c", name),
+          served.client.getDatabase("test").listCollectionNames().into(new HashSet<>()));
+      named.drop();
+      assertEquals(1, served.collection("c").countDocuments());
+    }
+  }
+
+  @Test
+  void invalidNamesAreRejectedByEveryCommand() throws IOException {
+    try (Served served = new Served(directory, Served.HERE);
+        Wire wire = new Wire(served.server.address().getPort(), "test")) {
+      for (String database : List.of("", "*", "a.b", "../a", "a\0b", "a".repeat(64))) {
+        for (String command :
+            List.of(
+                "{dropDatabase: 1}",
+                "{listCollections: 1}",
+                "{aggregate: 1, pipeline: [{$changeStream: {}}], cursor: {}}")) {
+          assertEquals(73, wire.code(json(command).append("$db", Values.of(database))), command);
+        }
+      }
+      for (String index : List.of("", "*", "a\0b", "a$ends", "a".repeat(2_000))) {
+        assertEquals(
+            67,
+            wire.code(
+                Values.document(
+                    "createIndexes",
+                    "c",
+                    "indexes",
+                    List.of(Values.document("key", json("{a: 1}"), "name", index)))));
+      }
+    }
+  }
+
+  @Test
+  void expiryContinuesAfterAFailure() throws Exception {
+    CountDownLatch failures = new CountDownLatch(2);
+    InstantSource failing =
+        () -> {
+          if (Thread.currentThread().getName().equals("mongodb-expiry")) {
+            failures.countDown();
+            throw new AssertionError("an injected failure");
+          }
+          return Instant.now();
+        };
+    try (Served served =
+        new Served(
+            directory,
+            new MongoServer.Options(
+                Served.HERE.address(),
+                null,
+                null,
+                _ -> null,
+                Map.of(),
+                failing.withZone(ZoneOffset.UTC)))) {
+      assertTrue(failures.await(1, TimeUnit.MINUTES));
+      assertEquals(0, served.collection("c").countDocuments());
+    }
   }
 }

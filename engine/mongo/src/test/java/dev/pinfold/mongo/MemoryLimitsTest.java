@@ -8,13 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.mongodb.client.MongoDatabase;
+import dev.pinfold.base.MemoryPool;
+import dev.pinfold.base.Operation;
 import dev.pinfold.mongo.language.Context;
 import dev.pinfold.mongo.language.Pipeline;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Collation;
 import dev.pinfold.mongo.values.CommandException;
 import dev.pinfold.mongo.values.MemoryBudget;
-import dev.pinfold.mongo.values.MemoryPool;
 import dev.pinfold.mongo.values.Values;
 import java.io.IOException;
 import java.net.Socket;
@@ -22,10 +23,12 @@ import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bson.BsonArray;
@@ -58,8 +61,7 @@ final class MemoryLimitsTest {
   /// Runs stages on 20 documents within the small pool. `@` is an array that takes a quarter of it.
   private long run(String stages) {
     try (MemoryBudget memory = new MemoryBudget(pool, "alice")) {
-      Context context =
-          Context.of(Collation.SIMPLE, new BsonDocument(), Instant.EPOCH, memory, () -> {});
+      Context context = Context.of(Collation.SIMPLE, new BsonDocument(), Instant.EPOCH, memory);
       return new Pipeline(
               context,
               (_, selection) ->
@@ -116,21 +118,25 @@ final class MemoryLimitsTest {
   @Test
   void largeMessagesRunOneAtATime() {
     try (MemoryBudget first = new MemoryBudget(pool, "alice")) {
-      first.await(POOL_BYTES / 4, POOL_BYTES, () -> {});
-      Runnable waits =
-          () -> {
-            throw Code.MAX_TIME_M_S_EXPIRED.of("had to wait");
+      first.await(POOL_BYTES / 4, POOL_BYTES, 0, Duration.ZERO);
+      Operation expired =
+          new Operation() {
+            @Override
+            public RuntimeException cancellation() {
+              return Code.MAX_TIME_M_S_EXPIRED.of("had to wait");
+            }
           };
       MemoryBudget second = new MemoryBudget(pool, "alice");
-      assertEquals(
-          Code.MAX_TIME_M_S_EXPIRED,
-          assertThrows(
-                  CommandException.class, () -> second.await(POOL_BYTES / 4, POOL_BYTES, waits))
-              .code());
-      assertEquals(
-          Code.EXCEEDED_MEMORY_LIMIT,
-          assertThrows(CommandException.class, () -> second.await(POOL_BYTES, POOL_BYTES, waits))
-              .code());
+      IntFunction<Code> awaits =
+          least ->
+              expired.run(
+                  () ->
+                      assertThrows(
+                              CommandException.class,
+                              () -> second.await(least, POOL_BYTES, 0, Duration.ofDays(1)))
+                          .code());
+      assertEquals(Code.MAX_TIME_M_S_EXPIRED, awaits.apply(POOL_BYTES / 4));
+      assertEquals(Code.EXCEEDED_MEMORY_LIMIT, awaits.apply(POOL_BYTES));
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.pinfold.documents.lock;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.pinfold.base.Operation;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.lock.rules.Granule;
@@ -34,6 +35,9 @@ public final class LockTable {
   public static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(60);
 
   private static final int STRIPES = 256;
+
+  /// How often a waiting [Operation] checks whether it was cancelled.
+  private static final long CHECK_NANOS = 100_000_000;
 
   private final Stripe[] stripes = new Stripe[STRIPES];
   private final long timeoutNanos;
@@ -258,8 +262,9 @@ public final class LockTable {
       while (!waiter.granted) {
         long left = timeoutNanos - (System.nanoTime() - waiter.sinceNanos);
         interrupted |= Thread.interrupted();
-        if (!interrupted && !owner.isWounded() && left > 0) {
-          LockSupport.parkNanos(this, left);
+        RuntimeException cancellation = Operation.current().cancellation();
+        if (!interrupted && cancellation == null && !owner.isWounded() && left > 0) {
+          LockSupport.parkNanos(this, Operation.isActive() ? Math.min(left, CHECK_NANOS) : left);
           continue;
         }
         synchronized (stripe) {
@@ -271,6 +276,9 @@ public final class LockTable {
           leaveQueue(stripe, locked, waiter);
           if (interrupted) {
             throw new ProblemException(cancelled(granule, waiter));
+          }
+          if (cancellation != null) {
+            throw cancellation;
           }
           if (timeout != null) {
             timeouts.increment();

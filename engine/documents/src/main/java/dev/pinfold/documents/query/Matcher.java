@@ -1,5 +1,6 @@
 package dev.pinfold.documents.query;
 
+import dev.pinfold.base.Operation;
 import dev.pinfold.documents.value.NodeNames;
 import dev.pinfold.documents.value.OrderedKey;
 import dev.pinfold.documents.value.Packed;
@@ -43,6 +44,7 @@ final class Matcher {
   }
 
   private boolean matches(Filter filter) {
+    Operation.progress(Operation.STEP + (id == null ? 0 : b.length));
     return switch (filter) {
       case Filter.And and -> {
         for (Filter part : and.parts()) {

@@ -1,5 +1,6 @@
 package dev.pinfold.documents.query;
 
+import dev.pinfold.base.Operation;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.index.IndexEntry;
 import dev.pinfold.documents.storage.RecordCursor;
@@ -33,6 +34,11 @@ final class PlannedRows implements Results {
   private final List<String> rejected;
   private final @Nullable PageToken after;
   private final Cursor cursor;
+
+  private final Operation operation = Operation.current();
+
+  /// The bytes reserved for the keys of a union.
+  private long reserved;
 
   private long entriesRead;
   private long documentsRead;
@@ -102,8 +108,12 @@ final class PlannedRows implements Results {
     return switch (plan) {
       case Plan.Scan _ -> new Scanned(from);
       case Plan.Ids _, Plan.Union _ -> {
-        NavigableSet<byte[]> keys = keys(plan);
-        yield keys.size() > keysMax ? new Scanned(from) : new Keyed(keys, from);
+        NavigableSet<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
+        if (addKeys(plan, keys)) {
+          yield new Keyed(keys, from);
+        }
+        releaseKeys();
+        yield new Scanned(from);
       }
       case Plan.IndexRanges ranges -> new Indexed(ranges, from);
     };
@@ -192,6 +202,12 @@ final class PlannedRows implements Results {
   @Override
   public void close() {
     cursor.close();
+    releaseKeys();
+  }
+
+  private void releaseKeys() {
+    operation.release(reserved);
+    reserved = 0;
   }
 
   private boolean offer(byte[] key, byte[] packed, byte[] at) {
@@ -205,36 +221,40 @@ final class PlannedRows implements Results {
     return true;
   }
 
-  /// The distinct document keys of a plan.
-  private NavigableSet<byte[]> keys(Plan of) {
-    NavigableSet<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
-    addKeys(of, keys);
-    return keys;
+  /// Collects the distinct document keys of a plan. Returns false if they do not fit in memory.
+  private boolean addKeys(Plan of, NavigableSet<byte[]> keys) {
+    return switch (of) {
+      case Plan.Scan _ -> throw new IllegalStateException("a union cannot contain a full scan");
+      case Plan.Ids ids -> ids.ids().stream().allMatch(id -> addKey(source.keyOf(id), keys));
+      case Plan.Union union -> union.parts().stream().allMatch(part -> addKeys(part, keys));
+      case Plan.IndexRanges ranges ->
+          ranges.ranges().stream()
+              .allMatch(range -> isEmpty(range) || addKeys(ranges.index(), range, keys));
+    };
   }
 
-  private void addKeys(Plan of, NavigableSet<byte[]> keys) {
-    switch (of) {
-      case Plan.Scan _ -> throw new IllegalStateException("a union cannot contain a full scan");
-      case Plan.Ids ids -> ids.ids().forEach(id -> keys.add(source.keyOf(id)));
-      case Plan.Union union -> union.parts().forEach(part -> addKeys(part, keys));
-      case Plan.IndexRanges ranges -> {
-        for (Plan.Range range : ranges.ranges()) {
-          if (isEmpty(range)) {
-            continue;
-          }
-          try (RecordCursor entries =
-              source.entries(ranges.index(), range.from(), range.to(), false)) {
-            while (entries.next()) {
-              entriesRead++;
-              keys.add(IndexEntry.documentKey(entries.key(), ranges.index().fields()));
-              if (keys.size() > keysMax) {
-                return;
-              }
-            }
-          }
+  private boolean addKeys(IndexDefinition index, Plan.Range range, NavigableSet<byte[]> keys) {
+    try (RecordCursor entries = source.entries(index, range.from(), range.to(), false)) {
+      while (entries.next()) {
+        entriesRead++;
+        if (!addKey(IndexEntry.documentKey(entries.key(), index.fields()), keys)) {
+          return false;
         }
       }
     }
+    return true;
+  }
+
+  private boolean addKey(byte[] key, NavigableSet<byte[]> keys) {
+    Operation.progress(Operation.STEP);
+    if (!keys.add(key)) {
+      return true;
+    }
+    if (keys.size() > keysMax || !operation.tryReserve(KEY_BYTES + key.length)) {
+      return false;
+    }
+    reserved += KEY_BYTES + key.length;
+    return true;
   }
 
   private static boolean isEmpty(Plan.Range range) {
@@ -317,6 +337,7 @@ final class PlannedRows implements Results {
           continue;
         }
         while (current.next()) {
+          Operation.progress(Operation.STEP);
           entriesRead++;
           byte[] entry = current.key();
           byte[] key = IndexEntry.documentKey(entry, fields);

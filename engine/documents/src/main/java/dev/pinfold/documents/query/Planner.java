@@ -1,5 +1,6 @@
 package dev.pinfold.documents.query;
 
+import dev.pinfold.base.Operation;
 import dev.pinfold.documents.storage.Keys;
 import dev.pinfold.documents.storage.RecordCursor;
 import dev.pinfold.documents.value.OrderedKey;
@@ -485,6 +486,7 @@ final class Planner {
       if (isEmpty(range)) {
         continue;
       }
+      Operation.check();
       try (RecordCursor entries = source.entries(index, range.from(), range.to(), false)) {
         while (entries.next()) {
           if (++seen > DIVE_MAX) {

@@ -1,5 +1,6 @@
 package dev.pinfold.documents.query;
 
+import dev.pinfold.base.Operation;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -38,13 +39,24 @@ final class SortedRows implements AutoCloseable {
 
   private static final int BUFFER_BYTES = 64 << 10;
 
+  /// If even this much memory is not available, the sort fails instead of writing tiny runs.
+  private static final int RUN_BYTES_MIN = 1 << 20;
+
   private final long bytesMax;
   private final int keep;
   private final TreeMap<byte[], Row> inMemory = new TreeMap<>(Arrays::compareUnsigned);
   private final List<Run> runs = new ArrayList<>();
   private final PriorityQueue<Run> merged =
       new PriorityQueue<>((a, b) -> Arrays.compareUnsigned(a.place(), b.place()));
+  private final Operation operation = Operation.current();
   private long bytes;
+
+  /// The bytes reserved for the rows in memory.
+  private long reserved;
+
+  /// The bytes reserved for the buffers and current rows of the runs.
+  private long reservedForRuns;
+
   private boolean reading;
 
   private byte[] place = {};
@@ -72,9 +84,21 @@ final class SortedRows implements AutoCloseable {
       Map.Entry<byte[], Row> last = inMemory.pollLastEntry();
       bytes -= last == null ? 0 : size(last.getKey(), last.getValue());
     }
-    if (bytes > bytesMax) {
+    if (bytes > bytesMax || !tryReserve()) {
       spill();
     }
+  }
+
+  private boolean tryReserve() {
+    if (bytes > reserved) {
+      if (bytes <= RUN_BYTES_MIN) {
+        operation.reserve(bytes - reserved);
+      } else if (!operation.tryReserve(bytes - reserved)) {
+        return false;
+      }
+      reserved = bytes;
+    }
+    return true;
   }
 
   /// Whether rows have gone to disk.
@@ -84,25 +108,39 @@ final class SortedRows implements AutoCloseable {
 
   private void spill() {
     Run run = new Run();
+    runs.add(run);
     inMemory.forEach(run::write);
     run.rewind();
-    runs.add(run);
     inMemory.clear();
     bytes = 0;
+    operation.release(reserved);
+    reserved = 0;
+    reserve(run);
     if (runs.size() == RUNS_MAX) {
       mergeAll();
     }
   }
 
+  /// Reserves what a run needs while it is merged.
+  private void reserve(Run run) {
+    long needed = 2L * BUFFER_BYTES + run.largest;
+    operation.reserve(needed);
+    reservedForRuns += needed;
+  }
+
   private void mergeAll() {
     Run all = new Run();
-    open();
-    for (int i = 0; (keep == 0 || i < keep) && nextOfRuns(); i++) {
-      all.write(place, row());
+    try {
+      open();
+      for (int i = 0; (keep == 0 || i < keep) && nextOfRuns(); i++) {
+        all.write(place, row());
+      }
+      closeRuns();
+    } finally {
+      runs.add(all);
     }
-    closeRuns();
     all.rewind();
-    runs.add(all);
+    reserve(all);
   }
 
   /// Moves to the next row; the first call moves to the first, and no row may be added from then
@@ -164,12 +202,16 @@ final class SortedRows implements AutoCloseable {
     runs.forEach(Run::close);
     runs.clear();
     merged.clear();
+    operation.release(reservedForRuns);
+    reservedForRuns = 0;
   }
 
   @Override
   public void close() {
     inMemory.clear();
     closeRuns();
+    operation.release(reserved);
+    reserved = 0;
   }
 
   /// A sorted run in a file.
@@ -177,6 +219,7 @@ final class SortedRows implements AutoCloseable {
     private final SeekableByteChannel file;
     private final DataOutputStream out;
     private @Nullable DataInputStream in;
+    private long largest;
     private byte[] place = {};
     private @Nullable Row row;
 
@@ -203,6 +246,8 @@ final class SortedRows implements AutoCloseable {
     }
 
     void write(byte[] at, Row written) {
+      largest = Math.max(largest, size(at, written));
+      Operation.progress(size(at, written));
       try {
         write(at);
         write(written.key());

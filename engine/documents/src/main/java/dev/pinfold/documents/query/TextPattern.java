@@ -2,6 +2,7 @@ package dev.pinfold.documents.query;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import dev.pinfold.base.Operation;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,9 @@ public final class TextPattern {
   private static final int SIZE_MAX = 10_000;
 
   private static final int DEPTH_MAX = 100;
+
+  /// The largest product of pattern size and text length that is matched without interruption.
+  private static final int UNCHECKED_COST_MAX = 1 << 20;
 
   private static final String KNOWN_OPTIONS = "imsxu";
 
@@ -64,7 +68,37 @@ public final class TextPattern {
 
   /// Returns whether the pattern matches anywhere in a string.
   public boolean isIn(String where) {
+    int cost = pattern.programSize();
+    long total = (long) cost * where.length();
+    if (total > UNCHECKED_COST_MAX) {
+      return pattern.matcher(new Metered(where, cost)).find();
+    }
+    Operation.progress(total);
     return pattern.matcher(where).find();
+  }
+
+  /// A string that reports each character read as progress, so that a long match can be cancelled.
+  private record Metered(String text, int cost) implements CharSequence {
+    @Override
+    public char charAt(int index) {
+      Operation.progress(cost);
+      return text.charAt(index);
+    }
+
+    @Override
+    public int length() {
+      return text.length();
+    }
+
+    @Override
+    public CharSequence subSequence(int start, int end) {
+      return text.subSequence(start, end);
+    }
+
+    @Override
+    public String toString() {
+      return text;
+    }
   }
 
   /// What every text begins with in which it is found; may be empty.

@@ -1,5 +1,6 @@
 package dev.pinfold.documents.storage;
 
+import dev.pinfold.base.Operation;
 import dev.pinfold.documents.value.MemberOrder;
 import dev.pinfold.documents.value.NodeNames;
 import dev.pinfold.documents.value.Packed;
@@ -15,25 +16,49 @@ import java.util.TreeSet;
 /// thread-safe.
 final class Assembly {
 
+  /// The estimated heap size of a record without its value.
+  private static final int RECORD_BYTES = 200;
+
+  /// The records, the buffer and the finished value exist at the same time.
+  private static final int COPIES = 3;
+
   private final byte[] prefix;
   private final TreeMap<byte[], byte[]> parts = new TreeMap<>(Arrays::compareUnsigned);
   private final TreeSet<byte[]> used = new TreeSet<>(Arrays::compareUnsigned);
+  private long bytes;
 
   /// @param prefix of the records of the value
   Assembly(Records records, byte[] prefix) {
     this.prefix = prefix;
+    if (Operation.isActive()) {
+      reserve(records, prefix);
+    }
     try (RecordCursor cursor = records.scan(prefix, Keys.afterDocument(prefix))) {
       while (cursor.next()) {
-        parts.put(cursor.key(), cursor.value());
+        byte[] value = cursor.value();
+        parts.put(cursor.key(), value);
+        bytes += value.length;
       }
     }
+  }
+
+  /// Reserves the memory for the value before any of it is copied to the heap.
+  private static void reserve(Records records, byte[] prefix) {
+    long size = 0;
+    try (RecordCursor cursor = records.scan(prefix, Keys.afterDocument(prefix))) {
+      while (cursor.next()) {
+        size += RECORD_BYTES + (long) COPIES * cursor.valueLength();
+      }
+    }
+    Operation.progress(size);
+    Operation.current().reserveDocument(size);
   }
 
   /// The whole value.
   ///
   /// @param top its replacement in the record of its container
   byte[] value(byte[] top) {
-    PackedBuffer out = new PackedBuffer(8 << 10);
+    PackedBuffer out = new PackedBuffer(Math.toIntExact(bytes + bytes / 64 + (1 << 10)));
     put(top, 0, prefix, out);
     return out.toBytes();
   }

@@ -11,6 +11,11 @@ public interface RecordCursor extends AutoCloseable {
 
   byte[] value();
 
+  /// Returns the length of the value, without copying the value if possible.
+  default int valueLength() {
+    return value().length;
+  }
+
   /// Repositions the cursor: [#next] moves to the first record whose key is not less than `key`.
   void seek(byte[] key);
 

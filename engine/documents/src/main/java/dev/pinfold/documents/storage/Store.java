@@ -567,6 +567,11 @@ public final class Store implements Tables, AutoCloseable {
     }
 
     @Override
+    public int valueLength() {
+      return iterator.value(new byte[1]);
+    }
+
+    @Override
     public void seek(byte[] key) {
       iterator.seek(key);
       moved = true;

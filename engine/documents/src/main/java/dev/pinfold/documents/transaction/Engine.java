@@ -1,5 +1,6 @@
 package dev.pinfold.documents.transaction;
 
+import dev.pinfold.base.Operation;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.SipHash;
@@ -606,16 +607,19 @@ public final class Engine implements AutoCloseable {
   }
 
   void layOutGrown(Transaction committed, Durability durability) {
+    // The write has committed, so the limits of its request must not make it appear to fail.
     committed.forGrown(
         (collection, id) ->
-            transact(
-                "lay out again",
-                durability,
-                List.of(),
-                again -> {
-                  again.layAgain(collection, id);
-                  return Boolean.TRUE;
-                }));
+            new Operation() {}.run(
+                () ->
+                    transact(
+                        "lay out again",
+                        durability,
+                        List.of(),
+                        again -> {
+                          again.layAgain(collection, id);
+                          return Boolean.TRUE;
+                        })));
   }
 
   /// Reads the change feed.

@@ -85,6 +85,12 @@ public final class ValueReader {
     return Packed.integerAt(b, at(ValueType.INTEGER));
   }
 
+  /// Returns a [ValueType#DECIMAL] as the JSON text that it was written with.
+  public String decimal() {
+    int start = Packed.textStart(b, at(ValueType.DECIMAL));
+    return new String(b, start, Packed.textLength(b, at), StandardCharsets.US_ASCII);
+  }
+
   public boolean bool() {
     return Packed.booleanAt(b, at(ValueType.BOOLEAN));
   }

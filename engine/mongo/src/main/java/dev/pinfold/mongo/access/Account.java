@@ -25,6 +25,12 @@ public record Account(String name, Map<String, Right> rights, @Nullable String o
     return new Account(name, Map.of(ANY, Right.ADMINISTER), null);
   }
 
+  /// Returns the key under which memory and connections are limited. All tokens of an owner have
+  /// the same key, also in the HTTP APIs.
+  public String client() {
+    return owner == null ? "user " + name : "owner " + owner;
+  }
+
   public boolean may(Right needed, String database) {
     return has(needed, rights.get(ANY)) || has(needed, rights.get(database));
   }

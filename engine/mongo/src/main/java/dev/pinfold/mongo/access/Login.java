@@ -19,6 +19,7 @@ public final class Login {
   public static final List<String> MECHANISMS = List.of(Scram.NAME);
 
   private static final Account ANYBODY = Account.root("");
+  private static final int PAYLOAD_BYTES_MAX = 16 << 10;
 
   private final Users users;
   private final Function<String, @Nullable Account> tokens;
@@ -72,7 +73,9 @@ public final class Login {
   }
 
   private static String payload(Fields command) {
-    return new String(command.value("payload").asBinary().getData(), UTF_8);
+    byte[] payload = command.value("payload").asBinary().getData();
+    Scram.require(payload.length <= PAYLOAD_BYTES_MAX);
+    return new String(payload, UTF_8);
   }
 
   private static BsonDocument answer(boolean done, String payload) {

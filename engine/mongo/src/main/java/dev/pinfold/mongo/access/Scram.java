@@ -24,7 +24,7 @@ final class Scram {
   static final int ITERATIONS = 15_000;
 
   private static final SecureRandom RANDOM = new SecureRandom();
-  private static final Pattern FIRST = Pattern.compile("([ny],,)(n=([^,]+),r=([^,]+).*)");
+  private static final Pattern FIRST = Pattern.compile("([ny],,)(n=([^,]++),r=([^,]++).*)");
   private static final Pattern LAST = Pattern.compile("(.*),p=([A-Za-z0-9+/]{43}=)");
 
   private final String user;

@@ -12,8 +12,11 @@ import dev.pinfold.mongo.values.Collation;
 import dev.pinfold.mongo.values.Fields;
 import dev.pinfold.mongo.values.Numbers;
 import dev.pinfold.mongo.values.Values;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
@@ -143,10 +146,16 @@ final class CollectionCommands {
   }
 
   private static BsonDocument databases(Request request) {
-    List<BsonDocument> databases =
+    Map<String, Long> counts =
         all(request)
-            .map(Namespace::database)
-            .distinct()
+            .collect(
+                Collectors.groupingBy(
+                    Namespace::database,
+                    LinkedHashMap::new,
+                    Collectors.summingLong(request.catalog()::count)));
+    double perDocument = bytesPerDocument(request, "documents");
+    List<BsonDocument> databases =
+        counts.keySet().stream()
             .filter(name -> request.account.may(Account.Right.READ, name))
             .map(
                 name ->
@@ -154,7 +163,7 @@ final class CollectionCommands {
                         "name",
                         name,
                         "sizeOnDisk",
-                        statistics(request, name).get("storageSize"),
+                        (long) (perDocument * counts.getOrDefault(name, 0L)),
                         "empty",
                         false))
             .filter(filter(request))
@@ -211,15 +220,15 @@ final class CollectionCommands {
 
   /// Estimates a size. All collections share files, so each gets a share by its document count.
   private static long bytes(Request request, String table, long documents) {
+    return (long) (bytesPerDocument(request, table) * documents);
+  }
+
+  private static double bytesPerDocument(Request request, String table) {
     Database database = request.server.database;
     long all = request.catalog().all().stream().mapToLong(request.catalog()::count).sum();
     long bytes =
         database.figure(table, "bytes_on_disk") + database.figure(table, "bytes_in_memory");
-    return (long)
-        ((double) bytes
-            * documents
-            / Math.max(1, all)
-            / Math.max(1, request.command.count("scale", 1)));
+    return (double) bytes / Math.max(1, all) / Math.max(1, request.command.count("scale", 1));
   }
 
   /// Returns the statistics of the command's collection.

@@ -1,5 +1,6 @@
 package dev.pinfold.mongo.commands;
 
+import dev.pinfold.base.MemoryPool;
 import dev.pinfold.documents.Database;
 import dev.pinfold.mongo.access.Account;
 import dev.pinfold.mongo.access.Login;
@@ -10,7 +11,6 @@ import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.CommandException;
 import dev.pinfold.mongo.values.Fields;
 import dev.pinfold.mongo.values.MemoryBudget;
-import dev.pinfold.mongo.values.MemoryPool;
 import dev.pinfold.mongo.values.Numbers;
 import dev.pinfold.mongo.values.Values;
 import java.time.Clock;
@@ -51,10 +51,6 @@ public final class Commands implements AutoCloseable {
 
   private static final Account NOBODY = new Account("nobody at all", Map.of(), null);
 
-  /// Commands, responses, cursors and transactions may together use the heap size divided by this
-  /// number.
-  private static final int HEAP_SHARE = 2;
-
   /// The permission that a command requires.
   enum Needs {
     NOTHING,
@@ -78,7 +74,7 @@ public final class Commands implements AutoCloseable {
   final Map<String, LongAdder> counts = new HashMap<>();
 
   private final Map<String, Entry> table = new HashMap<>();
-  private final MemoryPool memory = new MemoryPool(Runtime.getRuntime().maxMemory() / HEAP_SHARE);
+
   private final AtomicLong lastTimestamp = new AtomicLong();
   private volatile boolean closed;
 
@@ -119,13 +115,12 @@ public final class Commands implements AutoCloseable {
   /// Returns a new budget within the share of a user, or within that of all unauthenticated
   /// clients.
   public MemoryBudget memoryBudget(@Nullable Account account) {
-    return new MemoryBudget(memory, (account == null ? NOBODY : account).name());
+    return new MemoryBudget(MemoryPool.ofProcess(), (account == null ? NOBODY : account).client());
   }
 
   /// Runs a command and returns its response, which may be an error document.
-  ///
-  /// @param exchange the budget that lasts until the response has been sent
-  public BsonDocument answer(BsonDocument command, Login login, MemoryBudget exchange) {
+
+  public BsonDocument answer(BsonDocument command, Login login, Exchange exchange) {
     BsonDocument answer;
     try {
       answer = run(command, login, exchange).append("ok", Values.of(1.0));
@@ -156,7 +151,7 @@ public final class Commands implements AutoCloseable {
     return failure.toDocument().append("ok", Values.of(0.0));
   }
 
-  private BsonDocument run(BsonDocument command, Login login, MemoryBudget exchange) {
+  private BsonDocument run(BsonDocument command, Login login, Exchange exchange) {
     String name = command.isEmpty() ? "" : command.getFirstKey();
     Entry entry = table.get(name);
     if (entry == null) {
@@ -170,9 +165,14 @@ public final class Commands implements AutoCloseable {
         new Request(
             this, login, account == null ? NOBODY : account, new Fields(name, command), exchange);
     try {
-      return entry.needs() == Needs.NOTHING
-          ? entry.run().apply(request)
-          : sessions.run(request, () -> run(entry, request));
+      if (entry.needs() == Needs.NOTHING) {
+        return entry.run().apply(request);
+      }
+      if (!request.database.equals("$external")) {
+        Namespace.checkDatabase(request.database);
+      }
+      request.startClock(entry.needs() == Needs.READ);
+      return request.limits.run(() -> sessions.run(request, () -> run(entry, request)));
     } finally {
       if (!request.lives) {
         request.close();
@@ -194,7 +194,6 @@ public final class Commands implements AutoCloseable {
     if (OF_CATALOG.contains(request.command.of())) {
       store.catalog().refresh();
     }
-    request.startClock(entry.needs() == Needs.READ);
     BsonDocument answer = entry.run().apply(request);
     request.sync();
     return answer;

@@ -1,5 +1,6 @@
 package dev.pinfold.mongo.commands;
 
+import dev.pinfold.base.Operation;
 import dev.pinfold.mongo.store.ChangeStream;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Fields;
@@ -40,6 +41,9 @@ final class Cursors {
   /// The estimated heap size of a cursor without its command and documents.
   private static final int CURSOR_BYTES = 8 << 10;
 
+  /// A cursor keeps its command and the compiled form of it.
+  private static final int COMPILED_FACTOR = 2;
+
   /// The source of a cursor's documents.
   ///
   /// @param next returns the next document, or null if none is available
@@ -72,27 +76,32 @@ final class Cursors {
   /// @param single whether to close the cursor after the first batch
   BsonDocument open(Request request, Results results, long size, boolean single) {
     Cursor cursor = new Cursor(request, results);
-    BsonArray batch = cursor.batch(size, single, 0, request.exchange);
+    BsonArray batch = cursor.batch(size, single, 0, request.exchange.memory());
     if (single || cursor.ended) {
       return cursor.answer("firstBatch", batch, 0);
     }
-    boolean hasRoom =
-        count() < OF_ONE_MAX
-            || (count() < CURSORS_MAX
-                && cursors.values().stream().filter(each -> each.isOf(request)).count()
-                    < OF_ONE_MAX);
+    boolean hasRoom = count() < OF_ONE_MAX || hasRoom(request);
     Code.EXCEEDED_MEMORY_LIMIT.unless(hasRoom, "too many cursors are open: close some");
-    request.memory.reserve(CURSOR_BYTES + MemoryBudget.sizeOf(request.command.all()));
+    request.memory.reserve(
+        CURSOR_BYTES + COMPILED_FACTOR * MemoryBudget.sizeOf(request.command.all()));
+    request.limits.pause();
     request.memory.park(
         () ->
             cursors.values().stream()
-                .filter(each -> each.isOf(request))
-                .mapToLong(each -> each.request.memory.held())
+                .filter(each -> each.sharesLimitsWith(request))
+                .mapToLong(each -> each.request.limits.idleBytes())
                 .sum());
     long id = ids.incrementAndGet();
     request.lives = true;
     cursors.put(id, cursor);
     return cursor.answer("firstBatch", batch, id);
+  }
+
+  /// Returns whether a user may open another cursor. It may use at most half of what other users
+  /// leave free, so that a few users cannot take all cursors.
+  private boolean hasRoom(Request request) {
+    long own = cursors.values().stream().filter(each -> each.sharesLimitsWith(request)).count();
+    return own < Math.min(OF_ONE_MAX, CURSORS_MAX - count());
   }
 
   BsonDocument more(Request request) {
@@ -106,14 +115,18 @@ final class Cursors {
       Code.UNAUTHORIZED.unless(
           cursor.request.account.equals(request.account),
           "the user's permissions have changed since the cursor was opened");
+      cursor.request.limits.moveTo(request.exchange);
       cursor.request.startClock(true);
       long size = request.command.count("batchSize", 0);
       BsonArray batch =
-          cursor.batch(
-              size == 0 ? Long.MAX_VALUE : size,
-              false,
-              request.command.count("maxTimeMS", WAIT_MILLIS),
-              request.exchange);
+          cursor.request.limits.run(
+              () ->
+                  cursor.batch(
+                      size == 0 ? Long.MAX_VALUE : size,
+                      false,
+                      request.command.count("maxTimeMS", WAIT_MILLIS),
+                      request.exchange.memory()));
+      cursor.request.limits.pause();
       goesOn = !cursor.ended;
       return cursor.answer("nextBatch", batch, goesOn ? id : 0);
     } finally {
@@ -150,7 +163,7 @@ final class Cursors {
 
   /// Closes a cursor. One that is being read is closed by its reader or when it expires.
   private void end(long id, Cursor cursor) {
-    cursor.request.cancel();
+    cursor.request.limits.cancel();
     if (cursor.lock.tryLock()) {
       try {
         cursors.remove(id);
@@ -179,6 +192,7 @@ final class Cursors {
     private final ReentrantLock lock = new ReentrantLock();
     private final Request request;
     private final Results results;
+    private final String client;
     private volatile Instant used = Instant.MIN;
     private @Nullable BsonDocument ahead;
     private long aheadBytes;
@@ -187,6 +201,11 @@ final class Cursors {
     Cursor(Request request, Results results) {
       this.request = request;
       this.results = results;
+      this.client = request.account.client();
+    }
+
+    boolean sharesLimitsWith(Request other) {
+      return client.equals(other.account.client());
     }
 
     boolean isOf(Request other) {
@@ -201,14 +220,14 @@ final class Cursors {
       long start = System.nanoTime();
       ChangeStream changes = results.changes();
       BsonArray batch = new BsonArray();
-      for (long bytes = 0;
-          batch.size() < size
-              && bytes < bytesMax
-              && (single || batch.isEmpty() || !exchange.isShort()); ) {
-        request.tick();
+      long bytes = 0;
+      while (batch.size() < size
+          && bytes < bytesMax
+          && (single || batch.isEmpty() || !exchange.isShort())) {
+        Operation.check();
         BsonDocument next = ahead == null ? results.next().get() : ahead;
         ahead = null;
-        request.memory.releaseTo(request.memory.held() - aheadBytes);
+        request.memory.release(aheadBytes);
         aheadBytes = 0;
         if (next != null) {
           batch.add(exchange.hold(next));
@@ -223,12 +242,14 @@ final class Cursors {
           break;
         }
       }
-      if (changes == null && !single && aheadBytes == 0) {
+      // Reading ahead saves the last getMore, but would double the memory for large documents.
+      boolean readsAhead = changes == null && !single && bytes < 2L * BATCH_BYTES;
+      if (readsAhead && aheadBytes == 0) {
         ahead = ahead == null ? results.next().get() : ahead;
         aheadBytes = ahead == null ? 0 : MemoryBudget.sizeOf(ahead);
         request.memory.reserve(aheadBytes);
       }
-      ended = changes == null ? ahead == null : changes.hasEnded();
+      ended = changes == null ? readsAhead && ahead == null : changes.hasEnded();
       used = request.server.clock.instant();
       return batch;
     }

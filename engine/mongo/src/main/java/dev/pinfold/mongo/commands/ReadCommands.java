@@ -127,7 +127,7 @@ final class ReadCommands {
             new Selection(query(request), order, Selection.ALL, context))
         .flatMap(document -> PathResolver.elements(document, path))
         .filter(value -> !Values.isMissing(value) && values.add(value))
-        .forEach(request.exchange::hold);
+        .forEach(request.exchange.memory()::hold);
     BsonDocument answer = Values.document("values", values);
     Values.size(answer);
     return answer;

@@ -15,7 +15,9 @@ import dev.pinfold.mongo.values.Collation;
 import dev.pinfold.mongo.values.Fields;
 import dev.pinfold.mongo.values.MemoryBudget;
 import dev.pinfold.mongo.values.Values;
-import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
@@ -24,8 +26,6 @@ import org.bson.BsonValue;
 ///
 /// For use by one thread at a time.
 final class Request implements AutoCloseable {
-  /// The time limit for one batch of a read, unless the client sets `maxTimeMS`.
-  private static final Duration READING_MAX = Duration.ofMinutes(10);
 
   final Commands server;
   final Login login;
@@ -36,19 +36,19 @@ final class Request implements AutoCloseable {
   /// The budget for evaluating the command, which lasts as long as its cursor.
   final MemoryBudget memory;
 
-  /// The budget for the response, which lasts until it has been sent.
-  final MemoryBudget exchange;
+  final Exchange exchange;
+  final RequestLimits limits;
+
+  /// The results that are still open. A transaction would keep them until it ends.
+  private final Set<Stream<BsonDocument>> open = new HashSet<>();
 
   private AutoCommitWorkspace autoCommit;
   private Workspace workspace;
-  private long begunNanos;
-  private long allowedMillis;
-  private volatile boolean closed;
 
   /// Whether a cursor now owns this request.
   boolean lives;
 
-  Request(Commands server, Login login, Account account, Fields command, MemoryBudget exchange) {
+  Request(Commands server, Login login, Account account, Fields command, Exchange exchange) {
     this.exchange = exchange;
     this.server = server;
     this.login = login;
@@ -58,21 +58,12 @@ final class Request implements AutoCloseable {
     this.memory = server.memoryBudget(account);
     this.autoCommit = new AutoCommitWorkspace(server.store, null);
     this.workspace = autoCommit;
-    startClock(false);
+    this.limits = new RequestLimits(server, account, memory, exchange);
   }
 
   void startClock(boolean reads) {
-    long given = command.count("maxTimeMS", 0);
-    begunNanos = System.nanoTime();
-    allowedMillis = given == 0 && reads ? READING_MAX.toMillis() : given;
-  }
-
-  void tick() {
-    Code.CURSOR_NOT_FOUND.unless(
-        !closed && !server.isClosed(), "the cursor was closed or the server is shutting down");
-    Code.MAX_TIME_M_S_EXPIRED.unless(
-        allowedMillis == 0 || (System.nanoTime() - begunNanos) / 1_000_000 < allowedMillis,
-        "operation exceeded time limit");
+    // The maxTimeMS of getMore is the time to wait for a change event.
+    limits.start(command.of().equals("getMore") ? 0 : command.count("maxTimeMS", 0), reads);
   }
 
   void within(Transaction transaction) {
@@ -81,6 +72,8 @@ final class Request implements AutoCloseable {
 
   void with(Store.Receipt receipt) {
     autoCommit = new AutoCommitWorkspace(server.store, receipt);
+    // The driver retries after a network error, and a partly applied write cannot be retried.
+    limits.finishIf(autoCommit::hasCommitted);
     workspace = autoCommit;
   }
 
@@ -131,31 +124,31 @@ final class Request implements AutoCloseable {
         Collation.parse(collated.document("collation")),
         command.document("let"),
         server.clock.instant(),
-        memory,
-        this::tick);
+        memory);
   }
 
-  /// Finds documents in a collection of the command's database. The caller must close the stream.
+  /// Finds documents in a collection of the command's database. The stream is closed with the
+  /// request at the latest.
   Stream<BsonDocument> find(String collection, Selection selection) {
     Namespace namespace = Namespace.checked(database, collection);
     VirtualCollection foreign = server.foreign.get(namespace);
-    return foreign == null
-        ? workspace.find(namespace, selection)
-        : selection.among(foreign.find(account, selection.filter()));
+    if (foreign != null) {
+      return selection.among(foreign.find(account, selection.filter()));
+    }
+    Stream<BsonDocument> found = workspace.find(namespace, selection);
+    open.add(found);
+    return found.onClose(() -> open.remove(found));
   }
 
   void sync() {
     autoCommit.sync();
   }
 
-  /// Cancels the command. Any thread may call this.
-  void cancel() {
-    closed = true;
-  }
-
   @Override
   public void close() {
+    List.copyOf(open).forEach(Stream::close);
     autoCommit.close();
+    limits.close();
     memory.close();
   }
 }

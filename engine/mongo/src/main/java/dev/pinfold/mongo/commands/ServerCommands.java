@@ -20,6 +20,9 @@ public final class ServerCommands {
   /// The maximum message size: one document plus its command. Drivers split batches by it.
   public static final int MESSAGE_BYTES_MAX = Values.DOCUMENT_BYTES_MAX + (1 << 20);
 
+  /// Storing a document takes about this multiple of the heap that decoding it does.
+  public static final int WRITE_AMPLIFICATION = 3;
+
   /// The MongoDB version that the server reports.
   private static final String VERSION = "7.0.0";
 

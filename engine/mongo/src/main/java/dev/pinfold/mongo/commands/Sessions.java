@@ -1,5 +1,7 @@
 package dev.pinfold.mongo.commands;
 
+import dev.pinfold.base.MemoryPool;
+import dev.pinfold.mongo.store.Locks;
 import dev.pinfold.mongo.store.Store;
 import dev.pinfold.mongo.store.Transaction;
 import dev.pinfold.mongo.values.Code;
@@ -28,7 +30,17 @@ final class Sessions {
   static final Duration IDLE_MAX = Duration.ofMinutes(30);
 
   private static final Duration TRANSACTION_MAX = Duration.ofMinutes(1);
-  private static final int SESSIONS_MAX = 100_000;
+
+  /// The estimated heap size of a session without its transaction.
+  private static final int SESSION_BYTES = 600;
+
+  /// Sessions may take at most a third of a user's memory.
+  private static final long OF_ONE_MAX =
+      Math.min(100_000, MemoryPool.ofProcess().shareMax() / 3 / SESSION_BYTES);
+
+  /// The sessions of a user that are not charged, so that small writes run even if memory is full.
+  private static final int ALWAYS_ADMITTED = 100;
+
   private static final Set<String> IN_TRANSACTIONS =
       Set.of(
           "find",
@@ -43,6 +55,7 @@ final class Sessions {
   private static final Set<String> ENDINGS = Set.of("commitTransaction", "abortTransaction");
 
   private final Map<String, Session> sessions = new ConcurrentHashMap<>();
+  private final Map<String, Integer> counts = new ConcurrentHashMap<>();
 
   private static String id(Request request, BsonValue lsid) {
     byte[] id = lsid.asDocument().getBinary("id").getData();
@@ -67,13 +80,12 @@ final class Sessions {
       Session session =
           sessions.computeIfAbsent(
               receipt.session(),
-              id -> {
-                Code.TOO_MANY_LOGICAL_SESSIONS.unless(
-                    sessions.size() < SESSIONS_MAX, "there are too many sessions");
-                return new Session(
-                    request.server.store.lastReceipt(id), request.server.clock.instant());
-              });
-      session.lock.lock();
+              id ->
+                  new Session(
+                      request.server.store.lastReceipt(id),
+                      request.server.clock.instant(),
+                      admit(request)));
+      Locks.acquire(session.lock);
       try {
         if (session.equals(sessions.get(receipt.session()))) {
           return session.run(request, receipt, work);
@@ -82,6 +94,34 @@ final class Sessions {
         session.lock.unlock();
       }
     }
+  }
+
+  /// Counts a new session and charges it to its user. Returns the user's key.
+  private String admit(Request request) {
+    String client = request.account.client();
+    counts.compute(
+        client,
+        (_, count) -> {
+          int now = count == null ? 1 : count + 1;
+          Code.TOO_MANY_LOGICAL_SESSIONS.unless(
+              now <= OF_ONE_MAX
+                  && (now <= ALWAYS_ADMITTED
+                      || MemoryPool.ofProcess().tryReserve(client, SESSION_BYTES)),
+              "this user has too many sessions: end some, or wait until they expire");
+          return now;
+        });
+    return client;
+  }
+
+  private void forget(String client) {
+    counts.computeIfPresent(
+        client,
+        (_, count) -> {
+          if (count > ALWAYS_ADMITTED) {
+            MemoryPool.ofProcess().release(client, SESSION_BYTES);
+          }
+          return count == 1 ? null : count - 1;
+        });
   }
 
   void end(Request request, BsonValue lsid) {
@@ -99,8 +139,8 @@ final class Sessions {
         if (session.begun.plus(TRANSACTION_MAX).isBefore(now)) {
           session.endTransaction();
         }
-        if (session.begun.plus(IDLE_MAX).isBefore(now)) {
-          sessions.remove(id, session);
+        if (session.begun.plus(IDLE_MAX).isBefore(now) && sessions.remove(id, session)) {
+          forget(session.client);
         }
       } finally {
         session.lock.unlock();
@@ -111,6 +151,7 @@ final class Sessions {
   /// One session, guarded by its lock.
   private static final class Session {
     private final ReentrantLock lock = new ReentrantLock();
+    private final String client;
     private long number;
     private Instant begun;
     private boolean committed;
@@ -118,7 +159,8 @@ final class Sessions {
     private @Nullable SoftReference<BsonDocument> answer;
 
     /// @param number the transaction number of the session's last durable write
-    Session(long number, Instant now) {
+    Session(long number, Instant now, String client) {
+      this.client = client;
       this.number = number;
       this.committed = true;
       this.begun = now;

@@ -1,5 +1,6 @@
 package dev.pinfold.mongo.commands;
 
+import dev.pinfold.base.Operation;
 import dev.pinfold.mongo.access.Account;
 import dev.pinfold.mongo.language.Context;
 import dev.pinfold.mongo.language.Filters;
@@ -139,6 +140,7 @@ final class Statements {
   private @Nullable Change edit(Selection selection, Workspace.Edit edit) {
     Change last = null;
     long tried;
+    long held = selection.context().memory().held();
     do {
       tried = 0;
       try (Stream<BsonValue> ids =
@@ -146,6 +148,7 @@ final class Statements {
         for (Iterator<BsonValue> each = ids.iterator();
             (last == null || selection.sort() == null) && each.hasNext();
             tried++) {
+          Operation.check();
           Change change = request.workspace().edit(namespace, each.next(), edit);
           if (change != null) {
             count++;
@@ -154,7 +157,7 @@ final class Statements {
           }
         }
       } finally {
-        selection.context().memory().releaseTo(0);
+        selection.context().memory().releaseTo(held);
       }
     } while (last == null && tried == selection.wanted());
     return last;

@@ -1,5 +1,6 @@
 package dev.pinfold.mongo.commands;
 
+import dev.pinfold.base.Operation;
 import dev.pinfold.mongo.commands.Commands.Needs;
 import dev.pinfold.mongo.language.Context;
 import dev.pinfold.mongo.language.Projection;
@@ -9,6 +10,7 @@ import dev.pinfold.mongo.store.Ids;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.CommandException;
 import dev.pinfold.mongo.values.Fields;
+import dev.pinfold.mongo.values.MemoryBudget;
 import dev.pinfold.mongo.values.Numbers;
 import dev.pinfold.mongo.values.Values;
 import java.util.List;
@@ -26,13 +28,14 @@ final class WriteCommands {
 
   private static final int INSERTED_AT_ONCE = 256;
 
-  /// Write errors beyond this number are reported by code only, without a message.
-  private static final int TOLD_MAX = 1_000;
+  /// Write errors beyond this total heap size are reported by code only, without a message.
+  private static final int ERROR_BYTES_MAX = 2 << 20;
 
   private final Request request;
   private final Statements statements;
   private final BsonArray errors = new BsonArray();
   private final BsonArray upserted = new BsonArray();
+  private long errorBytes;
 
   private WriteCommands(Request request) {
     this.request = request;
@@ -80,15 +83,20 @@ final class WriteCommands {
   /// Runs a range of statements and records each one's error separately.
   private void each(int from, int to, IntConsumer statement) {
     for (int index = from; index < to && goesOn(); index++) {
-      request.tick();
+      Operation.check();
       try {
         statement.accept(index);
       } catch (RuntimeException e) {
         CommandException failure = ofStatement(e);
+        BsonDocument error = errorBytes < ERROR_BYTES_MAX ? failure.toDocument() : null;
+        errorBytes += error == null ? 0 : MemoryBudget.sizeOf(error);
         errors.add(
-            (errors.size() < TOLD_MAX ? failure : failure.code().of(""))
-                .toDocument()
+            (error != null && errorBytes < ERROR_BYTES_MAX
+                    ? error
+                    : Values.document("code", failure.code().number(), "errmsg", ""))
                 .append("index", Values.of(index)));
+      } finally {
+        request.memory.close();
       }
     }
   }
@@ -102,6 +110,8 @@ final class WriteCommands {
           INCOMPLETE_TRANSACTION_HISTORY,
           INTERNAL_ERROR,
           OUT_OF_DISK_SPACE,
+          CLIENT_DISCONNECT,
+          CURSOR_NOT_FOUND,
           MAX_TIME_M_S_EXPIRED ->
           throw failure;
       default -> failure;
@@ -121,6 +131,7 @@ final class WriteCommands {
   private BsonDocument insert() {
     BsonArray documents = given("documents");
     for (int from = 0; from < documents.size() && goesOn(); from += INSERTED_AT_ONCE) {
+      Operation.check();
       int to = Math.min(documents.size(), from + INSERTED_AT_ONCE);
       if (to - from == 1 || request.isInTransaction() || !insertAll(documents.subList(from, to))) {
         each(from, to, index -> statements.insert(List.of(documents.get(index))));

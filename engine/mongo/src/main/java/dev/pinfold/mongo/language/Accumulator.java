@@ -1,5 +1,6 @@
 package dev.pinfold.mongo.language;
 
+import dev.pinfold.base.Operation;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Collation;
 import dev.pinfold.mongo.values.MemoryBudget;
@@ -131,6 +132,7 @@ interface Accumulator {
 
     @Override
     public long add(BsonValue value) {
+      Operation.progress(Operation.STEP);
       if (value instanceof BsonNumber number) {
         if (value.isDouble()) {
           reals.accept(number.doubleValue());

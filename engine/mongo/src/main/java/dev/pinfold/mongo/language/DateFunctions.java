@@ -1,5 +1,6 @@
 package dev.pinfold.mongo.language;
 
+import dev.pinfold.base.Operation;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Numbers;
 import dev.pinfold.mongo.values.Values;
@@ -154,6 +155,7 @@ final class DateFunctions {
         .matcher(Values.isMissing(format) ? usual : Values.text(format))
         .replaceAll(
             found -> {
+              Operation.progress(4 * Operation.STEP);
               Code.BAD_VALUE.unless(
                   PATTERNS.containsKey(found.group(1)),
                   "unsupported date format specifier: " + found.group());

@@ -1,5 +1,6 @@
 package dev.pinfold.mongo.language;
 
+import dev.pinfold.base.Operation;
 import dev.pinfold.mongo.values.Values;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
@@ -11,6 +12,7 @@ interface Expression {
   BsonValue of(BsonDocument document);
 
   default boolean holds(BsonDocument document) {
+    Operation.progress(Operation.STEP);
     return Values.isTrue(of(document));
   }
 }

@@ -1,5 +1,6 @@
 package dev.pinfold.mongo.language;
 
+import dev.pinfold.base.Operation;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Fields;
 import dev.pinfold.mongo.values.MemoryBudget;
@@ -44,12 +45,16 @@ final class Expressions {
   /// Compiles an expression that releases the memory of its intermediate results when it returns.
   static Expression compile(BsonValue given, Context context) {
     Expression expression = nested(given, context);
-    return document -> context.memory().scoped(() -> expression.of(document));
+    return document -> {
+      Operation.progress(Operation.STEP);
+      return context.memory().scoped(() -> expression.of(document));
+    };
   }
 
   /// Compiles an operand. What it builds stays charged to the memory budget until the caller
   /// releases it.
   static Expression nested(BsonValue given, Context context) {
+    Operation.progress(Operation.STEP);
     if (Values.isOperator(given)) {
       String name = Values.onlyName(given);
       return operator(name, given.asDocument().get(name, Values.MISSING), context);
@@ -76,7 +81,7 @@ final class Expressions {
           Code.B_S_O_N_OBJECT_TOO_LARGE.unless(
               size.addAndGet(Values.size(value)) <= Values.DOCUMENT_BYTES_MAX,
               "an array exceeds the maximum document size");
-          context.tick().run();
+          Operation.progress(Operation.STEP);
           array.add(Values.orNull(context.memory().hold(value)));
         });
     return array;
@@ -115,6 +120,7 @@ final class Expressions {
   }
 
   private static BsonValue follow(BsonValue value, List<String> path, int depth, Context context) {
+    Operation.progress(Operation.STEP);
     if (depth == path.size()) {
       return value;
     }
@@ -146,8 +152,9 @@ final class Expressions {
       case "$ifNull" -> {
         List<Expression> parts = list(given, context);
         Code.FAILED_TO_PARSE.unless(parts.size() > 1, "$ifNull requires at least two arguments");
+        List<Expression> optional = parts.subList(0, parts.size() - 1);
         yield document ->
-            parts.stream()
+            optional.stream()
                 .map(part -> part.of(document))
                 .filter(value -> !Values.isNothing(value))
                 .findFirst()

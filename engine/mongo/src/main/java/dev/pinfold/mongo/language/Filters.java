@@ -1,5 +1,6 @@
 package dev.pinfold.mongo.language;
 
+import dev.pinfold.base.Operation;
 import dev.pinfold.documents.query.TextPattern;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Collation;
@@ -61,7 +62,10 @@ public record Filters(Context context) {
             .toList();
     return all.size() == 1
         ? all.getFirst()
-        : document -> all.stream().allMatch(part -> part.test(document));
+        : document -> {
+          Operation.progress(Operation.STEP);
+          return all.stream().allMatch(part -> part.test(document));
+        };
   }
 
   /// Returns the conditions of a filter that must all be true, flattening `$and`.
@@ -129,10 +133,16 @@ public record Filters(Context context) {
   Predicate<BsonValue> element(BsonValue given, boolean opens) {
     if (!isOnValue(given)) {
       Predicate<BsonDocument> filter = compile(given, true);
-      return value -> value.isDocument() && filter.test(value.asDocument());
+      return value -> {
+        Operation.progress(Operation.STEP);
+        return value.isDocument() && filter.test(value.asDocument());
+      };
     }
     Condition condition = condition(given);
-    return value -> condition.holds(List.of(value), opens);
+    return value -> {
+      Operation.progress(Operation.STEP);
+      return condition.holds(List.of(value), opens);
+    };
   }
 
   private Condition condition(BsonValue given) {
@@ -150,12 +160,19 @@ public record Filters(Context context) {
   }
 
   private static Condition all(List<Condition> conditions) {
-    return (ends, opens) -> conditions.stream().allMatch(each -> each.holds(ends, opens));
+    return (ends, opens) ->
+        conditions.stream()
+            .allMatch(
+                each -> {
+                  Operation.progress((1L + ends.size()) * Operation.STEP);
+                  return each.holds(ends, opens);
+                });
   }
 
   private static Condition any(Predicate<BsonValue> test) {
     return (ends, opens) -> {
       for (BsonValue end : ends) {
+        Operation.progress((1L + (end.isArray() ? end.asArray().size() : 0)) * Operation.STEP);
         if (test.test(end) || (opens && end.isArray() && end.asArray().stream().anyMatch(test))) {
           return true;
         }
@@ -169,6 +186,7 @@ public record Filters(Context context) {
   }
 
   private Condition operator(String name, BsonValue given, BsonDocument beside) {
+    Operation.progress(Operation.STEP);
     return switch (name) {
       case "$eq", "$gt", "$gte", "$lt", "$lte" ->
           any(compared(given, Objects.requireNonNull(Expressions.COMPARISONS.get(name))));
@@ -236,7 +254,7 @@ public record Filters(Context context) {
             || patterns.stream()
                 .anyMatch(
                     pattern -> {
-                      context.tick().run();
+                      Operation.progress(Operation.STEP);
                       return pattern.test(value);
                     });
   }
@@ -265,7 +283,7 @@ public record Filters(Context context) {
 
   Predicate<BsonValue> regex(BsonValue given, BsonValue options) {
     BsonRegularExpression regex = withOptions(given, options);
-    context.tick().run();
+    Operation.check();
     context.memory().reserve(compiledBytes(regex.getPattern()));
     TextPattern pattern = TextPattern.parse(regex.getPattern(), regex.getOptions());
     return value -> value.isString() ? pattern.isIn(Values.text(value)) : value.equals(regex);

@@ -2,6 +2,7 @@ package dev.pinfold.mongo.language;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pinfold.base.Operation;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Fields;
 import dev.pinfold.mongo.values.MemoryBudget;
@@ -86,6 +87,10 @@ final class Functions {
     Conversions.define(this);
   }
 
+  Set<String> names() {
+    return byName.keySet();
+  }
+
   Expression compile(String name, BsonValue given, Context context) {
     BiFunction<BsonValue, Context, Expression> compiler = byName.get(name);
     if (compiler == null) {
@@ -149,18 +154,31 @@ final class Functions {
   private static Expression call(List<Expression> arguments, Context context, Body body) {
     MemoryBudget memory = context.memory();
     return document -> {
-      context.tick().run();
       BsonValue result =
           memory.scoped(
-              () ->
-                  Values.of(
-                      body.apply(
-                          new Arguments(
-                              arguments.stream().map(each -> each.of(document)).toList(),
-                              context))));
+              () -> {
+                List<BsonValue> values = arguments.stream().map(each -> each.of(document)).toList();
+                long working = 0;
+                for (BsonValue value : values) {
+                  working += workingBytes(value);
+                }
+                Operation.progress(Operation.STEP + working);
+                memory.reserve(working);
+                return Values.of(body.apply(new Arguments(values, context)));
+              });
       return result.isString() || result.isArray() || result.isDocument()
           ? memory.hold(result)
           : result;
+    };
+  }
+
+  /// Estimates the temporary copies that an operator makes of an argument. Every call is charged
+  /// for them, so an operator whose work is linear needs no accounting of its own.
+  private static long workingBytes(BsonValue argument) {
+    return switch (argument) {
+      case BsonArray array -> (long) array.size() * MemoryBudget.FIELD_BYTES / 2;
+      case BsonDocument document -> 4L * document.size() * MemoryBudget.FIELD_BYTES;
+      default -> 4L * Values.length(argument);
     };
   }
 
@@ -276,10 +294,10 @@ final class Functions {
         "$indexOfCP",
         2,
         2,
-        a ->
-            a.text(0).contains(a.text(1))
-                ? a.text(0).codePointCount(0, a.text(0).indexOf(a.text(1)))
-                : -1);
+        a -> {
+          int at = new Substring(a.text(1)).in(a.text(0), 0);
+          return at < 0 ? -1 : a.text(0).codePointCount(0, at);
+        });
     named("$trim", "input chars", ofSomething(a -> trimmed(a, true, true)));
     named("$ltrim", "input chars", ofSomething(a -> trimmed(a, true, false)));
     named("$rtrim", "input chars", ofSomething(a -> trimmed(a, false, true)));
@@ -294,13 +312,14 @@ final class Functions {
   /// Splits a text lazily, so that too many parts are refused before they exist.
   private static Stream<String> parts(String text, String separator) {
     AtomicInteger next = new AtomicInteger();
+    Substring search = new Substring(separator);
     return LazyStreams.stream(
         () -> {
           int from = next.get();
           if (from > text.length()) {
             return null;
           }
-          int found = text.indexOf(separator, from);
+          int found = search.in(text, from);
           int to = found < 0 ? text.length() : found;
           next.set(to + separator.length());
           return text.substring(from, to);

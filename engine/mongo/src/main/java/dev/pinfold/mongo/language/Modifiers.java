@@ -1,5 +1,6 @@
 package dev.pinfold.mongo.language;
 
+import dev.pinfold.base.Operation;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Fields;
 import dev.pinfold.mongo.values.Numbers;
@@ -79,7 +80,9 @@ record Modifiers(Context context) {
     Code.BAD_VALUE.unless(
         old.isArray() || Values.isMissing(old),
         "expected an array, but found a value of type " + Values.typeName(old.getBsonType()));
-    return old.isArray() ? new ArrayList<>(old.asArray()) : new ArrayList<>();
+    List<BsonValue> elements = old.isArray() ? old.asArray() : List.of();
+    Operation.progress((long) Operation.STEP * elements.size());
+    return new ArrayList<>(elements);
   }
 
   private UnaryOperator<BsonValue> push(Fields given) {

@@ -1,12 +1,16 @@
 package dev.pinfold.mongo.language;
 
+import dev.pinfold.base.Operation;
 import dev.pinfold.mongo.values.Values;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
 
 /// Resolves the path of a filter or sort. A path descends into the documents in an array, and a
 /// numeric name also selects an element.
@@ -16,7 +20,7 @@ public final class PathResolver {
   /// Returns the values at a path, with [Values#MISSING] for each document that lacks it.
   static List<BsonValue> ends(BsonValue value, List<String> path) {
     List<BsonValue> ends = new ArrayList<>(1);
-    walk(value, path, 0, ends);
+    walk(value, path, 0, ends, null);
     return ends;
   }
 
@@ -26,21 +30,44 @@ public final class PathResolver {
         .flatMap(end -> end.isArray() ? end.asArray().stream() : Stream.of(end));
   }
 
-  private static void walk(BsonValue value, List<String> path, int depth, List<BsonValue> ends) {
+  /// @param visited the visits below the first numeric name on an array, or null above it
+  private static void walk(
+      BsonValue value,
+      List<String> path,
+      int depth,
+      List<BsonValue> ends,
+      @Nullable Visits visited) {
+    Operation.progress(Operation.STEP);
     if (depth == path.size()) {
       ends.add(value);
     } else if (value instanceof BsonDocument document) {
-      walk(document.get(path.get(depth), Values.MISSING), path, depth + 1, ends);
-    } else if (value instanceof BsonArray array) {
-      array.stream()
-          .filter(BsonValue::isDocument)
-          .forEach(element -> walk(element, path, depth, ends));
-      int position = Values.position(path.get(depth));
-      if (position >= 0 && position < array.size()) {
-        walk(array.get(position), path, depth + 1, ends);
-      }
-    } else {
+      walk(document.get(path.get(depth), Values.MISSING), path, depth + 1, ends, visited);
+    } else if (!(value instanceof BsonArray array)) {
       ends.add(Values.MISSING);
+    } else if (visited == null || visited.isFirst(array, depth)) {
+      int position = Values.position(path.get(depth));
+      Visits below = visited == null && position >= 0 ? new Visits() : visited;
+      for (BsonValue element : array) {
+        if (element.isDocument()) {
+          walk(element, path, depth, ends, below);
+        }
+      }
+      if (position >= 0 && position < array.size()) {
+        walk(array.get(position), path, depth + 1, ends, below);
+      }
+    }
+  }
+
+  /// The arrays that a walk has entered, and at which names of the path. A numeric name is both a
+  /// position and a field name, so exponentially many routes can lead to one array.
+  static final class Visits {
+    private final IdentityHashMap<BsonArray, BitSet> depths = new IdentityHashMap<>(2);
+
+    boolean isFirst(BsonArray array, int depth) {
+      BitSet seen = depths.computeIfAbsent(array, _ -> new BitSet());
+      boolean isFirst = !seen.get(depth);
+      seen.set(depth);
+      return isFirst;
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.pinfold.mongo.language;
 
+import dev.pinfold.base.Operation;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Fields;
 import dev.pinfold.mongo.values.Numbers;
@@ -22,7 +23,7 @@ import org.bson.BsonValue;
 /// @param collections reads the collections of the same database by name
 public record Pipeline(
     Context context, BiFunction<String, Selection, Stream<BsonDocument>> collections) {
-  private static final int STAGES_MAX = 200;
+  static final int STAGES_MAX = 200;
 
   /// Limits on sub-pipelines, which bound the depth of the call stack.
   private static final int ALL_STAGES_MAX = 500;
@@ -104,6 +105,7 @@ public record Pipeline(
                         stages.subList(at + 1, stages.size())))
             .toList();
     return source -> {
+      Operation.progress((1L + all.size()) * Operation.STEP);
       Stream<BsonDocument> documents = source;
       for (Stage stage : all) {
         documents = stage.apply(documents);

@@ -1,5 +1,6 @@
 package dev.pinfold.mongo.language;
 
+import dev.pinfold.base.Operation;
 import dev.pinfold.documents.value.CodePoints;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Values;
@@ -68,7 +69,7 @@ final class Positional {
   /// Returns the position for a document that matches the filter.
   int in(BsonDocument document) {
     return lastFirst.stream()
-        .mapToInt(condition -> position(document, condition, 0))
+        .mapToInt(condition -> position(document, condition, 0, new PathResolver.Visits()))
         .filter(position -> position >= 0)
         .findFirst()
         .orElseThrow(
@@ -78,7 +79,9 @@ final class Positional {
   }
 
   /// Returns the position of the first match in the outermost array that the path iterates over.
-  private static int position(BsonValue value, Condition condition, int depth) {
+  private static int position(
+      BsonValue value, Condition condition, int depth, PathResolver.Visits visited) {
+    Operation.progress(Operation.STEP);
     List<String> path = condition.path();
     if (depth == path.size()) {
       if (value instanceof BsonArray array) {
@@ -91,12 +94,17 @@ final class Positional {
       return !condition.ofElements() && condition.test().test(value) ? NO_POSITION : NO_MATCH;
     }
     if (!(value instanceof BsonArray array)) {
-      return position(Values.at(value, path.subList(depth, depth + 1)), condition, depth + 1);
+      return position(
+          Values.at(value, path.subList(depth, depth + 1)), condition, depth + 1, visited);
+    }
+    // A visit that finds a match ends the whole search.
+    if (!visited.isFirst(array, depth)) {
+      return NO_MATCH;
     }
     int named = Values.position(path.get(depth));
     for (int at = 0; at < array.size(); at++) {
       BsonValue element = array.get(at);
-      if (element.isDocument() && position(element, condition, depth) != NO_MATCH) {
+      if (element.isDocument() && position(element, condition, depth, visited) != NO_MATCH) {
         return at;
       }
       if (at == named && depth + 1 == path.size() && !condition.ofElements()) {
@@ -104,7 +112,7 @@ final class Positional {
           return NO_POSITION;
         }
       } else if (at == named && (element.isDocument() || element.isArray())) {
-        int inner = position(element, condition, depth + 1);
+        int inner = position(element, condition, depth + 1, visited);
         if (inner != NO_MATCH) {
           return inner;
         }

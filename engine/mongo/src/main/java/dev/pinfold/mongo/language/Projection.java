@@ -1,6 +1,8 @@
 package dev.pinfold.mongo.language;
 
+import dev.pinfold.base.Operation;
 import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.MemoryBudget;
 import dev.pinfold.mongo.values.Values;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,13 +21,11 @@ import org.jspecify.annotations.Nullable;
 public final class Projection implements UnaryOperator<BsonDocument> {
   private sealed interface Rule {}
 
-  private record Below(Map<String, Rule> rules) implements Rule {
-    boolean computes() {
-      return rules.values().stream()
-          .anyMatch(
-              rule ->
-                  rule instanceof Computed || (rule instanceof Below below && below.computes()));
-    }
+  private static final class Below implements Rule {
+    private final Map<String, Rule> rules = new LinkedHashMap<>();
+
+    /// Whether a rule at any depth computes a field.
+    private boolean computes;
   }
 
   /// Computes the retained part of a field from its value.
@@ -36,7 +36,7 @@ public final class Projection implements UnaryOperator<BsonDocument> {
   private static final Rule KEEP = new Kept(value -> value);
   private static final Rule DROP = new Kept(_ -> Values.MISSING);
 
-  private final Below top = new Below(new LinkedHashMap<>());
+  private final Below top = new Below();
   private final Context context;
   private final @Nullable BsonDocument filter;
   private @Nullable UnaryOperator<BsonDocument> narrowing;
@@ -61,8 +61,8 @@ public final class Projection implements UnaryOperator<BsonDocument> {
     Code.BAD_VALUE.unless(
         !projection.includes || !projection.excludes,
         "a projection cannot mix inclusion and exclusion, except for _id");
-    projection.includes |= !projection.excludes && KEEP.equals(projection.top.rules().get("_id"));
-    projection.top.rules().putIfAbsent("_id", KEEP);
+    projection.includes |= !projection.excludes && KEEP.equals(projection.top.rules.get("_id"));
+    projection.top.rules.putIfAbsent("_id", KEEP);
     return projection;
   }
 
@@ -80,6 +80,7 @@ public final class Projection implements UnaryOperator<BsonDocument> {
     given.forEach(
         (name, value) -> {
           if (value.isDocument() && !value.asDocument().isEmpty() && !Values.isOperator(value)) {
+            List<String> _ = Values.path(prefix + name);
             leaves(prefix + name + ".", value.asDocument(), each);
           } else {
             each.accept(prefix + name, value);
@@ -150,25 +151,26 @@ public final class Projection implements UnaryOperator<BsonDocument> {
 
   private void add(String dotted, Rule rule) {
     List<String> path = Values.path(dotted);
+    context.memory().reserve(2L * path.size() * MemoryBudget.FIELD_BYTES + 2L * dotted.length());
     Code.BAD_VALUE.unless(
         path.stream().noneMatch(name -> name.isEmpty() || name.startsWith("$")),
         "invalid field path: " + dotted);
-    Rule at = top;
-    for (String name : path.subList(0, path.size() - 1)) {
-      at =
-          at instanceof Below below
-              ? below.rules().computeIfAbsent(name, _ -> new Below(new LinkedHashMap<>()))
-              : at;
+    Below at = top;
+    for (int depth = 0; depth < path.size(); depth++) {
+      at.computes |= rule instanceof Computed;
+      if (depth < path.size() - 1
+          && at.rules.computeIfAbsent(path.get(depth), _ -> new Below()) instanceof Below below) {
+        at = below;
+      } else if (at.rules.putIfAbsent(path.get(depth), rule) != null) {
+        throw Code.BAD_VALUE.of("paths collide at " + dotted);
+      }
     }
-    Code.BAD_VALUE.unless(
-        at instanceof Below below && below.rules().putIfAbsent(path.getLast(), rule) == null,
-        "paths collide at " + dotted);
   }
 
   @Override
   public BsonDocument apply(BsonDocument document) {
     BsonValue kept = keep(top, narrowing == null ? document : narrowing.apply(document));
-    if (top.computes()) {
+    if (top.computes) {
       BsonValue computed = context.memory().scoped(() -> compute(top, kept, document));
       Values.size(computed);
       return computed.asDocument();
@@ -177,20 +179,21 @@ public final class Projection implements UnaryOperator<BsonDocument> {
   }
 
   private BsonValue keep(@Nullable Rule rule, BsonValue value) {
+    Operation.progress(Operation.STEP);
     if (rule instanceof Kept kept) {
       return kept.part().apply(value);
     }
     if (rule instanceof Below below && value instanceof BsonDocument document) {
       BsonDocument left = new BsonDocument();
       document.forEach(
-          (name, member) -> Values.put(left, name, keep(below.rules().get(name), member)));
+          (name, member) -> Values.put(left, name, keep(below.rules.get(name), member)));
       return left;
     }
     if (rule instanceof Below below && value instanceof BsonArray array) {
       return new BsonArray(
           array.stream()
               .map(each -> keep(rule, each))
-              .filter(each -> !Values.isMissing(each) || below.computes())
+              .filter(each -> !Values.isMissing(each) || below.computes)
               .toList());
     }
     return includes ? Values.MISSING : value;
@@ -204,16 +207,15 @@ public final class Projection implements UnaryOperator<BsonDocument> {
           context);
     }
     BsonDocument made = value.isDocument() ? value.asDocument() : new BsonDocument();
-    rules
-        .rules()
-        .forEach(
-            (name, rule) -> {
-              if (rule instanceof Computed computed) {
-                Values.put(made, name, computed.value().of(whole));
-              } else if (rule instanceof Below below && below.computes()) {
-                made.put(name, compute(below, made.get(name, Values.MISSING), whole));
-              }
-            });
+    rules.rules.forEach(
+        (name, rule) -> {
+          Operation.progress(Operation.STEP);
+          if (rule instanceof Computed computed) {
+            Values.put(made, name, computed.value().of(whole));
+          } else if (rule instanceof Below below && below.computes) {
+            made.put(name, compute(below, made.get(name, Values.MISSING), whole));
+          }
+        });
     return made;
   }
 }

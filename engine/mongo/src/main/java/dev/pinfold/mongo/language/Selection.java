@@ -1,5 +1,6 @@
 package dev.pinfold.mongo.language;
 
+import dev.pinfold.base.Operation;
 import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -23,7 +24,7 @@ public record Selection(
     Predicate<BsonDocument> matches = new Filters(context).compile(filter);
     return documents.filter(
         document -> {
-          context.tick().run();
+          Operation.progress(Operation.STEP);
           return matches.test(document);
         });
   }

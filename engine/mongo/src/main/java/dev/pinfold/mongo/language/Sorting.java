@@ -1,6 +1,8 @@
 package dev.pinfold.mongo.language;
 
+import dev.pinfold.base.Operation;
 import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.MemoryBudget;
 import dev.pinfold.mongo.values.Numbers;
 import dev.pinfold.mongo.values.Values;
 import java.util.Comparator;
@@ -67,6 +69,7 @@ public final class Sorting {
   /// Returns the smallest sort key. Paths through one array take their values from the same
   /// element.
   private List<BsonValue> smallest(List<Place> from) {
+    Operation.progress((long) Operation.STEP * from.size());
     List<Place> places = from.stream().map(Place::advanced).toList();
     List<Place> open = places.stream().filter(Place::isOpen).toList();
     if (open.isEmpty()) {
@@ -133,8 +136,10 @@ public final class Sorting {
         new TreeSet<>(
             Comparator.comparing(Keyed::values, this::compare).thenComparingLong(Keyed::number));
     AtomicLong numbers = new AtomicLong();
+    long entryBytes = MemoryBudget.FIELD_BYTES + (long) Long.BYTES * keys.size();
     documents.forEachOrdered(
         document -> {
+          context.memory().reserve(entryBytes);
           kept.add(
               new Keyed(
                   smallest(
@@ -143,6 +148,7 @@ public final class Sorting {
                   context.memory().hold(document)));
           if (kept.size() > wanted) {
             context.memory().release(kept.removeLast().document());
+            context.memory().release(entryBytes);
           }
         });
     return kept.stream().map(Keyed::document);

@@ -1,5 +1,6 @@
 package dev.pinfold.mongo.language;
 
+import dev.pinfold.base.Operation;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Fields;
 import dev.pinfold.mongo.values.MemoryBudget;
@@ -31,10 +32,10 @@ record Unwinding(Fields given, Context context) implements Pipeline.Stage {
     AtomicLong held = new AtomicLong();
     return LazyStreams.stream(
         () -> {
-          context.tick().run();
+          Operation.progress(Operation.STEP);
           Iterator<BsonDocument> some = Objects.requireNonNull(made.get());
           while (!some.hasNext() && source.hasNext()) {
-            context.memory().releaseTo(context.memory().held() - held.getAndSet(0));
+            context.memory().release(held.getAndSet(0));
             BsonDocument document = source.next();
             held.set(MemoryBudget.sizeOf(document));
             context.memory().reserve(held.get());

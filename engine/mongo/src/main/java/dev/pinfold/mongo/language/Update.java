@@ -4,6 +4,7 @@ import dev.pinfold.mongo.language.UpdateTree.Step;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Collation;
 import dev.pinfold.mongo.values.CommandException;
+import dev.pinfold.mongo.values.MemoryBudget;
 import dev.pinfold.mongo.values.Values;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -43,6 +45,9 @@ public final class Update {
     this.context = context;
     arrayFilters.forEach(this::addFilter);
     if (given.isArray()) {
+      Code.FAILED_TO_PARSE.unless(
+          given.asArray().size() <= Pipeline.STAGES_MAX,
+          "a pipeline can have at most " + Pipeline.STAGES_MAX + " stages");
       for (BsonValue stage : given.asArray()) {
         String name = Values.onlyName(stage);
         Code.INVALID_OPTIONS.unless(
@@ -70,9 +75,14 @@ public final class Update {
         steps.stream().anyMatch(step -> step.path().contains("$"))
             ? new Positional(filter, context)
             : null;
+    Set<String> used =
+        steps.stream()
+            .flatMap(step -> step.path().stream())
+            .filter(elementFilters::containsKey)
+            .collect(Collectors.toSet());
     for (String name : elementFilters.keySet()) {
       Code.FAILED_TO_PARSE.unless(
-          name.equals("$[]") || steps.stream().anyMatch(step -> step.path().contains(name)),
+          name.equals("$[]") || used.contains(name),
           "the array filter for " + name + " is not used in the update");
     }
   }
@@ -129,7 +139,13 @@ public final class Update {
         !step.operator().equals("$rename")
             || step.path().stream().noneMatch(name -> name.equals("$") || name.startsWith("$[")),
         "the paths of $rename must not contain positional operators");
+    reserve(step.path());
     steps.add(step);
+  }
+
+  /// Charges the nodes of the tree and of the document that a path may add.
+  private void reserve(List<String> path) {
+    context.memory().reserve(5L * path.size() * MemoryBudget.FIELD_BYTES);
   }
 
   /// Returns the paths that the update may change, each cut off where an array may begin. An empty
@@ -175,7 +191,7 @@ public final class Update {
   private BsonDocument apply(BsonDocument before, boolean inserts) {
     BsonDocument after = before;
     for (UnaryOperator<BsonDocument> stage : stages) {
-      after = stage.apply(after);
+      after = context.memory().carry(stage.apply(after));
     }
     after =
         resolved(before, inserts)
@@ -221,6 +237,7 @@ public final class Update {
     for (Conjunct condition : Conjunct.of(filter, context.collation(), false)) {
       if (condition.operator().equals("$eq")
           && (!isReplacement() || condition.names().getFirst().equals("_id"))) {
+        reserve(condition.names());
         equalities.add(new Step(condition.names(), "$set", _ -> _ -> condition.operand()));
       }
     }

@@ -1,5 +1,6 @@
 package dev.pinfold.mongo.language;
 
+import dev.pinfold.base.Operation;
 import dev.pinfold.documents.value.CodePoints;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Values;
@@ -57,6 +58,7 @@ final class UpdateTree {
   /// @param steps steps that reach the same value with their first `depth` names
   /// @throws dev.pinfold.mongo.values.CommandException if two steps change the same value
   UpdateTree(List<Step> steps, int depth) {
+    Operation.progress((long) Operation.STEP * steps.size());
     this.steps = steps;
     this.depth = depth;
     if (steps.stream().anyMatch(step -> step.path().size() == depth)) {
@@ -95,7 +97,7 @@ final class UpdateTree {
   /// Returns the new value, copying every container that the update enters. Either value may be
   /// missing.
   BsonValue apply(BsonValue value, Run run) {
-    run.context().tick().run();
+    Operation.progress(Operation.STEP);
     if (steps.isEmpty()) {
       return value;
     }

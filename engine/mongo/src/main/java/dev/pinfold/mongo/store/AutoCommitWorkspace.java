@@ -1,5 +1,6 @@
 package dev.pinfold.mongo.store;
 
+import dev.pinfold.base.Operation;
 import dev.pinfold.documents.Access;
 import dev.pinfold.documents.DatabaseTransaction;
 import dev.pinfold.documents.transaction.Durability;
@@ -8,6 +9,7 @@ import dev.pinfold.documents.value.Path;
 import dev.pinfold.mongo.language.Selection;
 import dev.pinfold.mongo.language.Update;
 import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.MemoryBudget;
 import dev.pinfold.mongo.values.Values;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +34,8 @@ public final class AutoCommitWorkspace implements Workspace, AutoCloseable {
   /// An update of more paths is cheaper as one write of the whole document.
   private static final int PATHS_MAX = 16;
 
+  private static final int UNCOUNTED_BYTES_MAX = 4 << 10;
+
   private final Store store;
   private final Set<Snapshot> open = ConcurrentHashMap.newKeySet();
   private Store.@Nullable Receipt receipt;
@@ -51,13 +55,17 @@ public final class AutoCommitWorkspace implements Workspace, AutoCloseable {
     }
     Snapshot snapshot = store.forQuery();
     open.add(snapshot);
-    return snapshot
-        .find(namespace, selection, _ -> {})
-        .onClose(
-            () -> {
-              open.remove(snapshot);
-              snapshot.close();
-            });
+    Runnable close =
+        () -> {
+          open.remove(snapshot);
+          snapshot.close();
+        };
+    try {
+      return snapshot.find(namespace, selection, _ -> {}).onClose(close);
+    } catch (RuntimeException e) {
+      close.run();
+      throw e;
+    }
   }
 
   @Override
@@ -133,7 +141,11 @@ public final class AutoCommitWorkspace implements Workspace, AutoCloseable {
   }
 
   private static void requireFitting(@Nullable BsonDocument document) {
-    if (document != null && Values.size(document) > Values.DOCUMENT_BYTES_MAX / 8) {
+    int size = document == null ? 0 : Values.size(document);
+    if (document != null && size > UNCOUNTED_BYTES_MAX) {
+      Operation.current().reserveDocument(MemoryBudget.sizeOf(document));
+    }
+    if (document != null && size > Values.DOCUMENT_BYTES_MAX / 8) {
       Code.B_S_O_N_OBJECT_TOO_LARGE.unless(
           Ids.write(document).length <= Values.DOCUMENT_BYTES_MAX,
           "the document would be too large");
@@ -148,6 +160,10 @@ public final class AutoCommitWorkspace implements Workspace, AutoCloseable {
       receipt = null;
       commits++;
     }
+  }
+
+  public boolean hasCommitted() {
+    return commits > 0;
   }
 
   /// Makes all writes durable.

@@ -1,15 +1,20 @@
 package dev.pinfold.mongo.store;
 
+import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Collection;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.query.IndexRule;
 import dev.pinfold.documents.value.Path;
 import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.MemoryBudget;
 import dev.pinfold.mongo.values.Values;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.Nullable;
 
@@ -20,15 +25,23 @@ import org.jspecify.annotations.Nullable;
 /// Safe for use by many threads.
 public final class Catalog {
   private static final String NOTES = "catalog";
+  private static final int COLLECTIONS_MAX = 10_000;
+
+  /// The limit for the heap size of all notes, which stay in memory.
+  private static final long NOTES_BYTES_MAX = MemoryPool.ofProcess().capacity() / 8;
 
   private final Database database;
   private final ChangeLog changes;
-  private final KnownRecords<BsonDocument> notes;
+  private final Map<Integer, Lock> indexLocks = new ConcurrentHashMap<>();
+  private final KnownRecords<Note> notes;
+
+  private record Note(BsonDocument value, long bytes) {}
 
   Catalog(Database database, ChangeLog changes) {
     this.database = database;
     this.changes = changes;
-    this.notes = new KnownRecords<>(database, NOTES, (_, note) -> note);
+    this.notes =
+        new KnownRecords<>(database, NOTES, (_, note) -> new Note(note, MemoryBudget.sizeOf(note)));
   }
 
   /// Returns a document's id in a copy of its database, where collections have different numbers.
@@ -73,17 +86,34 @@ public final class Catalog {
     return has(namespace) ? require(namespace).count() : 0;
   }
 
+  /// Returns the lock that serializes changes to a collection's indexes.
+  Lock indexLock(Namespace namespace) {
+    require(namespace);
+    return indexLocks.computeIfAbsent(
+        database.collectionNumber(namespace.stored()), _ -> new ReentrantLock());
+  }
+
   private String noteId(Namespace namespace, String about) {
     return database.collectionNumber(namespace.stored()) + "/" + about;
   }
 
   /// @param about an index name, or empty for the collection itself
   @Nullable BsonDocument note(Namespace namespace, String about) {
-    Map<String, BsonDocument> all = notes.all();
-    return all.isEmpty() ? null : all.get(noteId(namespace, about));
+    Map<String, Note> all = notes.all();
+    Note note = all.isEmpty() ? null : all.get(noteId(namespace, about));
+    return note == null ? null : note.value();
   }
 
   void note(Namespace namespace, String about, @Nullable BsonDocument value) {
+    BsonDocument old = note(namespace, about);
+    long growth =
+        (value == null ? 0 : MemoryBudget.sizeOf(value))
+            - (old == null ? 0 : MemoryBudget.sizeOf(old));
+    Code.EXCEEDED_MEMORY_LIMIT.unless(
+        growth <= 0
+            || growth + notes.all().values().stream().mapToLong(Note::bytes).sum()
+                <= NOTES_BYTES_MAX,
+        "validators and index definitions exceed their memory limit: drop some, or increase the server's heap");
     notes.put(noteId(namespace, about), value);
   }
 
@@ -108,6 +138,9 @@ public final class Catalog {
     if (!has(namespace)) {
       synchronized (this) {
         if (!has(namespace)) {
+          Code.EXCEEDED_MEMORY_LIMIT.unless(
+              database.collections().size() < COLLECTIONS_MAX,
+              "the limit of " + COLLECTIONS_MAX + " collections is reached: drop some");
           ensureIndex(
               database.collection(namespace.stored()),
               Ids.INDEX,
@@ -132,6 +165,7 @@ public final class Catalog {
   public synchronized void drop(Namespace namespace) {
     if (has(namespace)) {
       String prefix = noteId(namespace, "");
+      indexLocks.remove(database.collectionNumber(namespace.stored()));
       require(namespace).drop();
       changes.record("drop", namespace, null);
       for (String id :

@@ -11,6 +11,10 @@ import org.jspecify.annotations.Nullable;
 /// A document before and after a write. A null means that the document does not exist.
 public record Change(
     @Nullable BsonDocument before, @Nullable BsonDocument after, boolean replaces) {
+  /// A subdocument with a longer path is reported whole, because each of its fields would repeat
+  /// the path.
+  private static final int PREFIX_CHARS_MAX = 256;
+
   public boolean isNone() {
     return (before == null || after == null)
         ? Objects.equals(before, after)
@@ -58,7 +62,9 @@ public record Change(
     to.forEach(
         (name, value) -> {
           BsonValue old = from.get(name, Values.MISSING);
-          if (old.isDocument() && value.isDocument()) {
+          if (old.isDocument()
+              && value.isDocument()
+              && prefix.length() + name.length() < PREFIX_CHARS_MAX) {
             describe(prefix + name + ".", old.asDocument(), value.asDocument(), description);
           } else if (!Collation.areIdentical(old, value)) {
             description.getDocument("updatedFields").put(prefix + name, value);

@@ -1,5 +1,6 @@
 package dev.pinfold.mongo.store;
 
+import dev.pinfold.base.Operation;
 import dev.pinfold.documents.transaction.CommittedChanges;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Fields;
@@ -30,6 +31,9 @@ public final class ChangeStream {
   /// A timestamp with at least this many seconds (September 2001) cannot be a commit number.
   private static final long CLOCK_SECONDS_MIN = 1_000_000_000;
 
+  private static final long CHANGE_BYTES = 400;
+
+  private final Operation operation = Operation.current();
   private final Store store;
   private final Namespace watched;
   private final String before;
@@ -37,6 +41,7 @@ public final class ChangeStream {
   private Instant notBefore = Instant.MIN;
   private long position;
   private int told;
+  private long reserved;
   private @Nullable CommittedChanges commit;
   private List<Supplier<BsonDocument>> events = List.of();
   private @Nullable BsonDocument invalidation;
@@ -123,12 +128,22 @@ public final class ChangeStream {
 
   private void load() {
     if (commit == null && position != store.database.sequence()) {
+      Operation.check();
       commit = commitAfter(position);
+      retain(commit == null ? 0 : commit.changes().size());
       events =
           commit == null || commit.time().isBefore(notBefore)
               ? List.of()
               : store.changes().of(commit);
     }
+  }
+
+  /// Reserves the memory for the changes of the current commit, in place of the previous one.
+  private void retain(int changes) {
+    operation.release(reserved);
+    reserved = 0;
+    operation.reserve(CHANGE_BYTES * changes);
+    reserved = CHANGE_BYTES * changes;
   }
 
   /// Returns the next event, or null if none is available yet.
@@ -141,6 +156,7 @@ public final class ChangeStream {
     store.changes().watch();
     for (load(); commit != null; load()) {
       while (told < events.size()) {
+        Operation.check();
         BsonDocument event = events.get(told++).get();
         Namespace of =
             new Namespace(
@@ -155,6 +171,8 @@ public final class ChangeStream {
       position = commit.sequence();
       told = 0;
       commit = null;
+      events = List.of();
+      retain(0);
     }
     return null;
   }

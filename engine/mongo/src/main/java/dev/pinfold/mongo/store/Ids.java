@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pinfold.documents.transaction.EngineOptions;
 import dev.pinfold.documents.value.Path;
+import dev.pinfold.documents.value.ValueReader;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Collation;
 import dev.pinfold.mongo.values.Numbers;
@@ -98,11 +99,11 @@ public final class Ids {
     return StoredJson.write(renamed(document, "_id", MEMBER, of(document)));
   }
 
-  static @Nullable BsonDocument read(String key, byte @Nullable [] json) {
-    if (json == null) {
+  static @Nullable BsonDocument read(String key, @Nullable ValueReader packed) {
+    if (packed == null) {
       return null;
     }
-    BsonDocument stored = StoredJson.read(json).asDocument();
+    BsonDocument stored = StoredJson.read(packed).asDocument();
     BsonValue id = stored.get(MEMBER);
     // A client that writes plain JSON may use $id for something else, as JSON Schema does.
     return id != null && key(id).equals(key)

@@ -1,5 +1,8 @@
 package dev.pinfold.mongo.store;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.pinfold.base.Operation;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Collection;
 import dev.pinfold.documents.IndexOptions;
@@ -19,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.locks.Lock;
 import java.util.stream.Stream;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -28,6 +32,7 @@ import org.bson.BsonValue;
 /// A unique or TTL index is created exactly as specified, or rejected.
 public record Indexes(Catalog catalog) {
   private static final int INDEXES_MAX = 64;
+  private static final int NAME_BYTES_MAX = 250;
   private static final String OPTIONS =
       "v key name unique sparse background expireAfterSeconds partialFilterExpression collation";
 
@@ -91,7 +96,9 @@ public record Indexes(Catalog catalog) {
     List<Fields> all =
         given.stream().map(index -> specification(index.asDocument(), lenient)).toList();
     // Serialize concurrent requests, so that the second one finds the first one's index.
-    synchronized (catalog.require(namespace).schema()) {
+    Lock lock = catalog.indexLock(namespace);
+    Locks.acquire(lock);
+    try {
       List<String> begun = new ArrayList<>();
       try {
         for (Fields index : all) {
@@ -112,6 +119,8 @@ public record Indexes(Catalog catalog) {
         }
         throw e;
       }
+    } finally {
+      lock.unlock();
     }
   }
 
@@ -173,7 +182,12 @@ public record Indexes(Catalog catalog) {
     Collection collection = catalog.require(namespace);
     String name = index.text("name");
     Code.CANNOT_CREATE_INDEX.unless(
-        collection.indexes().size() < INDEXES_MAX && !name.isEmpty() && !name.endsWith(ENDS),
+        collection.indexes().size() < INDEXES_MAX
+            && !name.isEmpty()
+            && !name.equals("*")
+            && !name.contains("\0")
+            && !name.endsWith(ENDS)
+            && name.getBytes(UTF_8).length <= NAME_BYTES_MAX,
         "invalid index name, or the collection has too many indexes");
     List<Path> paths = new ArrayList<>();
     index
@@ -210,15 +224,17 @@ public record Indexes(Catalog catalog) {
           "a TTL index must have a single field, and cannot be partial or unique");
       collection.createIndex(
           name + ENDS,
+          List.of(paths.getFirst().then(new Path.Name("$date"))),
+          IndexOptions.DEFAULT,
           IndexRule.endingAfter(Duration.ofSeconds(index.count("expireAfterSeconds", 0))),
-          paths.getFirst().then(new Path.Name("$date")));
+          _ -> Operation.check());
     }
     collection.createIndex(
         name,
         paths,
         new IndexOptions(sparse),
         index.flag("unique") ? IndexRule.UNIQUE : IndexRule.NONE,
-        _ -> {});
+        _ -> Operation.check());
   }
 
   private boolean isSparse(Namespace namespace, Fields index) {

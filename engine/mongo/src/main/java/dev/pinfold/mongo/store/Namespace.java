@@ -12,12 +12,17 @@ public record Namespace(String database, String collection) {
   private static final String USUAL = "test";
   private static final Pattern DATABASE = Pattern.compile("[^/\\\\. \"$*\\x00]{1,63}");
 
+  /// Validates a database name given by a client.
+  public static void checkDatabase(String database) {
+    if (!DATABASE.matcher(database).matches()) {
+      throw Code.INVALID_NAMESPACE.of("invalid database name: " + database);
+    }
+  }
+
   /// Validates a namespace given by a client.
   public static Namespace checked(String database, String collection) {
-    if (!DATABASE.matcher(database).matches()
-        || collection.isEmpty()
-        || collection.contains("$")
-        || collection.contains("\0")) {
+    checkDatabase(database);
+    if (collection.isEmpty() || collection.contains("$") || collection.contains("\0")) {
       throw Code.INVALID_NAMESPACE.of("invalid collection name: " + database + "." + collection);
     }
     return new Namespace(database, collection);

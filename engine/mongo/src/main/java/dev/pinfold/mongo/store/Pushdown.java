@@ -14,6 +14,7 @@ import dev.pinfold.documents.value.ValueType;
 import dev.pinfold.mongo.language.Filters;
 import dev.pinfold.mongo.language.Selection;
 import dev.pinfold.mongo.values.Collation;
+import dev.pinfold.mongo.values.MemoryBudget;
 import dev.pinfold.mongo.values.Numbers;
 import dev.pinfold.mongo.values.Values;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 /// lost, and a sort only if it gives MongoDB's order.
 ///
 /// @param hasIds whether every document has the `$id` field; see [Ids]
-record Pushdown(Schema schema, Collation collation, BooleanSupplier hasIds) {
+record Pushdown(Schema schema, Collation collation, MemoryBudget memory, BooleanSupplier hasIds) {
   /// Limits that stay below those of the engine's filters and sorts.
   private static final int VALUES_MAX = 200;
 
@@ -45,6 +46,8 @@ record Pushdown(Schema schema, Collation collation, BooleanSupplier hasIds) {
 
   /// A longer `$in` is evaluated by a scan, because the engine needs much memory for each value.
   private static final int IN_VALUES_MAX = 50_000;
+
+  private static final long IN_VALUE_BYTES = 600;
 
   /// Above this, an equal double and long may have different encodings.
   private static final double EXACT_MAX = 0x1p53;
@@ -95,6 +98,7 @@ record Pushdown(Schema schema, Collation collation, BooleanSupplier hasIds) {
     return new Filter.And(
         Filters.conjuncts(filter)
             .flatMap(condition -> conditions(condition.getKey(), condition.getValue()))
+            .limit(VALUES_MAX)
             .toList());
   }
 
@@ -142,7 +146,8 @@ record Pushdown(Schema schema, Collation collation, BooleanSupplier hasIds) {
   private Stream<Filter> among(Path path, BsonArray values, List<SchemaNode> nodes) {
     if (values.isEmpty()
         || values.size() > IN_VALUES_MAX
-        || !values.stream().allMatch(value -> isEqual(value, nodes))) {
+        || !values.stream().allMatch(value -> isEqual(value, nodes))
+        || !memory.tryReserve(IN_VALUE_BYTES * values.size())) {
       return Stream.empty();
     }
     List<Filter> parts =

@@ -2,6 +2,7 @@ package dev.pinfold.mongo.store;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pinfold.base.Operation;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseTransaction;
 import dev.pinfold.documents.DocumentCursor;
@@ -24,6 +25,11 @@ import org.jspecify.annotations.Nullable;
 /// The server's internal records, in a collection that clients cannot access. They may contain any
 /// BSON value and may have a TTL.
 public final class Records {
+  private static final int UNCOUNTED_BYTES_MAX = 1 << 10;
+
+  /// The ratio of heap size to stored size of a record that consists of small values.
+  private static final int DECODED_FACTOR = 12;
+
   private final Database database;
   private final String name;
   private volatile boolean indexed;
@@ -46,6 +52,9 @@ public final class Records {
   }
 
   private static BsonDocument parse(byte[] json) {
+    if (json.length > UNCOUNTED_BYTES_MAX) {
+      Operation.current().reserveDocument((long) DECODED_FACTOR * json.length);
+    }
     return new RawBsonDocument(
             Base64.getDecoder()
                 .decode(StoredJson.read(json).asDocument().getString("bson").getValue()))

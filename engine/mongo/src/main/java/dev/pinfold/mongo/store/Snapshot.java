@@ -1,5 +1,6 @@
 package dev.pinfold.mongo.store;
 
+import dev.pinfold.base.Operation;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.IndexCursor;
 import dev.pinfold.documents.IndexScan;
@@ -11,6 +12,7 @@ import dev.pinfold.documents.query.Rows;
 import dev.pinfold.documents.query.Sort;
 import dev.pinfold.documents.value.OrderedKey;
 import dev.pinfold.documents.value.Path;
+import dev.pinfold.documents.value.ValueReader;
 import dev.pinfold.mongo.language.LazyStreams;
 import dev.pinfold.mongo.language.Selection;
 import dev.pinfold.mongo.values.Code;
@@ -36,6 +38,9 @@ final class Snapshot implements AutoCloseable {
   /// Results up to this number are sorted by id, whichever index finds them.
   private static final int FEW = 100;
 
+  /// The estimated size of an open engine cursor.
+  private static final int CURSOR_BYTES = 2 << 10;
+
   private static final BsonDocument BY_ID = Values.document("_id", 1);
 
   private final Catalog catalog;
@@ -56,13 +61,20 @@ final class Snapshot implements AutoCloseable {
   }
 
   @Nullable BsonDocument get(Namespace namespace, String key) {
-    return Ids.fits(key) ? Ids.read(key, guarded(() -> view.get(namespace.stored(), key))) : null;
+    return Ids.fits(key) ? Ids.read(key, guarded(() -> view.read(namespace.stored(), key))) : null;
   }
 
   /// Returns the documents with the given ids, sorted by id.
   static Stream<BsonDocument> ofIds(
       List<BsonValue> ids, Function<String, @Nullable BsonDocument> get) {
-    return Collation.SIMPLE.set(ids).stream().map(Ids::key).map(get).filter(Objects::nonNull);
+    return Collation.SIMPLE.set(ids).stream()
+        .map(Ids::key)
+        .map(
+            key -> {
+              Operation.progress(8 * Operation.STEP);
+              return get.apply(key);
+            })
+        .filter(Objects::nonNull);
   }
 
   /// @param plans receives the query plan
@@ -81,6 +93,7 @@ final class Snapshot implements AutoCloseable {
                     view.schema(
                         namespace.stored(), Objects.requireNonNullElseGet(placement, Filter::all))),
             selection.context().collation(),
+            selection.context().memory(),
             () -> placement == null && hasIds(namespace));
     Filter filter =
         placement == null
@@ -92,8 +105,8 @@ final class Snapshot implements AutoCloseable {
         sort == null || selection.wanted() > Integer.MAX_VALUE ? 0 : (int) selection.wanted();
     Query query = new Query(filter, sort == null ? Sort.NONE : sort, limit, null);
     Found found = guarded(() -> new Found(namespace, query));
-    Stream<BsonDocument> documents = stream(found::next, () -> found.rows.close());
-    Explanation plan = guarded(() -> found.rows.explain());
+    Stream<BsonDocument> documents = stream(found::next, found::close);
+    Explanation plan = found.plan;
     plans.accept(plan);
     if (sort != null || selection.sort() == null) {
       return selection.matching(documents);
@@ -132,7 +145,7 @@ final class Snapshot implements AutoCloseable {
                             new Sort(List.of(new Sort.Field(Path.of(Ids.MEMBER), false))),
                             0,
                             null)));
-        return selection.matching(stream(all::next, () -> all.rows.close()));
+        return selection.matching(stream(all::next, all::close));
       }
       IndexCursor cursor = guarded(ids::open);
       return selection.matching(
@@ -186,22 +199,56 @@ final class Snapshot implements AutoCloseable {
   private final class Found {
     private final Namespace namespace;
     private final Query query;
-    private Rows rows;
+    private final Explanation plan;
+    private final Operation operation = Operation.current();
+    private @Nullable Rows rows;
     private long given;
+
+    /// The bytes reserved for the engine's cursor and for the row that it keeps.
+    private long reserved;
 
     Found(Namespace namespace, Query query) {
       this.namespace = namespace;
       this.query = query;
-      this.rows = view.rows(namespace.stored(), query);
+      retain(0);
+      Rows opened = view.rows(namespace.stored(), query);
+      this.rows = opened;
+      this.plan = opened.explain();
+    }
+
+    private void retain(int rowBytes) {
+      long needed = CURSOR_BYTES + rowBytes;
+      if (needed > reserved) {
+        operation.reserve(needed - reserved);
+      } else {
+        operation.release(reserved - needed);
+      }
+      reserved = needed;
     }
 
     @Nullable BsonDocument next() {
+      Rows current = Objects.requireNonNull(rows);
       if (given++ == query.limit() && query.limit() > 0) {
-        Rows rest = view.rows(namespace.stored(), query.limitedTo(0).from(rows.pageToken()));
-        rows.close();
+        Rows rest = view.rows(namespace.stored(), query.limitedTo(0).from(current.pageToken()));
+        current.close();
+        current = rest;
         rows = rest;
       }
-      return rows.next() ? Ids.read(rows.row().id(), rows.json()) : null;
+      if (!current.next()) {
+        close();
+        return null;
+      }
+      retain(current.row().packed().length);
+      return Ids.read(current.row().id(), new ValueReader(current.row().packed(), current.names()));
+    }
+
+    void close() {
+      if (rows != null) {
+        rows.close();
+        rows = null;
+      }
+      operation.release(reserved);
+      reserved = 0;
     }
   }
 

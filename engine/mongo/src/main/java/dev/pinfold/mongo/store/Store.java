@@ -114,7 +114,7 @@ public final class Store {
   /// Reads the current version of a document without a lock.
   @Nullable BsonDocument get(Namespace namespace, String key) {
     return catalog.has(namespace) && Ids.fits(key)
-        ? Ids.read(key, database.collection(namespace.stored()).get(key))
+        ? Ids.read(key, database.collection(namespace.stored()).read(key))
         : null;
   }
 

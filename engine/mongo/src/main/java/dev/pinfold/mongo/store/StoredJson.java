@@ -4,7 +4,11 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import dev.pinfold.base.Operation;
+import dev.pinfold.documents.value.ValueReader;
+import dev.pinfold.documents.value.ValueType;
 import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.MemoryBudget;
 import dev.pinfold.mongo.values.Numbers;
 import dev.pinfold.mongo.values.Values;
 import java.io.ByteArrayOutputStream;
@@ -43,6 +47,10 @@ import org.bson.types.ObjectId;
 /// see docs/reference/mongodb-compatibility.md.
 final class StoredJson {
   private static final JsonFactory JSON = new JsonFactory();
+
+  /// A stored document up to this size is decoded without a reservation.
+  private static final int UNCOUNTED_BYTES_MAX = 256;
+
   private static final JsonWriterSettings CANONICAL =
       JsonWriterSettings.builder().outputMode(JsonMode.EXTENDED).build();
   private static final DateTimeFormatter TIME =
@@ -142,10 +150,7 @@ final class StoredJson {
           json.getNumberType() == JsonParser.NumberType.BIG_INTEGER
               ? new BsonDouble(json.getDoubleValue())
               : Numbers.narrow(json.getLongValue());
-      case VALUE_NUMBER_FLOAT ->
-          LONG.matcher(json.getText()).matches()
-              ? new BsonInt64((long) json.getDoubleValue())
-              : new BsonDouble(json.getDoubleValue());
+      case VALUE_NUMBER_FLOAT -> number(json.getText());
       case VALUE_TRUE, VALUE_FALSE -> BsonBoolean.valueOf(json.getBooleanValue());
       case START_ARRAY -> {
         BsonArray array = new BsonArray();
@@ -164,6 +169,63 @@ final class StoredJson {
       }
       default -> BsonNull.VALUE;
     };
+  }
+
+  /// Decodes a stored document, after reserving its memory.
+  static BsonValue read(ValueReader stored) {
+    int size = stored.size();
+    Operation.progress(Operation.STEP + size);
+    if (size > UNCOUNTED_BYTES_MAX) {
+      Operation.current().reserveDocument(3L * size + count(stored) * MemoryBudget.FIELD_BYTES);
+    }
+    return decode(stored);
+  }
+
+  /// Returns the number of values in a value. Containers count twice.
+  private static long count(ValueReader value) {
+    if (value.type() != ValueType.OBJECT && value.type() != ValueType.ARRAY) {
+      return 1;
+    }
+    long count = 2;
+    for (ValueReader child = value.children(); child.next(); ) {
+      count += count(child);
+    }
+    return count;
+  }
+
+  private static BsonValue decode(ValueReader value) {
+    return switch (value.type()) {
+      case NULL -> BsonNull.VALUE;
+      case BOOLEAN -> BsonBoolean.valueOf(value.bool());
+      case INTEGER -> Numbers.narrow(value.integer());
+      case DECIMAL -> number(value.decimal());
+      case STRING -> new BsonString(value.string());
+      case ARRAY -> {
+        BsonArray array = new BsonArray();
+        for (ValueReader element = value.children(); element.next(); ) {
+          array.add(decode(element));
+        }
+        yield array;
+      }
+      case OBJECT -> {
+        BsonDocument document = new BsonDocument();
+        for (ValueReader field = value.children(); field.next(); ) {
+          document.put(field.name(), decode(field));
+        }
+        yield typed(document);
+      }
+    };
+  }
+
+  /// Converts a JSON number that is not written as a 64-bit integer.
+  private static BsonValue number(String text) {
+    if (text.equals("-0")) {
+      return Numbers.ZERO;
+    }
+    double value = Double.parseDouble(text);
+    return text.endsWith("E0") && LONG.matcher(text).matches()
+        ? new BsonInt64((long) value)
+        : new BsonDouble(value);
   }
 
   /// Returns the value that an Extended JSON wrapper represents, or the document itself if it is
@@ -194,6 +256,7 @@ final class StoredJson {
                     .plusMillis(part.applyAsInt(7)))
             : document;
       }
+      Operation.check();
       return BsonDocument.parse(new BsonDocument("", document).toJson()).get("", document);
     } catch (org.bson.json.JsonParseException
         | IllegalArgumentException

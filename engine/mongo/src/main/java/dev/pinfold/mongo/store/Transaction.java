@@ -29,6 +29,11 @@ import org.jspecify.annotations.Nullable;
 public final class Transaction implements Workspace, AutoCloseable {
   private static final BsonDocument BY_ID = Values.document("_id", 1);
 
+  /// The estimated heap size of a transaction, and of a write, without their documents.
+  private static final int TRANSACTION_BYTES = 4 << 10;
+
+  private static final int WRITE_BYTES = 1 << 10;
+
   private final Store store;
   private final Snapshot snapshot;
   private final MemoryBudget memory;
@@ -41,6 +46,7 @@ public final class Transaction implements Workspace, AutoCloseable {
   private final Set<BsonValue> inEvents = Collections.newSetFromMap(new IdentityHashMap<>());
 
   public Transaction(Store store, MemoryBudget memory) {
+    memory.reserve(TRANSACTION_BYTES);
     this.store = store;
     this.snapshot =
         new Snapshot(store.database.readView(), store.catalog(), store.database.isSharded());
@@ -58,7 +64,9 @@ public final class Transaction implements Workspace, AutoCloseable {
     if (ids != null) {
       return selection.among(Snapshot.ofIds(ids, key -> get(namespace, key)));
     }
-    Map<String, Change> own = new HashMap<>(written.getOrDefault(namespace, Map.of()));
+    Map<String, Change> current = written.getOrDefault(namespace, Map.of());
+    selection.context().memory().reserve((long) current.size() * MemoryBudget.FIELD_BYTES / 2);
+    Map<String, Change> own = new HashMap<>(current);
     if (own.isEmpty()) {
       return snapshot.find(namespace, selection, _ -> {});
     }
@@ -104,6 +112,7 @@ public final class Transaction implements Workspace, AutoCloseable {
   }
 
   private void write(Namespace namespace, String key, Change change) {
+    memory.reserve(WRITE_BYTES);
     Map<String, Change> own = written.computeIfAbsent(namespace, _ -> new LinkedHashMap<>());
     Change earlier = own.get(key);
     own.put(
@@ -138,6 +147,8 @@ public final class Transaction implements Workspace, AutoCloseable {
   }
 
   public void commit(Store.@Nullable Receipt receipt) {
+    // The engine buffers its own copy of the writes.
+    memory.reserve(memory.held() / 2);
     Access access = store.database.access();
     written.forEach(
         (namespace, own) -> {

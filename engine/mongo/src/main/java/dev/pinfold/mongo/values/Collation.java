@@ -1,6 +1,7 @@
 package dev.pinfold.mongo.values;
 
 import com.ibm.icu.text.RuleBasedCollator;
+import dev.pinfold.base.Operation;
 import dev.pinfold.documents.value.CodePoints;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// @param collator the frozen ICU collator for strings, or null to compare them by code points
 public record Collation(@Nullable RuleBasedCollator collator) implements Comparator<BsonValue> {
   public static final Collation SIMPLE = new Collation(null);
+  private static final int MARKS_MAX = 1_000;
 
   /// The sort rank of each BSON type, indexed by type number.
   private static final int[] RANKS = {
@@ -67,6 +69,7 @@ public record Collation(@Nullable RuleBasedCollator collator) implements Compara
 
   @Override
   public int compare(BsonValue a, BsonValue b) {
+    Operation.progress(Operation.STEP + Values.length(a));
     if (rank(a) != rank(b)) {
       return Integer.compare(rank(a), rank(b));
     }
@@ -116,10 +119,32 @@ public record Collation(@Nullable RuleBasedCollator collator) implements Compara
     if (collator == null) {
       return CodePoints.ORDER.compare(a, b);
     }
+    requireFewMarks(a);
+    requireFewMarks(b);
     // With caseLevel, ICU4J's direct comparison disagrees with its sort keys and with MongoDB, for
     // example on ß and ss.
     return collator.isCaseLevel()
         ? collator.getCollationKey(a).compareTo(collator.getCollationKey(b))
         : collator.compare(a, b);
+  }
+
+  /// Rejects a long run of combining marks, which ICU reorders in quadratic time.
+  private static void requireFewMarks(String text) {
+    if (text.length() <= MARKS_MAX) {
+      return;
+    }
+    Operation.progress(16L * text.length());
+    for (int at = 0, run = 0; at < text.length(); ) {
+      int character = text.codePointAt(at);
+      at += Character.charCount(character);
+      int type = Character.getType(character);
+      run =
+          type == Character.NON_SPACING_MARK || type == Character.COMBINING_SPACING_MARK
+              ? run + 1
+              : 0;
+      Code.BAD_VALUE.unless(
+          run <= MARKS_MAX,
+          "cannot collate a string with more than " + MARKS_MAX + " consecutive combining marks");
+    }
   }
 }

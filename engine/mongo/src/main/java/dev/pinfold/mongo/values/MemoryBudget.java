@@ -1,5 +1,7 @@
 package dev.pinfold.mongo.values;
 
+import dev.pinfold.base.MemoryPool;
+import dev.pinfold.base.Operation;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
@@ -23,14 +25,13 @@ public final class MemoryBudget implements AutoCloseable {
   /// The unit in which memory is drawn from the pool, to avoid locking it for each value.
   private static final int STEP = 16 << 10;
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
   private static final Duration RETRY = Duration.ofMillis(10);
 
   private final MemoryPool pool;
   private final String user;
 
   /// The bytes that are not drawn from the pool, so that small commands run even if it is full.
-  private long allowance = 2 * STEP;
+  private long allowance = STEP / 2;
   private long held;
   private long carried;
   private long drawn;
@@ -42,7 +43,9 @@ public final class MemoryBudget implements AutoCloseable {
 
   /// Estimates the heap size of a value. Stops counting above the limit of a budget.
   public static long sizeOf(BsonValue value) {
-    return sizeOf(value, 0, 0);
+    long size = sizeOf(value, 0, 0);
+    Operation.progress(size);
+    return size;
   }
 
   private static long sizeOf(BsonValue value, long before, int depth) {
@@ -75,7 +78,7 @@ public final class MemoryBudget implements AutoCloseable {
     long lacking = held + carried + bytes - allowance - drawn;
     if (lacking > 0) {
       long more = Math.max(lacking, STEP);
-      if (held + carried + bytes > BYTES_MAX || !pool.tryTake(user, more)) {
+      if (held + carried + bytes > BYTES_MAX || !pool.tryReserve(user, more)) {
         return false;
       }
       drawn += more;
@@ -91,20 +94,24 @@ public final class MemoryBudget implements AutoCloseable {
     }
   }
 
-  /// Charges memory for a message, waiting for other operations to release some if that can help.
+  /// Sets the usage, waiting for other operations to release memory if that can help.
   ///
-  /// @param least the bytes without which the message must be refused
-  /// @param peak the bytes that running it may take. They are charged up to two thirds of a user's
-  /// share, so that very large messages run one at a time.
-  /// @param tick is called while waiting, and throws to cancel
-  public void await(long least, long peak, Runnable tick) {
+  /// @param least the bytes without which the operation must be rejected
+  /// @param peak the bytes that it may need. They are charged up to three fifths of a user's share,
+  /// so that very large operations run one at a time.
+  /// @param besides the bytes that the operation holds in other budgets, which waiting cannot free
+  public void await(long least, long peak, long besides, Duration timeout) {
     long share = Math.min(BYTES_MAX, pool.shareMax());
-    long bytes = Math.max(least, Math.min(peak, share / 3 * 2));
-    for (long start = System.nanoTime(); !tryReserve(bytes); ) {
-      if (least > share || System.nanoTime() - start > PATIENCE.toNanos()) {
+    long bytes = Math.max(least, Math.min(peak, share / 5 * 3 - besides));
+    if (bytes <= held()) {
+      releaseTo(bytes);
+      return;
+    }
+    for (long start = System.nanoTime(); !tryReserve(bytes - held()); ) {
+      if (least + besides > share - share / 16 || System.nanoTime() - start > timeout.toNanos()) {
         throw exceeded();
       }
-      tick.run();
+      Operation.check();
       LockSupport.parkNanos(RETRY.toNanos());
     }
   }
@@ -141,17 +148,26 @@ public final class MemoryBudget implements AutoCloseable {
   }
 
   public void release(BsonValue value) {
-    releaseTo(held() - sizeOf(value));
+    release(sizeOf(value));
+  }
+
+  public synchronized void release(long bytes) {
+    releaseTo(Math.max(0, held - bytes));
   }
 
   public synchronized long held() {
     return held;
   }
 
+  /// Returns everything that is charged, including the document that is passing through a pipeline.
+  public synchronized long used() {
+    return held + carried;
+  }
+
   /// Releases everything charged since the usage was the given number of bytes.
   public synchronized void releaseTo(long bytes) {
     held = bytes;
-    if (drawn > held + carried + 2 * STEP) {
+    if (drawn > held + carried + 4 * STEP) {
       settle();
     }
   }
@@ -164,10 +180,12 @@ public final class MemoryBudget implements AutoCloseable {
 
   private void settle() {
     long needed = Math.max(0, held + carried - allowance);
-    if (needed != drawn) {
-      pool.add(user, needed - drawn);
-      drawn = needed;
+    if (needed > drawn) {
+      pool.charge(user, needed - drawn);
+    } else if (needed < drawn) {
+      pool.release(user, drawn - needed);
     }
+    drawn = needed;
   }
 
   /// Returns whether this budget draws on the pool while its user holds more than is free.

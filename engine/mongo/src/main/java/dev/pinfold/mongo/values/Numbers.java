@@ -1,5 +1,6 @@
 package dev.pinfold.mongo.values;
 
+import dev.pinfold.base.Operation;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
@@ -48,6 +49,8 @@ public final class Numbers {
       BsonValue a, BsonValue b, DoubleBinaryOperator reals, BinaryOperator<BigDecimal> exact) {
     double real = reals.applyAsDouble(real(a), real(b));
     if (a.isDecimal128() || b.isDecimal128()) {
+      // Decimals with distant exponents are expanded to thousands of digits.
+      Operation.check();
       return isFinite(a) && isFinite(b)
           ? decimal(exact.apply(toDecimal(a), toDecimal(b)))
           : new BsonDecimal128(Decimal128.parse(Double.toString(real)));

@@ -1,5 +1,6 @@
 package dev.pinfold.mongo.values;
 
+import dev.pinfold.base.Operation;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -32,6 +33,7 @@ public final class Values {
 
   public static final int DOCUMENT_BYTES_MAX = 16 << 20;
   public static final int DEPTH_MAX = 180;
+  private static final int PATH_CHARS_MAX = 4_096;
 
   /// The type names, indexed by BSON type number.
   private static final List<String> TYPES =
@@ -88,6 +90,7 @@ public final class Values {
 
   /// Returns a shallow copy of a document.
   public static BsonDocument copy(BsonDocument document) {
+    Operation.progress((long) Operation.STEP * document.size());
     BsonDocument copy = new BsonDocument();
     copy.putAll(document);
     return copy;
@@ -141,6 +144,10 @@ public final class Values {
 
   /// Splits a dotted path into field names.
   public static List<String> path(String dotted) {
+    Code.OVERFLOW.unless(
+        dotted.length() <= PATH_CHARS_MAX,
+        "a field path exceeds " + PATH_CHARS_MAX + " characters");
+    Operation.progress(Operation.STEP + dotted.length());
     List<String> names = List.of(dotted.split("\\.", DEPTH_MAX + 1));
     Code.OVERFLOW.unless(names.size() <= DEPTH_MAX, "a field path is nested too deeply");
     return names;
@@ -187,7 +194,7 @@ public final class Values {
   }
 
   /// Returns the number of characters or bytes in a value that is neither a document nor an array.
-  static int length(BsonValue value) {
+  public static int length(BsonValue value) {
     return switch (value) {
       case BsonString text -> text.getValue().length();
       case BsonBinary binary -> binary.getData().length;
@@ -204,7 +211,9 @@ public final class Values {
   ///
   /// @throws CommandException if the value is far larger or deeper than a document may be
   public static int size(BsonValue value) {
-    return size(value, 0, 0);
+    int size = size(value, 0, 0);
+    Operation.progress(size);
+    return size;
   }
 
   private static int size(BsonValue value, int before, int depth) {
