@@ -9,7 +9,6 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
 import dev.pinfold.systems.Kubo;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -34,11 +33,11 @@ final class PinningPart {
   private static final int SINGLE_PINS = 500;
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
-  private interface Condition {
+  interface Condition {
     boolean holds() throws IOException;
   }
 
-  private interface Request {
+  interface Request {
     void send(RawHttp http, String cid) throws IOException;
   }
 
@@ -46,16 +45,15 @@ final class PinningPart {
   private final Report report;
   private final Kubo kubo;
   private final ServerProcess server;
-  private final Path files;
+  private final LocalContent content;
   private final int pins;
-  private int blocks;
 
   private PinningPart(Plan plan, Report report, Kubo kubo, ServerProcess server, Path files) {
     this.plan = plan;
     this.report = report;
     this.kubo = kubo;
     this.server = server;
-    this.files = files;
+    this.content = new LocalContent(kubo, files);
     this.pins = plan.quick() ? 500 : 3_000;
   }
 
@@ -102,14 +100,14 @@ final class PinningPart {
   }
 
   private double directRate() throws Exception {
-    List<String> cids = localBlocks(pins);
+    List<String> cids = content.add(pins);
     long start = System.nanoTime();
     sendAll(kubo.api().getPort(), cids, PinningPart::pinDirectly);
     return pins * 1e9 / (System.nanoTime() - start);
   }
 
   private double pinfoldRate() throws Exception {
-    List<String> cids = localBlocks(pins);
+    List<String> cids = content.add(pins);
     long start = System.nanoTime();
     sendAll(server.clusterPort(), cids, PinningPart::pin);
     try (RawHttp admin = new RawHttp(server.adminPort())) {
@@ -128,7 +126,7 @@ final class PinningPart {
   /// The first half of the pins warms up the code for an idle agent.
   private void singlePins() throws Exception {
     int count = plan.quick() ? SINGLE_PINS / 10 : SINGLE_PINS;
-    List<String> cids = localBlocks(4 * count);
+    List<String> cids = content.add(4 * count);
     double[] direct = new double[count];
     double[] pinfold = new double[count];
     try (RawHttp daemon = new RawHttp(kubo.api().getPort());
@@ -156,7 +154,7 @@ final class PinningPart {
 
   /// One owner requests CIDs that nobody provides. Another then pins and unpins local content.
   private void fairness() throws Exception {
-    String cid = localBlocks(1).getFirst();
+    String cid = content.add(1).getFirst();
     List<String> unavailable = new ArrayList<>();
     for (int i = 0; i < (plan.quick() ? 1_000 : 10_000); i++) {
       unavailable.add(rawCid("unavailable " + i));
@@ -185,7 +183,7 @@ final class PinningPart {
     }
   }
 
-  private static double millisToPinned(RawHttp cluster, String cid) throws IOException {
+  static double millisToPinned(RawHttp cluster, String cid) throws IOException {
     long start = System.nanoTime();
     pin(cluster, cid);
     await(1, () -> cluster.ask("GET", "/pins/" + cid, "", "").orThrow().contains("\"pinned\""));
@@ -196,7 +194,7 @@ final class PinningPart {
     return (System.nanoTime() - startNanos) / 1e6;
   }
 
-  private static void pin(RawHttp cluster, String cid) throws IOException {
+  static void pin(RawHttp cluster, String cid) throws IOException {
     cluster.ask("POST", "/pins/" + cid, "", "").orThrow();
   }
 
@@ -208,23 +206,12 @@ final class PinningPart {
     return admin.ask("GET", "/v1/pins/" + cid, "", "").orThrow();
   }
 
-  /// Stores new blocks in the daemon without pinning them.
-  private List<String> localBlocks(int count) throws IOException {
-    Files.createDirectories(files);
-    for (int i = 0; i < count; i++) {
-      Files.writeString(files.resolve("file-" + i), "block " + blocks++);
-    }
-    String added = kubo.run("add", "-q", "-r", "--pin=false", "--cid-version=1", files.toString());
-    PinSets.delete(files);
-    return added.lines().limit(count).toList();
-  }
-
   private static String rawCid(String content) throws NoSuchAlgorithmException {
     byte[] digest = MessageDigest.getInstance("SHA-256").digest(content.getBytes(UTF_8));
     return Cid.v1(Cid.RAW, Multihash.of(Multihash.SHA2_256, digest)).toString();
   }
 
-  private static void sendAll(int port, List<String> cids, Request request) throws Exception {
+  static void sendAll(int port, List<String> cids, Request request) throws Exception {
     AtomicInteger next = new AtomicInteger();
     try (ExecutorService threads = Executors.newFixedThreadPool(CONNECTIONS)) {
       List<Future<Boolean>> clients = new ArrayList<>();
@@ -246,7 +233,7 @@ final class PinningPart {
     }
   }
 
-  private static void await(int pollMillis, Condition condition) throws IOException {
+  static void await(int pollMillis, Condition condition) throws IOException {
     long end = System.nanoTime() + TIMEOUT.toNanos();
     while (!condition.holds()) {
       if (System.nanoTime() - end > 0) {

@@ -48,7 +48,8 @@ record Plan(
       Usage: ./dev bench-pins [OPTIONS] [PART...]
 
       Parts: import load post post-loaded waking lists export start disk memory backup cluster (needs etcd)
-      shards console (needs chromedriver) search feeds sinks caches drivers pinning (the last four need micromamba);
+      shards console (needs chromedriver) search feeds sinks caches drivers pinning (the last four need micromamba)
+      ipfs-cluster ipfs-cluster-large (need IPFS Cluster and a loopback-only network namespace).
       The default is all parts.
         --pins N       pins in the large data set (10,000,000; with --quick 50,000)
         --small N      pins in the small data set (100,000; with --quick 10,000)
@@ -62,7 +63,7 @@ record Plan(
         --json         print results as JSON lines on stdout, and everything else on stderr
         --jvm OPTION   an additional JVM option for the server, such as --jvm -XX:+UseSerialGC
         --jfr DIR      record each server with Java Flight Recorder
-        --jar FILE     the server jar (default: app/cli/target/pinfold.jar in this checkout)\
+        --jar FILE     pinfold.jar of a checkout or an installed package (default: this checkout's)\
       """;
 
   /// What can be measured.
@@ -85,6 +86,8 @@ record Plan(
     DRIVERS,
     WAKING,
     PINNING,
+    IPFS_CLUSTER,
+    IPFS_CLUSTER_LARGE,
     POST,
     POST_LOADED;
 
@@ -173,6 +176,21 @@ record Plan(
     } catch (URISyntaxException e) {
       throw new IllegalStateException(e);
     }
+  }
+
+  /// Returns the jar's directory.
+  Path folder() {
+    return jar.toAbsolutePath().resolveSibling(".").normalize();
+  }
+
+  /// Returns whether the jar belongs to an installed package instead of a checkout.
+  boolean isInstalled() {
+    return Files.exists(folder().resolve("launch.sh"));
+  }
+
+  /// Returns the `pinfold` script that users run.
+  Path launcher() {
+    return folder().resolve(isInstalled() ? "../bin/pinfold" : "../../../pinfold").normalize();
   }
 
   /// The number of pins in the large set.

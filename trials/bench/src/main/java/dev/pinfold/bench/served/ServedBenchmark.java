@@ -77,6 +77,7 @@ public final class ServedBenchmark {
       case CACHES -> new CachesPart(plan, sets, report).run();
       case DRIVERS -> new DriversPart(plan, sets, report).run();
       case PINNING -> PinningPart.run(plan, sets, report);
+      case IPFS_CLUSTER, IPFS_CLUSTER_LARGE -> new IpfsClusterPart(plan, sets, report).run(part);
       case WAKING -> {
         for (int peers : List.of(20, 200)) {
           new WakingPart(plan, report).run(sets.empty("waking"), peers);

@@ -56,8 +56,18 @@ final class ServerProcess implements AutoCloseable {
 
   /// Starts one and does not wait.
   static ServerProcess launch(Plan plan, Path data, String... options) throws IOException {
+    return launch(plan, data, freePorts(3), options);
+  }
+
+  /// Stops this server, and starts another on the same ports without waiting for it.
+  ServerProcess restart(Plan plan, Path data, String... options) throws IOException {
+    close();
+    return launch(plan, data, new int[] {clusterPort, pinningPort, adminPort}, options);
+  }
+
+  private static ServerProcess launch(Plan plan, Path data, int[] ports, String... options)
+      throws IOException {
     Files.createDirectories(data);
-    int[] ports = freePorts(3);
     List<String> command = new ArrayList<>();
     List<String> jvm = new ArrayList<>(plan.jvm());
     if (plan.jfr() != null) {
@@ -97,18 +107,47 @@ final class ServerProcess implements AutoCloseable {
     return agent;
   }
 
-  /// The command, started as the checkout that built its jar starts it.
+  /// Registers a process to be killed when the benchmark exits.
+  static Process track(Process process) {
+    RUNNING.add(process);
+    return process;
+  }
+
+  ProcessHandle handle() {
+    return process.toHandle();
+  }
+
+  /// Creates the class archives, as `pinfold init` and the installation of a package do.
+  static void archiveClasses(Plan plan) throws IOException, InterruptedException {
+    for (String function : List.of("archive_commands", "archive_server")) {
+      if (shell(plan, function, List.of(), List.of()).start().waitFor() != 0) {
+        throw new IllegalStateException(function + " failed in " + plan.folder());
+      }
+    }
+  }
+
+  /// Returns the command, started as its checkout or package starts it.
   private static ProcessBuilder pinfold(Plan plan, List<String> jvm, List<String> words) {
-    Path folder = plan.jar().toAbsolutePath().resolveSibling(".").normalize();
-    String script = folder.resolve("../../../etc/launch.sh").normalize().toString();
+    return shell(plan, "launch", jvm, words);
+  }
+
+  /// Calls a function of `launch.sh`.
+  private static ProcessBuilder shell(
+      Plan plan, String function, List<String> jvm, List<String> words) {
+    Path folder = plan.folder();
+    Path script = folder.resolve(plan.isInstalled() ? "launch.sh" : "../../../etc/launch.sh");
+    String java =
+        plan.isInstalled()
+            ? folder.resolveSibling("runtime").toString()
+            : System.getProperty("java.home");
     List<String> command =
         new ArrayList<>(
             List.of(
                 "sh",
                 "-c",
-                ". \"$0\" && launch \"$@\"",
-                script,
-                System.getProperty("java.home"),
+                ". \"$0\" && " + function + " \"$@\"",
+                script.toString(),
+                java,
                 folder.toString()));
     command.addAll(words);
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
