@@ -71,8 +71,9 @@ launch() {
       tuned='-XX:+UseG1GC -Xms64m -XX:G1PeriodicGCInterval=60000'
       ;;
     agent | follow)
-      set -- -Xmx512m -Djdk.virtualThreadScheduler.parallelism=16 -XX:TieredStopAtLevel=1 -XX:TrimNativeHeapInterval=60000 "$@"
-      tuned='-XX:+UseSerialGC -Xms16m -Xmn8m'
+      set -- -Xmx512m -Djdk.virtualThreadScheduler.parallelism=16 -XX:TieredStopAtLevel=1 -XX:CICompilerCount=1 \
+        -XX:TrimNativeHeapInterval=60000 "$@"
+      tuned='-XX:+UseSerialGC -Xms12m -Xmn6m'
       ;;
     load)
       set -- $less_inlining "$@"
