@@ -5,6 +5,7 @@ import dev.pinfold.documents.Database;
 import dev.pinfold.documents.Replica;
 import dev.pinfold.http.Access;
 import dev.pinfold.http.Api;
+import dev.pinfold.http.Exchange;
 import dev.pinfold.http.ForwardingPolicy;
 import dev.pinfold.http.Handler;
 import dev.pinfold.http.Router;
@@ -24,6 +25,7 @@ import dev.pinfold.node.listen.SocketListener;
 import dev.pinfold.node.member.MemberMetrics;
 import dev.pinfold.node.member.MemberPort;
 import dev.pinfold.node.metrics.NodeMetrics;
+import dev.pinfold.node.part.StandbyChecks;
 import dev.pinfold.node.relay.Relay;
 import dev.pinfold.node.role.Follower;
 import dev.pinfold.node.role.Leader;
@@ -41,6 +43,7 @@ import dev.pinfold.replication.Readership;
 import dev.pinfold.replication.Tenant;
 import dev.pinfold.replication.Tenure;
 import dev.pinfold.replication.link.Link;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
@@ -59,11 +62,16 @@ final class ClusterMember implements Deployment, Tenant {
       new Routes<Handler>()
           .add("GET /health/live", Access.OPEN, ForwardingPolicy.RETRY, handler -> handler);
 
+  private static final Routes<Handler> CLUSTER =
+      new Routes<Handler>()
+          .add("GET /health/cluster", Access.OPEN, ForwardingPolicy.RETRY, handler -> handler);
+
   private record Running<R>(Tenure tenure, R role) {}
 
   private final ServerProcess process;
   private final NodeConfig config;
   private final Readiness readiness = new Readiness();
+  private final StandbyChecks checks;
   private final Member member;
   private final Membership membership;
   private final Relay relay;
@@ -77,6 +85,7 @@ final class ClusterMember implements Deployment, Tenant {
     this.process = process;
     this.config = process.config();
     this.admitted = config;
+    this.checks = new StandbyChecks(config, Parts.ALL);
     this.member = new Member(replicated.options(config), this);
     this.membership = new MemberPort(member, replicated);
     this.relay = new Relay(replicated.name(), member);
@@ -103,6 +112,8 @@ final class ClusterMember implements Deployment, Tenant {
     node.readiness.check("member", () -> node.member.status().unready());
     Listener.startAll(node.listeners, closing);
     node.member.start();
+    closing.add("part checks", node.checks::close);
+    node.checks.start();
     closing.add("lead", node::retire);
     return node;
   }
@@ -142,10 +153,19 @@ final class ClusterMember implements Deployment, Tenant {
     } else {
       own = LIVE.bind(exchange -> exchange.empty(204));
     }
+    if (!endpoint.equals(config.ipfsProxy())) {
+      own = own.and(CLUSTER.bind(this::identify));
+    }
     Function<Transport, ForwardingPolicy> policies =
         Router.policies(RoleApis.declared(endpoint.api(), Parts.ALL));
     return fronts.front(
         endpoint, own, (api, client) -> relay.relay(api, client, policies.apply(client)));
+  }
+
+  /// Responds with the first part of the cluster id, which lets a client compare its servers.
+  private void identify(Exchange exchange) {
+    String id = member.status().self().cluster().replaceFirst("-.*", "");
+    exchange.answer(200, "text/plain", id.getBytes(StandardCharsets.US_ASCII));
   }
 
   /// Runs a lookup on the local replica. Returns null while the replica is not readable.
@@ -187,6 +207,16 @@ final class ClusterMember implements Deployment, Tenant {
       }
     }
     return closing::run;
+  }
+
+  @Override
+  public void verifyNewCluster() {
+    Parts.ALL.forEach(part -> part.verifyNewCluster(config));
+  }
+
+  @Override
+  public String warning() {
+    return checks.warning();
   }
 
   @Override

@@ -23,7 +23,7 @@ public record ClusterStatus(
 
   /// The names of all alerts.
   public static final List<String> ALERTS =
-      List.of("leader", "member", "behind", "differs", "versions");
+      List.of("leader", "member", "behind", "differs", "versions", "degraded");
 
   /// A member that is staler than this is not ready.
   private static final Duration STALE = Duration.ofSeconds(10);
@@ -31,7 +31,7 @@ public record ClusterStatus(
   /// The status of one member.
   ///
   /// @param report its last report, or null if it does not respond as a member of this cluster
-  /// @param reason why it is neither leader nor follower
+  /// @param reason why it is neither leader nor follower; for those, their [Tenant#warning]
   public record Seen(String name, String address, @Nullable Report report, String reason) {
 
     /// Returns the state as the admin API and the CLI show it.
@@ -92,6 +92,8 @@ public record ClusterStatus(
             "member",
             member.name() + " is " + member.state() + ": " + member.reason(),
             (a, b) -> a + "; " + b);
+      } else if (!member.reason().isEmpty()) {
+        alerts.merge("degraded", member.name() + ": " + member.reason(), (a, b) -> a + "; " + b);
       }
     }
     if (Comparison.fingerprints(reports(), self.charter().compared()).size() > 1) {

@@ -13,4 +13,5 @@ record Context(
     MemberDirectory home,
     Dialer dialer,
     PeerPoller poller,
+    SplitBrainGuard guard,
     LinkService links) {}

@@ -1,5 +1,7 @@
 package dev.pinfold.replication;
 
+import static dev.pinfold.replication.ReplicationErrors.waits;
+
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The steps that a member takes before it can enter the Raft group: bootstrapping a cluster,
 /// joining one, or replacing its database with a checkpoint.
@@ -25,7 +28,7 @@ import java.util.function.Consumer;
 ///
 /// @param received counts the checkpoint bytes received
 /// @param copying receives the name of the member that sends a checkpoint
-record Joining(Context context, AtomicLong received, Consumer<String> copying) {
+record Joining(Context context, Tenant tenant, AtomicLong received, Consumer<String> copying) {
 
   private static final Duration ADMISSION = Duration.ofMinutes(1);
 
@@ -33,7 +36,7 @@ record Joining(Context context, AtomicLong received, Consumer<String> copying) {
   ///
   /// @throws ProblemException `member_waits`, or the reason why the member cannot join
   void enter() throws IOException {
-    Report leader = context.poller().leader("");
+    Report leader = leaderToJoin();
     if (leader == null) {
       found();
       return;
@@ -44,9 +47,24 @@ record Joining(Context context, AtomicLong received, Consumer<String> copying) {
           context.options().database()
               + " contains a database that does not belong to "
               + leader.name()
-              + "'s cluster: move it elsewhere to join");
+              + "'s cluster: move it elsewhere to join that cluster, or stop that cluster to use this database");
     }
     join(leader);
+  }
+
+  /// Returns the leader of the cluster that the configured members are in. If they are in none,
+  /// returns that of a cluster that calls this member, or null.
+  private @Nullable Report leaderToJoin() {
+    String self = context.options().address();
+    PeerPoller poller = context.poller();
+    boolean callersCount =
+        poller.hasPolledAll() && poller.reports().allMatch(other -> other.cluster().isEmpty());
+    return (callersCount ? context.guard().claimants().stream() : poller.in(""))
+        .filter(other -> other.state() == Report.State.LEADER)
+        .max(
+            Comparator.comparing((Report other) -> other.lists(self))
+                .thenComparingLong(Report::term))
+        .orElse(null);
   }
 
   private boolean isOfAnother(Report leader) {
@@ -133,6 +151,17 @@ record Joining(Context context, AtomicLong received, Consumer<String> copying) {
     if (!founder.equals(options.name())) {
       throw waits(founder + " to bootstrap the cluster");
     }
+    context.guard().verifyListened();
+    for (Report other : context.guard().claimants()) {
+      // An existing database is the result of a recovery or restore, after which a minority of the
+      // old members may still be running.
+      if (withData.isEmpty() || other.state() == Report.State.LEADER) {
+        throw waits("a leader of the cluster that " + other.label() + " is in");
+      }
+    }
+    if (withData.isEmpty()) {
+      tenant.verifyNewCluster();
+    }
     try (Database database =
         Database.open(options.database(), options.engine(), options.journalBytes())) {
       context.home().found(options.name(), options.members(), database.beginJournal().number());
@@ -160,10 +189,6 @@ record Joining(Context context, AtomicLong received, Consumer<String> copying) {
               + ": all members need the same list to bootstrap");
     }
     return other.holds();
-  }
-
-  private static ProblemException waits(String what) {
-    return ReplicationErrors.unavailable(ReplicationErrors.WAITS, "waiting for " + what);
   }
 
   /// Replaces the database with a checkpoint. The member keeps its voter id and log, so this needs

@@ -41,6 +41,7 @@ public final class Member implements AutoCloseable {
   private final MemberDirectory home;
   private final Dialer dialer;
   private final PeerPoller poller;
+  private final SplitBrainGuard guard;
   private final Supervisor supervisor;
 
   /// Creates a member and locks its directory.
@@ -62,16 +63,30 @@ public final class Member implements AutoCloseable {
     } catch (IOException e) {
       throw ReplicationErrors.of(e);
     }
-    this.poller = new PeerPoller(dialer, this::others, this::returned);
+    this.poller =
+        new PeerPoller(
+            dialer,
+            options.tuning().election(),
+            address -> dialer.announce(address, home.cluster(), options.address()),
+            this::others,
+            this::returned);
+    this.guard = new SplitBrainGuard(options, home, dialer, poller, !tenant.keepsMembers());
     LinkService links = new LinkService(options.listen(), tls, home::cluster, this::answer);
     this.supervisor =
-        new Supervisor(new Context(options, format, home, dialer, poller, links), tenant);
+        new Supervisor(new Context(options, format, home, dialer, poller, guard, links), tenant);
   }
 
   /// Starts the member. It finds the other members in the background.
   ///
-  /// @throws ProblemException `cannot_listen`, `member_renamed`
+  /// @throws ProblemException `cannot_listen`, `member_renamed`, `recovery_interrupted`
   public void start() {
+    if (home.recovery() != null) {
+      throw ReplicationErrors.conflict(
+          "recovery_interrupted",
+          "the recovery of "
+              + options.database()
+              + " was interrupted: run `pinfold cluster recover` again to finish it");
+    }
     MemberDirectory.Membership self = home.membership();
     if (self != null) {
       String name = Report.nameOf(self.voter());
@@ -84,11 +99,15 @@ public final class Member implements AutoCloseable {
                 + name
                 + "="
                 + address
-                + "; to join under another name or address, use an empty data directory");
+                + "; start it with that name and address. If a majority of the cluster is"
+                + " running, you can instead remove this member and add it again with a new data"
+                + " directory. If all addresses have changed, keep the data and run `pinfold"
+                + " cluster recover` on the most recent member");
       }
     }
     supervisor.start();
     poller.start();
+    guard.start();
   }
 
   /// Returns this member's current leader role.
@@ -122,7 +141,7 @@ public final class Member implements AutoCloseable {
     }
     Report other = poller.leader(home.cluster());
     // A member with its own standalone database must not forward requests to another database.
-    if (other == null || home.holds() == Report.Holds.DATABASE) {
+    if (other == null || guard.isFenced() || home.holds() == Report.Holds.DATABASE) {
       return null;
     }
     return new Leader(
@@ -174,7 +193,9 @@ public final class Member implements AutoCloseable {
           null,
           "it belongs to another cluster, for example after `pinfold cluster recover`");
     }
-    return new ClusterStatus.Seen(name, address, report, report.reason());
+    String warning = name.equals(self.name()) ? tenant.warning() : poller.warning(address);
+    return new ClusterStatus.Seen(
+        name, address, report, report.reason().isEmpty() ? warning : report.reason());
   }
 
   private Report report() {
@@ -237,7 +258,10 @@ public final class Member implements AutoCloseable {
 
   private void answer(Topic topic, Link link) {
     switch (topic) {
-      case REPORT -> link.send(Wire.encode(report()));
+      case REPORT -> {
+        guard.called(link);
+        link.send(Wire.encode(new PeerPoller.Response(report(), tenant.warning())));
+      }
       case TENANT -> tenant.answer(link);
       case TERM, END, JOIN, CHECKPOINT -> session().answer(topic, link);
     }
@@ -257,7 +281,8 @@ public final class Member implements AutoCloseable {
     try (home;
         supervisor;
         dialer;
-        poller) {
+        poller;
+        guard) {
       supervisor.stop();
     } catch (IOException e) {
       throw ReplicationErrors.of(e);

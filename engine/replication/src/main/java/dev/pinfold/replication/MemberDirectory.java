@@ -23,6 +23,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -39,11 +40,16 @@ import org.jspecify.annotations.Nullable;
 /// scratch/     temporary files, deleted at startup
 /// differs      marks a database that differs from the majority's
 /// set-aside/   the last database that was replaced for that reason
+/// fenced       why the member must not serve; see [SplitBrainGuard]
+/// recovering   a [Recovery] in progress, as JSON
+/// recovered    the same file, once the recovery has finished
 /// ```
 final class MemberDirectory implements AutoCloseable {
 
   private static final int VERSION = 1;
   private static final String MEMBERSHIP = "membership";
+  private static final String RECOVERING = "recovering";
+  private static final String RECOVERED = "recovered";
   private static final int SUM_DIGITS = 8;
 
   /// A member's cluster, its voter id, and the position from which it applies the log.
@@ -63,10 +69,15 @@ final class MemberDirectory implements AutoCloseable {
     }
   }
 
+  /// What a quorum-loss recovery found before it deleted the membership and the log.
+  record Recovery(String name, SortedMap<String, String> others, String damage) {}
+
   private final Path directory;
   private final Path database;
   private final FileChannel lock;
+  private final Set<String> formerMembers;
   private volatile @Nullable Membership membership;
+  private @Nullable Recovery recovery;
 
   /// @throws ProblemException `directory_in_use`, `format_newer`
   MemberDirectory(Path directory, Path database) throws IOException {
@@ -85,6 +96,12 @@ final class MemberDirectory implements AutoCloseable {
             "directory_in_use", "another member is running in " + directory + ": stop it first");
       }
       membership = read();
+      recovery = readRecovery(RECOVERING);
+      if (recovery != null && holds() != Report.Holds.REPLICA) {
+        endRecovery();
+      }
+      Recovery last = readRecovery(RECOVERED);
+      formerMembers = last == null ? Set.of() : Set.copyOf(last.others().values());
     } catch (IOException | RuntimeException e) {
       lock.close();
       throw e;
@@ -122,6 +139,48 @@ final class MemberDirectory implements AutoCloseable {
               + ", which this version cannot read: upgrade Pinfold");
     }
     return found;
+  }
+
+  private @Nullable Recovery readRecovery(String name) throws IOException {
+    Path file = directory.resolve(name);
+    return Files.exists(file) ? Wire.decode(Files.readAllBytes(file), Recovery.class) : null;
+  }
+
+  /// Returns the recovery that has begun but not finished, or null.
+  @Nullable Recovery recovery() {
+    return recovery;
+  }
+
+  void beginRecovery(Recovery begun) throws IOException {
+    Disk.replace(directory.resolve(RECOVERING), Wire.encode(begun));
+    recovery = begun;
+  }
+
+  void endRecovery() throws IOException {
+    Files.move(
+        directory.resolve(RECOVERING),
+        directory.resolve(RECOVERED),
+        StandardCopyOption.ATOMIC_MOVE);
+    Disk.sync(directory);
+    recovery = null;
+  }
+
+  /// Returns the addresses of the other members before the last recovery.
+  Set<String> formerMembers() {
+    return formerMembers;
+  }
+
+  Path fenceFile() {
+    return directory.resolve("fenced");
+  }
+
+  /// Returns why the member is fenced, or null if it is not.
+  @Nullable String fence() throws IOException {
+    return Files.exists(fenceFile()) ? Files.readString(fenceFile()) : null;
+  }
+
+  void fence(String reason) throws IOException {
+    Disk.replace(fenceFile(), reason.getBytes(UTF_8));
   }
 
   private static byte[] sealed(byte[] json) {
@@ -169,9 +228,10 @@ final class MemberDirectory implements AutoCloseable {
     save(Membership.fresh(UUID.randomUUID().toString(), voter, first));
   }
 
-  /// Deletes the member's voter id and Raft log.
+  /// Deletes the member's voter id, Raft log and fence.
   void forget() throws IOException {
     Files.deleteIfExists(directory.resolve(MEMBERSHIP));
+    Files.deleteIfExists(fenceFile());
     Disk.sync(directory);
     membership = null;
     Disk.deleteTree(raft());

@@ -50,7 +50,14 @@ public record MemberOptions(
       Duration logAge,
       long checkpointRate,
       Duration compareEvery,
-      int underWay) {}
+      int underWay) {
+
+    /// Returns how long a server without a cluster listens for an existing one before it
+    /// bootstraps a new one: five election timeouts, but at least one second.
+    public Duration bootstrapDelay() {
+      return Duration.ofMillis(Math.max(1_000, 5 * election.toMillis()));
+    }
+  }
 
   /// Returns the address at which other members reach this one.
   public String address() {

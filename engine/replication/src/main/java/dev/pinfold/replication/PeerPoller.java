@@ -1,10 +1,13 @@
 package dev.pinfold.replication;
 
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Threads;
 import dev.pinfold.replication.link.Dialer;
 import dev.pinfold.replication.link.Link;
 import dev.pinfold.replication.link.Topic;
+import dev.pinfold.replication.link.Wire;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Map;
@@ -13,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// Safe for use by many threads.
 final class PeerPoller implements AutoCloseable {
 
-  private static final Duration EVERY = Duration.ofMillis(500);
+  private static final Duration EVERY_MAX = Duration.ofMillis(500);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /// The result of the last poll.
@@ -30,11 +34,19 @@ final class PeerPoller implements AutoCloseable {
   /// @param report the report, or null if none arrived
   /// @param failure why no report arrived
   /// @param silences the number of consecutive polls that timed out
-  private record Heard(@Nullable Report report, String failure, int silences) {}
+  /// @param warning the peer's [Tenant#warning]
+  private record Heard(@Nullable Report report, String failure, int silences, String warning) {}
 
-  private static final Heard UNASKED = new Heard(null, "it has not responded yet", 0);
+  /// The response to a poll: the fields of a [Report], and a warning that older versions omit.
+  record Response(@JsonUnwrapped Report report, String warning) {}
+
+  private record Warning(@Nullable String warning) {}
+
+  private static final Heard UNASKED = new Heard(null, "it has not responded yet", 0, "");
 
   private final Dialer dialer;
+  private final Duration every;
+  private final Function<String, Link> call;
   private final Supplier<Set<String>> addresses;
   private final Consumer<Report> returned;
   private final Map<String, Heard> heard = new ConcurrentHashMap<>();
@@ -42,9 +54,17 @@ final class PeerPoller implements AutoCloseable {
   private final Thread thread =
       Thread.ofVirtual().name("member-survey").unstarted(Threads.restarting(this::run));
 
+  /// @param call opens a [Topic#REPORT] link to an address
   /// @param returned is called when a member responds again after several timeouts
-  PeerPoller(Dialer dialer, Supplier<Set<String>> addresses, Consumer<Report> returned) {
+  PeerPoller(
+      Dialer dialer,
+      Duration election,
+      Function<String, Link> call,
+      Supplier<Set<String>> addresses,
+      Consumer<Report> returned) {
     this.dialer = dialer;
+    this.every = election.compareTo(EVERY_MAX) < 0 ? election : EVERY_MAX;
+    this.call = call;
     this.addresses = addresses;
     this.returned = returned;
   }
@@ -62,23 +82,27 @@ final class PeerPoller implements AutoCloseable {
           Thread.startVirtualThread(() -> ask(address));
         }
       }
-      LockSupport.parkNanos(EVERY.toNanos());
+      LockSupport.parkNanos(every.toNanos());
     }
   }
 
   private void ask(String address) {
     int silences = heard.getOrDefault(address, UNASKED).silences();
     long start = System.nanoTime();
-    try (Link link = dialer.open(address, Topic.REPORT, "")) {
-      Report report = link.receive(Report.class, TIMEOUT);
-      heard.put(address, new Heard(report, "", 0));
+    try (Link link = call.apply(address)) {
+      byte[] response = link.receive(TIMEOUT);
+      Report report = Wire.decode(response, Report.class);
+      String warning = Wire.decode(response, Warning.class).warning();
+      heard.put(address, new Heard(report, "", 0, Objects.requireNonNullElse(warning, "")));
       if (silences > 1) {
         Thread.startVirtualThread(() -> returned.accept(report));
       }
     } catch (ProblemException e) {
       boolean silent = System.nanoTime() - start >= TIMEOUT.toNanos() / 2;
-      heard.put(address, new Heard(null, e.problem().message(), silences + (silent ? 1 : 0)));
+      heard.put(address, new Heard(null, e.problem().message(), silences + (silent ? 1 : 0), ""));
       dialer.redial(address);
+    } catch (UncheckedIOException _) {
+      heard.put(address, new Heard(null, "its response is not that of a cluster member", 0, ""));
     } finally {
       asking.remove(address);
     }
@@ -94,12 +118,26 @@ final class PeerPoller implements AutoCloseable {
     return heard.getOrDefault(address, UNASKED).failure();
   }
 
+  /// Returns the warning in the last report from an address, or an empty string.
+  String warning(String address) {
+    return heard.getOrDefault(address, UNASKED).warning();
+  }
+
+  /// Returns whether every address has been polled at least once, successfully or not.
+  boolean hasPolledAll() {
+    return heard.keySet().containsAll(addresses.get());
+  }
+
+  /// Returns the last reports of all addresses that respond.
+  Stream<Report> reports() {
+    return heard.values().stream().flatMap(last -> Stream.ofNullable(last.report()));
+  }
+
   /// Returns the reports of the members that are in a cluster's Raft group.
   ///
   /// @param cluster the cluster id, or empty for any cluster
   Stream<Report> in(String cluster) {
-    return heard.values().stream()
-        .flatMap(last -> Stream.ofNullable(last.report()))
+    return reports()
         .filter(
             report ->
                 report.progress() != null && report.charter().members().containsKey(report.name()))

@@ -12,6 +12,7 @@ final class ReplicationErrors {
   static final String DIFFERS = "member_differs";
   static final String REMOVED = "member_removed";
   static final String WAITS = "member_waits";
+  static final String CONFLICT = "clusters_conflict";
   static final String FULL = "disk_full";
 
   private ReplicationErrors() {}
@@ -22,6 +23,10 @@ final class ReplicationErrors {
 
   static ProblemException conflict(String code, String message) {
     return new ProblemException(Problem.of(Problem.Kind.CONFLICT, code, message));
+  }
+
+  static ProblemException waits(String what) {
+    return unavailable(WAITS, "waiting for " + what);
   }
 
   static ProblemException notLeader() {

@@ -3,6 +3,7 @@ package dev.pinfold.replication;
 import dev.pinfold.replication.log.Charter;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A member's report of its own status.
@@ -72,6 +73,25 @@ public record Report(
   /// Returns the member name in a voter id.
   static String nameOf(String voter) {
     return voter.substring(0, voter.indexOf('.'));
+  }
+
+  /// Returns whether the member's cluster configuration lists an address.
+  boolean lists(String address) {
+    return !cluster.isEmpty() && charter.members().containsValue(address);
+  }
+
+  /// Returns the addresses of the voters that the member knows. Unlike a member that was only
+  /// added, a voter has once joined the cluster from its address.
+  Stream<String> voterAddresses() {
+    return progress == null
+        ? Stream.empty()
+        : progress.voters().stream()
+            .flatMap(id -> Stream.ofNullable(charter.members().get(nameOf(id))));
+  }
+
+  /// Returns the member as `NAME=HOST:PORT`, for messages.
+  String label() {
+    return name + "=" + charter.members().getOrDefault(name, "?");
   }
 
   long index() {

@@ -15,6 +15,7 @@ import dev.pinfold.replication.log.RaftSettings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -165,6 +166,12 @@ final class Session implements JournalMachine.Observer, AutoCloseable {
     if (failure != null) {
       throw new ProblemException(failure);
     }
+    context
+        .guard()
+        .verifyUnopposed(
+            replica.reader().identity(),
+            Set.copyOf(machine.position().voters().values()),
+            group.leader() != null);
     long index = machine.position().index();
     boolean behind = leader != null && leader.index() > index;
     if (leader != null && behind) {
@@ -178,7 +185,12 @@ final class Session implements JournalMachine.Observer, AutoCloseable {
       throw ReplicationErrors.conflict(
           ReplicationErrors.DIFFERS, "the member's database differs from the majority's");
     }
-    choresStuck = behind && index == lastIndex && group.leader() != null ? choresStuck + 1 : 0;
+    if (!behind || index != lastIndex) {
+      choresStuck = 0;
+    } else if (group.leader() != null) {
+      // A joining member forgets the leader between the leader's attempts to admit it.
+      choresStuck++;
+    }
     lastIndex = index;
     if (choresStuck > STUCK.dividedBy(CHORES)) {
       throw JournalMachine.behind();

@@ -56,6 +56,7 @@ final class Supervisor implements AutoCloseable {
     this.joining =
         new Joining(
             context,
+            tenant,
             new AtomicLong(),
             from -> tell(Report.State.COPYING, "it is receiving a checkpoint from " + from));
   }
@@ -115,6 +116,7 @@ final class Supervisor implements AutoCloseable {
       repair(trouble);
     }
     trouble = null;
+    context.guard().verifyMayEnter();
   }
 
   private void repair(Problem problem) throws IOException {
@@ -138,6 +140,13 @@ final class Supervisor implements AutoCloseable {
   /// Participates in the Raft group until a failure or shutdown.
   private void attend() {
     try (Replica replica = open()) {
+      context
+          .guard()
+          .verifyUnopposed(
+              replica.reader().identity(),
+              Set.copyOf(
+                  Objects.requireNonNull(context.home().membership()).position().voters().values()),
+              false);
       listen(false);
       try (Session begun = new Session(context, replica, tenant)) {
         attend(begun);

@@ -25,6 +25,7 @@ public final class Survivor implements AutoCloseable {
   private final Path database;
   private final DatabaseOptions options;
   private final MemberDirectory home;
+  private String history = "";
 
   /// The data that the member has.
   ///
@@ -72,6 +73,14 @@ public final class Survivor implements AutoCloseable {
     }
   }
 
+  /// Returns the database and the timeline that [#examine] found, as in [Database#history].
+  public String history() {
+    if (history.isEmpty()) {
+      examine();
+    }
+    return history;
+  }
+
   /// Applies the whole log, because an acknowledged entry may not be known here as committed.
   private Findings applyLog(Path copy) throws IOException {
     MemberDirectory.Membership self = home.membership();
@@ -79,13 +88,19 @@ public final class Survivor implements AutoCloseable {
       String name = self == null ? "" : Report.nameOf(self.voter());
       SortedMap<String, String> others = new TreeMap<>();
       String damage = "its Raft log is missing";
-      if (self != null) {
+      MemberDirectory.Recovery interrupted = home.recovery();
+      if (self == null && interrupted != null) {
+        name = interrupted.name();
+        others.putAll(interrupted.others());
+        damage = interrupted.damage();
+      } else if (self != null) {
         JournalMachine machine =
             new JournalMachine(
                 replica, self.position(), Engine.FORMAT, new JournalMachine.Observer() {});
         damage = applyLog(machine);
         others.putAll(machine.charter().with(name, null).members());
       }
+      history = replica.reader().history();
       return new Findings(
           name, others, replica.last().last(), Instant.ofEpochMilli(replica.last().time()), damage);
     }
@@ -112,16 +127,21 @@ public final class Survivor implements AutoCloseable {
 
   /// Converts the database into a standalone one, from which a new cluster can be bootstrapped. It
   /// starts a new timeline, because other members may have had later commits. Safe to repeat after
-  /// a crash.
+  /// a crash; until then, the member does not start.
   ///
   /// @param prepare changes the database before it becomes usable
   public void secede(Consumer<Database> prepare) {
     try {
+      // The marker comes first, because the log may contain entries that were never committed.
+      Findings found = examine();
+      home.beginRecovery(
+          new MemberDirectory.Recovery(found.name(), found.others(), found.damage()));
       applyLog(database);
       home.forget();
       home.differs(false);
       Database.beginBranch(database);
       Replica.release(database, options, prepare);
+      home.endRecovery();
     } catch (IOException e) {
       throw ReplicationErrors.of(e);
     }

@@ -16,8 +16,19 @@ public interface Tenant {
   /// Serves a link that the application on another member opened with [Member#open].
   void answer(Link link);
 
+  /// Runs before this member bootstraps a cluster with an empty database. If it throws a
+  /// `ProblemException`, for example because a backup shows that the cluster already exists, the
+  /// member reports the message and tries again later.
+  default void verifyNewCluster() {}
+
+  /// Returns a problem that does not stop this member but needs an operator, or an empty string.
+  /// All members show it in their status. Must not block.
+  default String warning() {
+    return "";
+  }
+
   /// Returns whether the application manages membership itself. If so, a member that is not in the
-  /// member list does not log a request to add it.
+  /// member list does not log a request to add it, and members do not watch for other clusters.
   default boolean keepsMembers() {
     return false;
   }

@@ -84,6 +84,10 @@ public final class TestCluster implements AutoCloseable {
     }
   }
 
+  String address(String name) {
+    return addresses.get(name);
+  }
+
   Path database(String name) {
     return directory.resolve(name).resolve("database");
   }
@@ -100,10 +104,21 @@ public final class TestCluster implements AutoCloseable {
   }
 
   void start(String name) {
+    start(name, addresses.keySet());
+  }
+
+  /// Starts a member whose options list only itself.
+  void startAlone(String name) {
+    start(name, Set.of(name));
+  }
+
+  private void start(String name, Set<String> listed) {
+    SortedMap<String, String> members = new TreeMap<>(addresses);
+    members.keySet().retainAll(listed);
     MemberOptions options =
         new MemberOptions(
             name,
-            new TreeMap<>(addresses),
+            members,
             listens.get(name),
             tls,
             database(name),

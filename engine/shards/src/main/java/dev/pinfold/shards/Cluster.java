@@ -15,9 +15,9 @@ import dev.pinfold.shards.router.ShardedDatabase;
 import dev.pinfold.shards.wire.Connections;
 import dev.pinfold.shards.wire.Request;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// A client of a sharded cluster, for applications and for administration.
@@ -42,34 +42,39 @@ public final class Cluster implements AutoCloseable {
     this.close = close;
   }
 
-  /// Connects to a cluster by fetching the shard map from the first node that responds. Later
+  /// Connects to a cluster by fetching the shard map from all given nodes that respond. Later
   /// requests go directly to the shard leaders.
   ///
   /// @param nodes the seed nodes, each as `HOST:PORT`
   /// @param tls the client's certificates, or null to connect without TLS
-  /// @throws ProblemException `cluster_unreachable`
+  /// @throws ProblemException `cluster_unreachable`, `clusters_differ`
   public static Cluster connect(List<String> nodes, @Nullable MutualTls tls) {
     ShardMap map = new ShardMap();
     Connections connections = new Connections("client", tls, () -> map.header().cluster());
-    List<String> failures = new ArrayList<>();
-    for (String node : nodes) {
-      try {
-        connections.discover(node).forEach(map::apply);
-      } catch (ProblemException e) {
-        failures.add(node + ": " + e.problem().message());
-        continue;
+    try {
+      Discovery found = Discovery.of(nodes, connections);
+      ShardMap newest = found.newest();
+      if (newest == null) {
+        throw unreachable(nodes, found);
       }
-      if (map.epoch() > 0) {
-        return new Cluster(new Router(map, connections, TIMEOUT), connections::close);
-      }
-      failures.add(node + ": the node has not joined a cluster yet");
+      map.apply(newest.whole());
+      return new Cluster(new Router(map, connections, TIMEOUT), connections::close);
+    } catch (RuntimeException e) {
+      connections.close();
+      throw e;
     }
-    connections.close();
-    throw new ProblemException(
+  }
+
+  private static ProblemException unreachable(List<String> nodes, Discovery found) {
+    String unjoined = "the node has not joined a cluster yet";
+    return new ProblemException(
         Problem.of(
             Problem.Kind.UNAVAILABLE,
             "cluster_unreachable",
-            "cannot fetch the shard map from any node: " + String.join("; ", failures)));
+            "cannot fetch the shard map from any node: "
+                + nodes.stream()
+                    .map(node -> node + ": " + found.failures().getOrDefault(node, unjoined))
+                    .collect(Collectors.joining("; "))));
   }
 
   /// Returns the cluster's documents as one database. Closing the database closes this client.

@@ -1,5 +1,6 @@
 package dev.pinfold.shards;
 
+import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.replication.link.Link;
 import dev.pinfold.replication.link.Topic;
@@ -26,20 +27,23 @@ final class RequestDispatcher implements AutoCloseable {
 
   private final ShardMap map;
   private final ReplicaManager copies;
+  private final SplitBrainGuard guard;
 
   /// Requests run on platform threads because the engine makes native calls. A long query would pin
   /// the carrier of a virtual thread and could delay elections.
   private final ExecutorService threads =
       Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("shard-request").factory());
 
-  RequestDispatcher(ShardMap map, ReplicaManager copies) {
+  RequestDispatcher(ShardMap map, ReplicaManager copies, SplitBrainGuard guard) {
     this.map = map;
     this.copies = copies;
+    this.guard = guard;
   }
 
   /// Serves requests until the link closes. A caller that has not joined this cluster may only ping
   /// the node and fetch its shard map.
   void answer(Topic topic, Link link) {
+    guard.called(link);
     Caller caller = new Caller(link);
     while (link.isOpen()) {
       Request first = caller.next(Duration.ofMinutes(1));
@@ -67,6 +71,12 @@ final class RequestDispatcher implements AutoCloseable {
 
   private void answer(Request request, Caller caller) {
     try {
+      Problem fence = guard.fence();
+      if (fence != null && !(request instanceof Request.End)) {
+        // To other nodes, a fenced node is the same as one that is down.
+        throw new ProblemException(
+            Problem.of(Problem.Kind.UNAVAILABLE, Link.BROKEN, fence.message()));
+      }
       switch (request) {
         case Request.Ping _ -> caller.reply(true);
         case Request.Probe probe ->

@@ -66,19 +66,24 @@ public final class ShardNode implements AutoCloseable {
   private final NodeOptions options;
   private final ShardMap map = new ShardMap();
   private final Connections connections;
+  private final SplitBrainGuard guard;
   private final Router router;
   private final Host host;
   private final ReplicaManager copies;
   private final RequestDispatcher dispatcher;
   private final Seldom seldom = new Seldom();
   private final List<PeriodicTask> tasks =
-      List.of(task("shard-heartbeat", this::beat), task("shard-copies", this::keepCopies));
+      List.of(
+          task("shard-heartbeat", this::beat),
+          task("shard-copies", this::keepCopies),
+          task("shard-guard", this::watch));
   private @Nullable Runnable deafen;
   private volatile boolean closed;
   private volatile Reply.HeartbeatAck lastAck =
       new Reply.HeartbeatAck(List.of(), Map.of(), Map.of());
   private volatile long heard = System.nanoTime();
   private volatile String trouble = "the node is starting";
+  private volatile long listeningSince;
   private volatile long bytes;
   private volatile double pressure;
 
@@ -90,11 +95,24 @@ public final class ShardNode implements AutoCloseable {
   private ShardNode(NodeOptions options) {
     this.options = options;
     this.connections =
-        new Connections(options.self().name(), options.tls(), () -> map.header().cluster());
+        new Connections(options.self().name(), options.tls(), this::clusterUnlessFenced);
+    this.guard = new SplitBrainGuard(options, map, connections);
     this.router = new Router(map, connections, Cluster.TIMEOUT);
     this.host = new Host(router, () -> lastAck.pressures(), new Host.Tally());
     this.copies = new ReplicaManager(options, host);
-    this.dispatcher = new RequestDispatcher(map, copies);
+    this.dispatcher = new RequestDispatcher(map, copies, guard);
+  }
+
+  private String clusterUnlessFenced() {
+    Problem fence = guard.fence();
+    if (fence != null) {
+      throw new ProblemException(fence);
+    }
+    return map.header().cluster();
+  }
+
+  private Duration watch() throws IOException {
+    return guard.step();
   }
 
   /// Starts a node. It joins or bootstraps its cluster in the background, once other nodes respond.
@@ -121,6 +139,7 @@ public final class ShardNode implements AutoCloseable {
   private void start() {
     try {
       Files.createDirectories(options.directory());
+      guard.load();
       if (Files.exists(file())) {
         Stored stored = Json.decode(Files.readAllBytes(file()), Stored.class);
         if (!stored.node().equals(options.self().name())) {
@@ -131,7 +150,7 @@ public final class ShardNode implements AutoCloseable {
                   options.directory()
                       + " belongs to node "
                       + stored.node()
-                      + ": use that name, or join under the new name with an empty directory"));
+                      + ": start it with that name. To rename a node without losing replicas, add a new node and drain this one"));
         }
         map.apply(stored.map());
       }
@@ -141,7 +160,7 @@ public final class ShardNode implements AutoCloseable {
               Problem.Kind.UNAVAILABLE,
               "storage_failed",
               file()
-                  + " cannot be read (delete it to fetch the shard map from other nodes): "
+                  + " cannot be read (if other nodes of the cluster are running, move this file aside to fetch the shard map from them): "
                   + e.getMessage()),
           e);
     }
@@ -152,6 +171,7 @@ public final class ShardNode implements AutoCloseable {
                 () -> map.header().cluster(),
                 dispatcher::answer)
             .listen();
+    listeningSince = System.nanoTime();
     tasks.forEach(PeriodicTask::start);
   }
 
@@ -187,6 +207,9 @@ public final class ShardNode implements AutoCloseable {
 
   /// Sends a heartbeat. The directory delays its response, which paces the loop.
   private Duration beat() {
+    if (guard.fence() != null) {
+      return SILENCE;
+    }
     if (map.epoch() == 0) {
       findCluster();
     }
@@ -209,28 +232,35 @@ public final class ShardNode implements AutoCloseable {
   }
 
   /// Joins an existing cluster. If every initial node reports that it has no cluster, the first of
-  /// them bootstraps one.
+  /// them bootstraps one, unless a node of an existing cluster calls it.
   private void findCluster() {
     List<String> founders = options.steering().founders();
     String self = options.self().address();
-    ProblemException silence = null;
-    for (String other : founders) {
-      try {
-        if (!other.equals(self) && map.epoch() == 0) {
-          connections.discover(other).forEach(map::apply);
-        }
-      } catch (ProblemException e) {
-        silence = RetryableErrors.elsewhere(other + " is not responding: " + e.problem().message());
-      }
-    }
-    if (map.epoch() > 0) {
+    // Read the clock first, so that every call within the delay is among the claimants.
+    boolean listened =
+        System.nanoTime() - listeningSince > options.tuning().bootstrapDelay().toNanos();
+    Discovery configured =
+        Discovery.of(founders.stream().filter(other -> !other.equals(self)).toList(), connections);
+    Discovery found = configured.maps().isEmpty() ? guard.claimants() : configured;
+    ShardMap existing = found.newest();
+    if (existing != null) {
+      map.apply(existing.whole());
       return;
     }
-    if (silence != null || !founders.getFirst().equals(self)) {
-      throw silence != null
-          ? silence
-          : RetryableErrors.elsewhere(
-              founders.getFirst() + " has not bootstrapped the cluster yet");
+    for (Discovery asked : List.of(configured, found)) {
+      asked
+          .failures()
+          .forEach(
+              (other, why) -> {
+                throw RetryableErrors.elsewhere(other + " is not responding: " + why);
+              });
+    }
+    if (!founders.getFirst().equals(self)) {
+      throw RetryableErrors.elsewhere(
+          founders.getFirst() + " has not bootstrapped the cluster yet");
+    }
+    if (!listened) {
+      throw RetryableErrors.elsewhere("listening for calls from the nodes of an existing cluster");
     }
     try {
       if (options.volumes().names().stream().anyMatch(name -> name.startsWith("shard-"))) {
@@ -254,6 +284,10 @@ public final class ShardNode implements AutoCloseable {
   /// Applies map changes to the replicas. The map is saved before any replica starts, so a restart
   /// finds every replica in it.
   private Duration keepCopies() throws IOException, InterruptedException {
+    if (guard.fence() != null) {
+      copies.close();
+      return SILENCE;
+    }
     long epoch = map.epoch();
     if (epoch > saved) {
       MapUpdate whole = map.whole();
@@ -285,6 +319,10 @@ public final class ShardNode implements AutoCloseable {
 
   /// Returns why this node is not ready for requests, or null if it is ready.
   public @Nullable String unready() {
+    Problem fence = guard.fence();
+    if (fence != null) {
+      return fence.message();
+    }
     String why = trouble;
     if (!why.isEmpty() && (!hasBegun() || System.nanoTime() - heard > SILENCE.toNanos())) {
       return why;
@@ -299,7 +337,10 @@ public final class ShardNode implements AutoCloseable {
 
   public Status status() {
     Map<String, String> alerts = new LinkedHashMap<>(lastAck.alerts());
-    if (System.nanoTime() - heard > SILENCE.toNanos()) {
+    Problem fence = guard.fence();
+    if (fence != null) {
+      alerts.put("leader", fence.message());
+    } else if (System.nanoTime() - heard > SILENCE.toNanos()) {
       alerts.put("leader", "this node cannot reach the shard directory: " + trouble);
     }
     if (RestoreMarker.isIn(map)) {

@@ -6,6 +6,7 @@ import dev.pinfold.agent.http.Request;
 import dev.pinfold.agent.http.Response;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,18 @@ record Access(
       return endpoint.send(health, Deadline.idle(PROBE)).status() < 500;
     } catch (IOException _) {
       return false;
+    }
+  }
+
+  /// Returns the id of the server's replicated cluster, or an empty string if it reports none.
+  String cluster() {
+    try (HttpEndpoint endpoint = new HttpEndpoint(base, PROBE, tls)) {
+      Response response =
+          endpoint.send(new Request("GET", "/health/cluster"), Deadline.idle(PROBE));
+      String id = new String(response.readNBytes(64), StandardCharsets.US_ASCII);
+      return response.status() == 200 && id.matches("[0-9a-f]+") ? id : "";
+    } catch (IOException _) {
+      return "";
     }
   }
 

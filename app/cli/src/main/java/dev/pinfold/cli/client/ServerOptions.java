@@ -280,15 +280,7 @@ public final class ServerOptions {
               choice.name(),
               staleness));
     }
-    // Use the first ready server, or else a reachable one, which can report why none is ready.
-    return new ApiClient(
-        all.size() == 1
-            ? all.getFirst()
-            : all.stream()
-                .filter(Access::isReady)
-                .findFirst()
-                .or(() -> all.stream().filter(Access::isReachable).findFirst())
-                .orElse(all.getLast()));
+    return new ApiClient(ServerChoice.of(all));
   }
 
   private @Nullable SSLContext tls(Choice choice) {

@@ -1,5 +1,7 @@
 package dev.pinfold.cli.cluster;
 
+import dev.pinfold.backup.Archive;
+import dev.pinfold.backup.Timeline;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.CommonOptions;
@@ -8,10 +10,16 @@ import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.NextStep;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.server.NodeOptions;
+import dev.pinfold.node.backup.Archives;
+import dev.pinfold.node.config.BackupConfig;
 import dev.pinfold.node.config.MemberAddress;
+import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.member.StandaloneConversion;
 import dev.pinfold.replication.Survivor;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,8 +31,8 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Examples:",
-      "  pinfold cluster recover --data DIR           show what may be lost",
-      "  pinfold cluster recover --data DIR --yes",
+      "  pinfold cluster recover --config FILE        show what may be lost",
+      "  pinfold cluster recover --config FILE --yes",
       "If several members survive, use the one with the highest commit number."
     })
 final class RecoverCommand implements Callable<Integer> {
@@ -35,9 +43,24 @@ final class RecoverCommand implements Callable<Integer> {
   @Option(names = "--yes", description = "Perform the recovery instead of only showing its effect.")
   boolean yes;
 
+  @Option(
+      names = "--ignore-backup",
+      description =
+          "Recover from this member even if the backup has later changes or is unreadable.")
+  boolean ignoreBackup;
+
+  /// The result of comparing the member with the configured backup.
+  ///
+  /// @param newest the backup's latest recovery window, or null if it has none for this database
+  /// @param objection why a recovery may lose more than a restore, or null if it cannot
+  private record Backup(
+      Timeline.@Nullable Stretch newest, String note, @Nullable String objection) {}
+
   @Override
   public Integer call() {
-    if (!StandaloneConversion.ofSurvivor(node.read(), this::consent)) {
+    NodeConfig config = node.read();
+    if (!StandaloneConversion.ofSurvivor(
+        config, (history, found) -> consent(found, compare(config.backup(), history, found)))) {
       throw new ProblemException(
           Problem.of(Problem.Kind.CONFLICT, "not_confirmed", "nothing was changed")
               .with(
@@ -52,7 +75,52 @@ final class RecoverCommand implements Callable<Integer> {
     return ExitCode.DONE.number();
   }
 
-  private boolean consent(Survivor.Findings found) {
+  private static Backup compare(
+      @Nullable BackupConfig config, String history, Survivor.Findings found) {
+    if (config == null) {
+      return new Backup(
+          null,
+          "No backup is configured. If the cluster has one, add --config: it may have later changes.",
+          null);
+    }
+    String[] databaseAndTimeline = history.split("-", 2);
+    List<Timeline.Stretch> windows;
+    try (Archive archive = Archives.open(config)) {
+      windows =
+          databaseAndTimeline[0].equals(archive.database())
+              ? archive.timeline().stretches()
+              : List.of();
+    } catch (ProblemException e) {
+      return new Backup(
+          null,
+          "The backup cannot be read: " + e.problem().message() + ".",
+          "the backup may have later changes, so make it readable first");
+    }
+    if (windows.isEmpty()) {
+      return new Backup(null, config.to() + " has no backup of this database.", null);
+    }
+    Timeline.Stretch newest = windows.getLast();
+    String has = "The backup has all changes up to commit " + newest.commit();
+    boolean ahead = newest.commit() > found.commit();
+    // Commit numbers of different timelines do not tell whether one contains the other.
+    if (!ahead
+        && HexFormat.fromHexDigitsToLong(newest.branch())
+            == HexFormat.fromHexDigitsToLong(databaseAndTimeline[1])) {
+      return new Backup(newest, has + ", so it has nothing that this member lacks.", null);
+    }
+    return new Backup(
+        newest,
+        has
+            + ", written at "
+            + newest.to()
+            + (ahead
+                ? ", so it is more recent than this member."
+                : " in another timeline, so it may have changes that this member lacks."),
+        "to keep the backup's later changes, move this member's data directory aside and run"
+            + " `pinfold restore` with the same configuration");
+  }
+
+  private boolean consent(Survivor.Findings found, Backup backup) {
     Output output = common.output();
     output.thing(
         Json.object(
@@ -65,7 +133,9 @@ final class RecoverCommand implements Callable<Integer> {
             "others",
             found.others(),
             "damage",
-            found.damage()),
+            found.damage(),
+            "backup_commit",
+            backup.newest() == null ? 0 : backup.newest().commit()),
         Long.toString(found.commit()),
         "This member has all changes up to commit "
             + found.commit()
@@ -76,6 +146,7 @@ final class RecoverCommand implements Callable<Integer> {
     if (!found.damage().isEmpty()) {
       output.note("It may have lost later changes: " + found.damage() + ".");
     }
+    output.note(backup.note());
     output.note(
         "Later changes that other members acknowledged will be lost, and unacknowledged changes may be kept.");
     output.note(
@@ -83,6 +154,14 @@ final class RecoverCommand implements Callable<Integer> {
             + String.join(", ", found.others().keySet()));
     if (yes) {
       found.others().forEach((name, address) -> verifyGone(MemberAddress.of(name + "=" + address)));
+    }
+    if (backup.objection() != null && !ignoreBackup) {
+      throw new ProblemException(
+          Problem.of(Problem.Kind.CONFLICT, "not_confirmed", "nothing was changed")
+              .with(
+                  NextStep.DETAIL,
+                  backup.objection()
+                      + "; to give up the changes that this member lacks instead, add --yes --ignore-backup"));
     }
     return yes;
   }

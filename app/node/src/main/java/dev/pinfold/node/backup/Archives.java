@@ -4,6 +4,7 @@ import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.targets.Bucket;
 import dev.pinfold.backup.targets.DirectoryTarget;
 import dev.pinfold.backup.targets.S3Target;
+import dev.pinfold.backup.targets.Target;
 import dev.pinfold.node.config.BackupConfig;
 import dev.pinfold.volumes.keys.KeyBytes;
 import dev.pinfold.volumes.keys.KeyReader;
@@ -25,8 +26,19 @@ public final class Archives {
         key = read.copy();
       }
     }
+    return new Archive(target(config), key);
+  }
+
+  private static Target target(BackupConfig config) {
     Bucket bucket = config.bucket();
-    return new Archive(
-        bucket == null ? new DirectoryTarget(Path.of(config.to())) : new S3Target(bucket), key);
+    return bucket == null ? new DirectoryTarget(Path.of(config.to())) : new S3Target(bucket);
+  }
+
+  /// Returns whether the destination has the backup of a database. Needs no encryption key.
+  /// @throws ProblemException if the destination cannot be read
+  static boolean isUsed(BackupConfig config) {
+    try (Archive archive = new Archive(target(config), null)) {
+      return !archive.timeline().isEmpty();
+    }
   }
 }

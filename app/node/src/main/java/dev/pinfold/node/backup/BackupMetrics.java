@@ -9,13 +9,14 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /// Backup metrics from the server's in-memory state. A scrape does not contact the archive.
-record BackupMetrics(BackupWork work, Archive archive) implements MultiCollector {
+record BackupMetrics(StartingBackups backups) implements MultiCollector {
 
   @Override
   public MetricSnapshots collect() {
-    Backups.Status status = work.status();
+    Backups.Status status = backups.status();
     Backups.Verified verified = status.verified();
-    Archive.Traffic traffic = archive.traffic();
+    BackupWork work = backups.work().get();
+    Archive.Traffic traffic = work == null ? new Archive.Traffic(0, 0, 0, 0, 0) : work.traffic();
     ScrapeBuilder scrape = new ScrapeBuilder();
     scrape.gauges(
         "pinfold_backup_alert",

@@ -2,11 +2,13 @@ package dev.pinfold.node.backup;
 
 import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.Timeline;
+import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
 import dev.pinfold.http.Routes;
 import dev.pinfold.http.admin.Alert;
 import dev.pinfold.http.admin.BackupResource;
+import dev.pinfold.http.admin.Backups;
 import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.node.config.BackupConfig;
 import dev.pinfold.node.config.NodeConfig;
@@ -29,9 +31,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Continuous backup, and the suspension of unpinning after a restore.
 public final class BackupPart implements Part {
+
+  private static final Logger LOG = LoggerFactory.getLogger(BackupPart.class);
 
   private static final String SUBJECT = "backup";
 
@@ -48,28 +54,74 @@ public final class BackupPart implements Part {
     if (backup == null) {
       return context -> running(context, null, new RestoreMetrics(mark(context)));
     }
-    Archive archive = Archives.open(backup);
-    closing.add("archive", archive::close);
-    if (backup.restoreIfEmpty()) {
+    if (backup.restoreIfEmpty() && !Database.isIn(config.databaseDirectory())) {
       Backends.requireNoBulkLoad(config);
-      BackupRestore.ifEmpty(config, archive);
+      try (Archive archive = Archives.open(backup)) {
+        BackupRestore.ifEmpty(config, archive);
+      }
     }
     return context -> {
-      Store store = context.store();
-      BackupWork work =
-          new BackupWork(
+      StartingBackups backups =
+          new StartingBackups(
               backup,
-              context.scratch().apply("backup-base"),
-              config.member() == null ? Backends.host() : "member " + config.member(),
-              Objects.requireNonNull(store.backends().database()),
-              archive,
-              () -> store.mover().serving().name().equals(StoreKind.EMBEDDED.word()),
-              store.services().clock());
-      work.start();
-      context.closing().add("backup", work::close);
+              context.optional(SUBJECT, "", started -> start(config, backup, context, started)),
+              System.nanoTime());
       return running(
-          context, work, new RestoreMetrics(mark(context)), new BackupMetrics(work, archive));
+          context, backups, new RestoreMetrics(mark(context)), new BackupMetrics(backups));
     };
+  }
+
+  private static BackupWork start(
+      NodeConfig config, BackupConfig backup, Context context, Closing closing) {
+    Archive archive = Archives.open(backup);
+    closing.add("archive", archive::close);
+    Store store = context.store();
+    BackupWork work =
+        new BackupWork(
+            backup,
+            context.scratch().apply("backup-base"),
+            config.member() == null ? Backends.host() : "member " + config.member(),
+            Objects.requireNonNull(store.backends().database()),
+            archive,
+            () -> store.mover().serving().name().equals(StoreKind.EMBEDDED.word()),
+            store.services().clock());
+    work.start();
+    closing.add("backup", work::close);
+    return work;
+  }
+
+  @Override
+  public void check(NodeConfig config) {
+    if (config.backup() != null) {
+      try (Archive archive = Archives.open(config.backup())) {
+        // Reading an object proves both the access and the key.
+        String _ = archive.database();
+      }
+    }
+  }
+
+  @Override
+  public void verifyNewCluster(NodeConfig config) {
+    BackupConfig backup = config.backup();
+    try {
+      if (backup == null || !Archives.isUsed(backup)) {
+        return;
+      }
+    } catch (ProblemException e) {
+      LOG.warn(
+          "bootstrapping a new cluster without checking for an earlier backup: {}",
+          e.problem().message());
+      return;
+    }
+    throw new ProblemException(
+        Problem.of(
+            Problem.Kind.CONFLICT,
+            "backup_of_another_database",
+            "it does not bootstrap an empty cluster, because "
+                + backup.to()
+                + " has the backup of an existing one. Start that cluster's other members. If"
+                + " all are lost, stop this member and run `pinfold restore`. For a new cluster,"
+                + " choose another backup.to"));
   }
 
   private static RestoreMark mark(Context context) {
@@ -77,7 +129,7 @@ public final class BackupPart implements Part {
   }
 
   private static Running running(
-      Context context, @Nullable BackupWork work, MultiCollector... metrics) {
+      Context context, @Nullable Backups work, MultiCollector... metrics) {
     Store store = context.store();
     Database database = store.backends().database();
     BackupResource resource =
@@ -92,7 +144,7 @@ public final class BackupPart implements Part {
         BackupResource.ROUTES.bind(resource), () -> alerts(work, mark(context)), metrics);
   }
 
-  private static List<Alert> alerts(@Nullable BackupWork work, RestoreMark mark) {
+  private static List<Alert> alerts(@Nullable Backups work, RestoreMark mark) {
     Map<String, String> alerts =
         new LinkedHashMap<>(work == null ? Map.of() : work.status().alerts());
     if (mark.holdsUnpins()) {

@@ -190,6 +190,10 @@ public final class BackupWork implements Backups, AutoCloseable {
         alerts);
   }
 
+  Archive.Traffic traffic() {
+    return archive.traffic();
+  }
+
   private static void put(Map<String, String> alerts, String name, @Nullable String text) {
     if (text != null) {
       alerts.put(name, text);

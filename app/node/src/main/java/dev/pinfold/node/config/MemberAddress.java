@@ -15,6 +15,10 @@ public record MemberAddress(String name, ListenAddress address) {
 
   static final String ALLOWED = "NAME=HOST:PORT, such as one=10.0.0.1:9098";
 
+  /// The reason why [#hasValidHost] is false.
+  public static final String INVALID_HOST =
+      "members cannot connect to a host name that contains '_'";
+
   private static final int PORT = 9098;
   private static final int CONNECT_MILLIS = 1_000;
 
@@ -67,6 +71,12 @@ public record MemberAddress(String name, ListenAddress address) {
           list, "contains a duplicate name or address", "a unique name and address for each");
       return null;
     }
+    for (MemberAddress member : members) {
+      if (!member.hasValidHost()) {
+        reader.wrong(list, member + ": " + INVALID_HOST, "an IP address, or a name without '_'");
+        return null;
+      }
+    }
     List<MemberAddress> found =
         members.stream()
             .filter(member -> name == null ? member.isHere() : member.name().equals(name))
@@ -81,6 +91,11 @@ public record MemberAddress(String name, ListenAddress address) {
             : "no member has this name",
         "one of " + String.join(", ", names) + option);
     return null;
+  }
+
+  /// Returns whether gRPC and Ratis accept the host name.
+  public boolean hasValidHost() {
+    return !address.host().contains("_");
   }
 
   /// Returns whether the address belongs to this machine.

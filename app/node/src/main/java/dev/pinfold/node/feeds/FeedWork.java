@@ -19,6 +19,7 @@ import dev.pinfold.node.config.FeedsConfig;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.SinkKind;
 import dev.pinfold.node.config.StoreKind;
+import dev.pinfold.node.part.Part;
 import dev.pinfold.pins.RequestIndex;
 import dev.pinfold.pins.move.Serving;
 import dev.pinfold.pins.service.Services;
@@ -27,6 +28,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +66,7 @@ public final class FeedWork implements Feeds, AutoCloseable {
   }
 
   /// Starts the feeds without waiting for their sinks.
-  public void start() {
+  public void start(Part.Context context) {
     if (config.index() == FeedsConfig.Index.NEVER) {
       deleteIndex();
     } else {
@@ -76,7 +78,7 @@ public final class FeedWork implements Feeds, AutoCloseable {
     }
     for (FeedConfig feed : config.all()) {
       if (feed.collection() == null) {
-        start(feed);
+        context.optional("feeds", feed.name(), _ -> start(feed));
       } else {
         LOG.warn(
             "skipping feed {}: the server does not run document feeds; use `pinfold db feed`",
@@ -85,7 +87,7 @@ public final class FeedWork implements Feeds, AutoCloseable {
     }
   }
 
-  private void start(FeedConfig named) {
+  private Feed start(FeedConfig named) {
     Sink sink = Sinks.of(named, data.resolve("feeds").resolve(named.name()), clock);
     PinSource all = named.to() == SinkKind.POSTGRESQL ? pins.withEvents() : pins;
     Source source =
@@ -100,8 +102,15 @@ public final class FeedWork implements Feeds, AutoCloseable {
             sink,
             new Notes.InRegistry(serving.registry(), named.name()),
             clock);
-    running.add(feed);
-    feed.start(() -> serving.name().equals(StoreKind.CQL.word()));
+    synchronized (this) {
+      if (closed) {
+        feed.close();
+      } else {
+        running.add(feed);
+        feed.start(() -> serving.name().equals(StoreKind.CQL.word()));
+      }
+    }
+    return feed;
   }
 
   private Path indexDirectory() {
@@ -136,7 +145,11 @@ public final class FeedWork implements Feeds, AutoCloseable {
 
   @Override
   public List<Feed> all() {
-    return List.copyOf(running);
+    // The feeds start concurrently, but are listed in the order of the configuration.
+    List<String> names = config.all().stream().map(FeedConfig::name).toList();
+    return running.stream()
+        .sorted(Comparator.comparingInt(feed -> names.indexOf(feed.plan().name())))
+        .toList();
   }
 
   @Override

@@ -5,12 +5,16 @@ import dev.pinfold.http.Routes;
 import dev.pinfold.http.admin.Alert;
 import dev.pinfold.http.admin.FeedsResource;
 import dev.pinfold.http.json.JsonValue;
+import dev.pinfold.node.config.FeedConfig;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.doctor.Finding;
 import dev.pinfold.node.doctor.RunningServer;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.part.Part;
 import dev.pinfold.pins.service.Services;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -32,12 +36,27 @@ public final class FeedsPart implements Part {
       Services services = context.store().services();
       FeedWork feeds = new FeedWork(config, context.store().mover().serving(), services);
       context.closing().add("feeds", feeds::close);
-      feeds.start();
+      feeds.start(context);
       return new Running(
           FeedsResource.ROUTES.bind(new FeedsResource(feeds, services, context.audit())),
           () -> feeds.all().stream().flatMap(feed -> alerts(feed, services.clock())).toList(),
           new FeedMetrics(feeds, services.clock()));
     };
+  }
+
+  /// Creates each sink, which reads its certificates and credentials but does not connect.
+  @Override
+  public void check(NodeConfig config) {
+    for (FeedConfig feed : config.feeds().all()) {
+      if (feed.collection() == null) {
+        Path scratch = config.data().resolve("feeds").resolve(feed.name());
+        try {
+          Sinks.of(feed, scratch, Clock.systemUTC()).close();
+        } catch (IOException e) {
+          throw new UncheckedIOException(e);
+        }
+      }
+    }
   }
 
   private static Stream<Alert> alerts(Feed feed, Clock clock) {

@@ -71,6 +71,13 @@ public record MemberPort(Member member, ReplicatedConfig config) implements Memb
   @Override
   public void add(String name, String address) {
     MemberAddress added = MemberAddress.of(name + "=" + address);
+    if (!added.hasValidHost()) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.INVALID,
+              "invalid_member",
+              MemberAddress.INVALID_HOST + ": use an IP address or another name"));
+    }
     if (!config.protects(added.address())) {
       throw new ProblemException(
           Problem.of(

@@ -9,7 +9,7 @@ import dev.pinfold.pins.documents.DocumentRegistry;
 import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.replication.Survivor;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.function.BiPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,13 +48,15 @@ public final class StandaloneConversion {
 
   /// Converts the database even though other members remain. Their latest changes may be lost, so
   /// unpinning is suspended as after a restore.
-  /// @param consent receives the member's state and decides whether to proceed
+  /// @param consent receives [Survivor#history] and the member's state, and decides whether to
+  /// proceed
   /// @return whether the database was converted
   /// @throws ProblemException `no_member`, `directory_in_use`
-  public static boolean ofSurvivor(NodeConfig config, Predicate<Survivor.Findings> consent) {
+  public static boolean ofSurvivor(
+      NodeConfig config, BiPredicate<String, Survivor.Findings> consent) {
     try (Survivor survivor = survivor(config)) {
       Survivor.Findings found = survivor.examine();
-      if (!consent.test(found)) {
+      if (!consent.test(survivor.history(), found)) {
         return false;
       }
       survivor.secede(database -> RestoreMark.set(new DocumentRegistry(database), found.time()));

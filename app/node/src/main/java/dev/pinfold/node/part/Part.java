@@ -29,9 +29,19 @@ public interface Part extends PartCheck {
   /// @param closing runs its steps after the store has closed
   Starter prepare(NodeConfig config, Closing closing);
 
+  /// Checks that this machine has the keys, files and access that the part needs. Every cluster
+  /// member runs this periodically, and reports a failure as an alert.
+  default void check(NodeConfig config) {}
+
+  /// Throws if the part has evidence that a cluster already exists. Runs before a member bootstraps
+  /// a cluster with an empty database.
+  default void verifyNewCluster(NodeConfig config) {}
+
   /// The second half of a part's startup.
   interface Starter {
-    /// Runs once the store is open, before any request or background job.
+    /// Runs once the store is open, before any request or background job. A failure stops the
+    /// server or ends the leader's term, so start anything that the server can run without through
+    /// [Context#optional].
     Running start(Context context);
   }
 
@@ -39,7 +49,17 @@ public interface Part extends PartCheck {
   /// @param scratch maps a name to a private directory on the database's file system
   /// @param closing runs its steps after the last request and before the store closes
   record Context(
-      Store store, Readiness readiness, Function<String, Path> scratch, Closing closing) {
+      Store store,
+      Readiness readiness,
+      Function<String, Path> scratch,
+      Components components,
+      Closing closing) {
+
+    /// Starts a component in the background, with retries. See [Components#start].
+    public <T> Components.Component<T> optional(
+        String source, String subject, Function<Closing, T> start) {
+      return components.start(source, subject, start, closing);
+    }
 
     /// Returns the writer of audit events for the part's routes.
     public Audit audit() {

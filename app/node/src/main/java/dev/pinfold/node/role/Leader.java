@@ -1,5 +1,6 @@
 package dev.pinfold.node.role;
 
+import dev.pinfold.http.Router;
 import dev.pinfold.http.cluster.IpfsDaemon;
 import dev.pinfold.http.cluster.Uploads;
 import dev.pinfold.node.config.ClusterConfig;
@@ -7,6 +8,7 @@ import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.lifecycle.Readiness;
 import dev.pinfold.node.metrics.NodeMetrics;
+import dev.pinfold.node.part.Components;
 import dev.pinfold.node.part.Part;
 import dev.pinfold.node.store.Backends;
 import dev.pinfold.node.store.Store;
@@ -67,8 +69,13 @@ public record Leader(
 
     // 3. The optional parts.
     List<Part.Running> running = new ArrayList<>();
+    Components components = new Components();
+    Part.Context context = new Part.Context(store, readiness, scratch, components, closing);
+    closing.add("metrics", metrics.offer(components));
+    running.add(new Part.Running(Router.EMPTY, components::alerts));
+    running.add(new Part.Running(Router.EMPTY, store.alerts()));
     for (Part.Starter starter : starters) {
-      Part.Running part = starter.start(new Part.Context(store, readiness, scratch, closing));
+      Part.Running part = starter.start(context);
       part.metrics().forEach(collector -> closing.add("metrics", metrics.offer(collector)));
       running.add(part);
     }
@@ -84,6 +91,7 @@ public record Leader(
 
     // 5. The APIs. The caller connects them to listeners or to the relay.
     RoleApis apis = RoleApis.build(process, store, readiness, jobs, uploads, running, closing);
+    components.awaitFirstAttempts();
     return new Leader(store, jobs, readiness, running, apis, startNanos);
   }
 

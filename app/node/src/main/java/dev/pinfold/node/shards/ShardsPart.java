@@ -5,6 +5,7 @@ import dev.pinfold.http.admin.Alert;
 import dev.pinfold.http.admin.ShardsResource;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.ShardsConfig;
+import dev.pinfold.node.config.StoreKind;
 import dev.pinfold.node.doctor.CertificateCheck;
 import dev.pinfold.node.doctor.Finding;
 import dev.pinfold.node.doctor.RunningServer;
@@ -14,12 +15,20 @@ import dev.pinfold.shards.ShardNode;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// A node of a sharded document cluster.
 public final class ShardsPart implements Part {
 
   private static final String SUBJECT = "shards";
   private static final String MANUAL = "see docs/operations/sharding.md";
+
+  private static final Logger LOG = LoggerFactory.getLogger(ShardsPart.class);
+  private static final String OWN_PINS =
+      "this shard node accepts pins into a store of its own, which other nodes do not share";
+  private static final String OWN_PINS_REMEDY =
+      "set cluster.enabled and pinning.enabled to false, or use store: cql";
 
   @Override
   public Routes<?> routes() {
@@ -33,6 +42,9 @@ public final class ShardsPart implements Part {
         return new Running(
             ShardsResource.ROUTES.bind(new ShardsResource(null, context.audit())), List::of);
       }
+      if (hasOwnPins(config)) {
+        LOG.warn("{}: {}", OWN_PINS, OWN_PINS_REMEDY);
+      }
       ShardsPort shards = ShardsPort.start(config.shards(), config.data());
       ShardNode node = shards.node();
       context.closing().add(SUBJECT, node::close);
@@ -45,6 +57,11 @@ public final class ShardsPart implements Part {
     };
   }
 
+  private static boolean hasOwnPins(NodeConfig config) {
+    return config.store() == StoreKind.EMBEDDED
+        && (config.cluster().endpoint().enabled() || config.pinning().endpoint().enabled());
+  }
+
   @Override
   public List<Finding> examine(NodeConfig config, RunningServer server, Instant now) {
     ShardsConfig shards = config.shards();
@@ -55,6 +72,9 @@ public final class ShardsPart implements Part {
     List<Finding> findings =
         new ArrayList<>(
             server.alerts(SUBJECT, "pinfold cluster shards", "no shard alert is firing", MANUAL));
+    if (hasOwnPins(config)) {
+      findings.add(Finding.warning("pins", OWN_PINS, OWN_PINS_REMEDY));
+    }
     if (shards.tls() != null) {
       findings.add(CertificateCheck.examine(SUBJECT, "node", shards.tls(), now));
     }

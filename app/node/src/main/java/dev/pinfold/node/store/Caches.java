@@ -5,6 +5,7 @@ import dev.pinfold.feeds.caches.Purger;
 import dev.pinfold.feeds.caches.SharedBuckets;
 import dev.pinfold.feeds.caches.SharedCache;
 import dev.pinfold.http.OwnerRateLimit;
+import dev.pinfold.http.admin.Alert;
 import dev.pinfold.node.config.CachesConfig;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.metrics.NodeMetrics;
@@ -14,25 +15,33 @@ import dev.pinfold.pins.move.Serving;
 import dev.pinfold.pins.service.TimedCache;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.time.Clock;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The configured caches of a node.
 /// @param owners caches owners and tokens
 /// @param buckets shared rate limit buckets; null if rate limits are local to the node
-record Caches(ReadCache owners, OwnerRateLimit.@Nullable Buckets buckets) {
+/// @param alerts supplies an alert for each cache that is failing
+record Caches(
+    ReadCache owners, OwnerRateLimit.@Nullable Buckets buckets, Supplier<List<Alert>> alerts) {
   /// Starts the caches and installs the pin cache in front of the store.
   static Caches start(
       CachesConfig config, Serving serving, NodeMetrics metrics, Clock clock, Closing closing) {
     ReadCache owners = new TimedCache();
     ReadCache pins = ReadCache.NONE;
     OwnerRateLimit.Buckets buckets = null;
+    Map<String, Supplier<@Nullable String>> failures = new LinkedHashMap<>();
     if (config.redis() != null) {
       Channel channel = new Channel(config.redis(), serving.registry(), clock);
       closing.add("Redis", channel::close);
       SharedCache ofOwners = new SharedCache(channel);
       SharedCache ofPins = new SharedCache(channel);
       closing.add("cache metrics", metrics.offer(() -> collect(channel, ofOwners, ofPins)));
+      failures.put("redis", channel::failure);
       owners = ofOwners;
       pins = ofPins;
       buckets = new SharedBuckets(channel)::take;
@@ -41,11 +50,21 @@ record Caches(ReadCache owners, OwnerRateLimit.@Nullable Buckets buckets) {
       Purger purger = new Purger(config.purge());
       closing.add("purges", purger::close);
       closing.add("purge metrics", metrics.offer(() -> collect(purger)));
+      failures.put("purge", purger::failure);
       owners = purger.behind(owners, _ -> List.of(Purger.ALL));
       pins = purger.behind(pins, subjects -> subjects);
     }
     serving.use(pins);
-    return new Caches(owners, buckets);
+    return new Caches(owners, buckets, () -> alerts(failures));
+  }
+
+  private static List<Alert> alerts(Map<String, Supplier<@Nullable String>> failures) {
+    return failures.entrySet().stream()
+        .flatMap(
+            cache ->
+                Stream.ofNullable(cache.getValue().get())
+                    .map(why -> new Alert("caches", cache.getKey(), "", why)))
+        .toList();
   }
 
   private static MetricSnapshots collect(Channel channel, SharedCache owners, SharedCache pins) {

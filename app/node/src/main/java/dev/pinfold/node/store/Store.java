@@ -3,6 +3,7 @@ package dev.pinfold.node.store;
 import dev.pinfold.base.Problem;
 import dev.pinfold.documents.Database;
 import dev.pinfold.http.OwnerRateLimit;
+import dev.pinfold.http.admin.Alert;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.metrics.MeteredPinStore;
@@ -13,19 +14,23 @@ import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.state.StateImport;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// An open pin store with the services on it. Leaders and followers each open one.
 /// @param mover selects the active store and migrates pins between stores
 /// @param buckets rate limit buckets; null unless they are shared with other servers
+/// @param alerts supplies the alerts of the caches
 public record Store(
     NodeConfig config,
     Backends backends,
     Mover mover,
     MeteredPinStore pins,
     Services services,
-    OwnerRateLimit.@Nullable Buckets buckets) {
+    OwnerRateLimit.@Nullable Buckets buckets,
+    Supplier<List<Alert>> alerts) {
 
   /// Opens the configured store of `backends`, and closes `backends` with `closing`.
   /// @throws dev.pinfold.base.ProblemException such as `directory_in_use` or `store_unsuitable`
@@ -53,7 +58,7 @@ public record Store(
             new SecureRandom());
     services.peers().restrictAllocation(config.allocation()::allows);
     serving.onSwitch(services.work()::storeSwitched);
-    return new Store(config, backends, mover, pins, services, caches.buckets());
+    return new Store(config, backends, mover, pins, services, caches.buckets(), caches.alerts());
   }
 
   /// Returns why the store is not ready, or null. Does not block.

@@ -36,6 +36,7 @@ class ReplicatedConfigTest {
           replicated.members      | replicated | [127.0.0.1]
           replicated.members      | replicated | [a.b=127.0.0.1]
           replicated.members      | replicated | [a=0.0.0.0]
+          replicated.members      | replicated | [a=127.0.0.1, b=node_2]
           replicated.members      | replicated | [a=127.0.0.1, a=127.0.0.2]
           replicated.members      | replicated | [a=127.0.0.1, b=127.0.0.1]
           replicated.members      | replicated | ["a=127.0.0.1:9096"]

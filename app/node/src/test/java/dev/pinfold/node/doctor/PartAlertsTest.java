@@ -83,7 +83,14 @@ class PartAlertsTest {
 
   @Test
   void reportsShardAlerts() throws IOException {
-    Map<String, String> shards = Map.of("PINFOLD_SHARDS_NODES", "[a=127.0.0.1:9200]");
+    Map<String, String> shards =
+        Map.of(
+            "PINFOLD_SHARDS_NODES",
+            "[a=127.0.0.1:9200]",
+            "PINFOLD_CLUSTER_ENABLED",
+            "false",
+            "PINFOLD_PINNING_ENABLED",
+            "false");
     assertEquals(List.of("OK shards: no shard alert is firing"), examine(shards, PEER));
     assertEquals(List.of("WARNING shards: node b is down"), examine(shards, ALL));
   }

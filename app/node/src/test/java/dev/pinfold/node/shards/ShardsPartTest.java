@@ -1,6 +1,7 @@
 package dev.pinfold.node.shards;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.base.tls.Authority;
 import dev.pinfold.node.Parts;
@@ -54,5 +55,8 @@ class ShardsPartTest {
               .map(Finding::status)
               .toList());
     }
+    assertTrue(
+        doctor.examine(config).stream()
+            .anyMatch(finding -> finding.toString().contains("pins into a store of its own")));
   }
 }

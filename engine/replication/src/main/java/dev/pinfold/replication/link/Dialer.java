@@ -57,11 +57,24 @@ public final class Dialer implements AutoCloseable {
   ///
   /// @param cluster the id of the cluster that the peer must belong to
   public Link open(String address, Topic topic, String cluster) {
+    return open(address, topic, cluster, null);
+  }
+
+  /// Opens a [Topic#REPORT] link that tells the peer who is calling. A peer that has lost its disk
+  /// learns in this way that its cluster still exists.
+  ///
+  /// @param cluster the caller's cluster id; if empty, the caller announces nothing
+  /// @param self the caller's address
+  public Link announce(String address, String cluster, String self) {
+    return open(address, Topic.REPORT, cluster, cluster.isEmpty() ? null : self);
+  }
+
+  private Link open(String address, Topic topic, String cluster, @Nullable String self) {
     Outgoing link =
         new Outgoing(
             channel(new Line(address, topic == Topic.TENANT))
                 .newCall(topic.method(), CallOptions.DEFAULT));
-    link.start(cluster);
+    link.start(cluster, self);
     return link;
   }
 
@@ -73,7 +86,11 @@ public final class Dialer implements AutoCloseable {
     if (known != null && known.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
       known.resetConnectBackoff();
     }
-    return channels.computeIfAbsent(line, this::connect);
+    try {
+      return channels.computeIfAbsent(line, this::connect);
+    } catch (IllegalArgumentException e) {
+      throw Link.broken("cannot connect to " + line.address() + ": " + e.getMessage());
+    }
   }
 
   private ManagedChannel connect(Line line) {
@@ -113,9 +130,12 @@ public final class Dialer implements AutoCloseable {
       this.call = call;
     }
 
-    void start(String cluster) {
+    void start(String cluster, @Nullable String self) {
       Metadata headers = new Metadata();
       headers.put(CLUSTER, cluster);
+      if (self != null) {
+        headers.put(CALLER, self);
+      }
       call.start(
           new ClientCall.Listener<>() {
             @Override

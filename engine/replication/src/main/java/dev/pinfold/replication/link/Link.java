@@ -22,6 +22,10 @@ public abstract class Link implements AutoCloseable {
   static final Metadata.Key<String> CLUSTER =
       Metadata.Key.of("cluster", Metadata.ASCII_STRING_MARSHALLER);
 
+  /// The address at which the caller itself accepts links.
+  static final Metadata.Key<String> CALLER =
+      Metadata.Key.of("caller", Metadata.ASCII_STRING_MARSHALLER);
+
   /// The number of frames that may be buffered at the receiver.
   static final int AHEAD = 4;
 
@@ -73,6 +77,12 @@ public abstract class Link implements AutoCloseable {
   void notConnected(String why) {
     unconnected = true;
     ended(why);
+  }
+
+  /// Returns the caller's address if it announced itself as part of another cluster, otherwise
+  /// null.
+  public @Nullable String foreignCaller() {
+    return null;
   }
 
   /// Returns whether it is certain that nothing reached the peer.

@@ -84,9 +84,10 @@ public record LinkService(
 
   private ServerCall.Listener<byte[]> take(
       Topic topic, ServerCall<byte[], byte[]> call, Metadata headers) {
-    Incoming link = new Incoming(call);
+    boolean same = cluster.get().equals(headers.get(Link.CLUSTER));
+    Incoming link = new Incoming(call, same ? null : headers.get(Link.CALLER));
     call.request(Link.AHEAD);
-    boolean ours = topic == Topic.REPORT || cluster.get().equals(headers.get(Link.CLUSTER));
+    boolean ours = topic == Topic.REPORT || same;
     Thread.startVirtualThread(() -> answer(topic, link, ours));
     return new ServerCall.Listener<>() {
       @Override
@@ -127,11 +128,18 @@ public record LinkService(
 
   private static final class Incoming extends Link {
     private final ServerCall<byte[], byte[]> call;
+    private final @Nullable String foreignCaller;
     private Status outcome = Status.OK;
     private boolean begun;
 
-    Incoming(ServerCall<byte[], byte[]> call) {
+    Incoming(ServerCall<byte[], byte[]> call, @Nullable String foreignCaller) {
       this.call = call;
+      this.foreignCaller = foreignCaller;
+    }
+
+    @Override
+    public @Nullable String foreignCaller() {
+      return foreignCaller;
     }
 
     @Override

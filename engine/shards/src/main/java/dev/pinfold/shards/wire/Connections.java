@@ -31,20 +31,21 @@ public final class Connections implements AutoCloseable {
 
   /// @param name the caller's name
   /// @param tls the caller's certificates, or null to connect without TLS
-  /// @param cluster supplies the cluster id
+  /// @param cluster supplies the cluster id; if it throws, no request is sent
   public Connections(String name, @Nullable MutualTls tls, Supplier<String> cluster) {
     this.dialer = new Dialer(name, tls == null ? null : tls.read());
     this.cluster = cluster;
   }
 
   public Conversation open(String address) {
+    String id = cluster.get();
     Deque<Link> links = idle(address);
     Link link = links.pollLast();
     while (link != null && !link.isOpen()) {
       link = links.pollLast();
     }
     return new Conversation(
-        this, address, link == null ? dialer.open(address, Topic.TENANT, cluster.get()) : link);
+        this, address, link == null ? dialer.open(address, Topic.TENANT, id) : link);
   }
 
   private Deque<Link> idle(String address) {
@@ -90,10 +91,30 @@ public final class Connections implements AutoCloseable {
   ///
   /// @throws ProblemException [Link#BROKEN]
   public List<MapUpdate> discover(String address) {
-    try (Link link = dialer.open(address, Topic.REPORT, "")) {
-      return new Conversation(this, address, link)
-          .ask(new Request.Probe(Shard.DIRECTORY, 0), Reply.Probed.class, TIMEOUT)
-          .amendments();
+    return probe(address).amendments();
+  }
+
+  /// Does the same as [#discover], and also asks whether the node leads its directory.
+  public Reply.Probed probe(String address) {
+    return askAnyCluster(
+        address,
+        dialer.open(address, Topic.REPORT, ""),
+        new Request.Probe(Shard.DIRECTORY, 0),
+        Reply.Probed.class);
+  }
+
+  /// Tells the node at an address that the caller's cluster counts it among its nodes.
+  ///
+  /// @param self the caller's address
+  /// @throws ProblemException [Link#BROKEN]
+  public void announce(String address, String self) {
+    askAnyCluster(
+        address, dialer.announce(address, cluster.get(), self), new Request.Ping(), Boolean.class);
+  }
+
+  private <T> T askAnyCluster(String address, Link link, Request request, Class<T> reply) {
+    try (link) {
+      return new Conversation(this, address, link).ask(request, reply, TIMEOUT);
     } catch (ProblemException e) {
       forget(address);
       throw e;

@@ -26,6 +26,7 @@ public final class Channel implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(Channel.class.getName());
   private static final Duration BEAT = Duration.ofMillis(150);
   private static final Duration LOOK = Duration.ofMillis(500);
+  private static final Duration ALERT_AFTER = Duration.ofSeconds(5);
   private static final Pattern MESSAGE = Pattern.compile("(\\d{1,16}) (\\S+) (\\d{1,18}) (.*)");
 
   /// Beats without their echo after which the connection is taken for dead.
@@ -55,6 +56,7 @@ public final class Channel implements AutoCloseable {
   /// The last message that may be lost: nothing holds before a later one has come back.
   private final AtomicLong lost = new AtomicLong();
 
+  private volatile long wholeNanos = System.nanoTime();
   private long sent;
   private int unheard;
   private long signedNanos = System.nanoTime();
@@ -97,6 +99,9 @@ public final class Channel implements AutoCloseable {
   }
 
   private void look() {
+    if (isWhole()) {
+      wholeNanos = System.nanoTime();
+    }
     if (System.nanoTime() - signedNanos >= Roster.RENEW.toNanos()) {
       Roster.sign(registry, self, true, clock.millis());
       signedNanos = System.nanoTime();
@@ -145,6 +150,16 @@ public final class Channel implements AutoCloseable {
   /// Whether it hears all servers, so that caches may answer.
   public boolean isWhole() {
     return news.silent() == 0 && news.number(self) > lost.get();
+  }
+
+  /// Returns why the caches have been bypassed for several seconds, or null if they have not.
+  public @Nullable String failure() {
+    if (isWhole() || System.nanoTime() - wholeNanos < ALERT_AFTER.toNanos()) {
+      return null;
+    }
+    return "the shared cache is bypassed, because "
+        + (news.hears(self) ? "another server" : "this server")
+        + " cannot reach Redis";
   }
 
   @Override

@@ -44,6 +44,7 @@ public final class Purger implements AutoCloseable {
   private final Seldom seldom = new Seldom();
   private final PeriodicTask task =
       new PeriodicTask(Thread.ofVirtual().name("purger"), this::purge, this::failed);
+  private volatile @Nullable String lastFailure;
 
   /// @param remote whose secret is sent as `Fastly-Key`
   public Purger(Remote remote) {
@@ -75,6 +76,11 @@ public final class Purger implements AutoCloseable {
     return failures.sum();
   }
 
+  /// Returns why the last purge failed, or null if it succeeded.
+  public @Nullable String failure() {
+    return lastFailure;
+  }
+
   private synchronized void add(Collection<String> tags) {
     waiting.addAll(tags);
     if (waiting.size() > WAITING_MAX || waiting.contains(ALL)) {
@@ -103,6 +109,7 @@ public final class Purger implements AutoCloseable {
         throw new IOException("HTTP status " + status);
       }
     }
+    lastFailure = null;
     return PAUSE;
   }
 
@@ -112,6 +119,7 @@ public final class Purger implements AutoCloseable {
       failures.increment();
       add(List.of(ALL));
       String message = "cannot purge the HTTP cache at " + remote + ": " + failure;
+      lastFailure = message;
       seldom.say("", more -> LOG.log(System.Logger.Level.WARNING, message + more));
     }
     return PAUSE_AFTER_FAILURE;

@@ -1,0 +1,42 @@
+package dev.pinfold.node.backup;
+
+import dev.pinfold.http.admin.Backups;
+import dev.pinfold.node.config.BackupConfig;
+import dev.pinfold.node.part.Components.Component;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+
+/// The backup as the admin API sees it, also while it has not started yet.
+/// @param sinceNanos the monotonic time of the first attempt to start it
+record StartingBackups(BackupConfig config, Component<BackupWork> work, long sinceNanos)
+    implements Backups {
+
+  @Override
+  public Status status() {
+    BackupWork running = work.get();
+    if (running != null) {
+      return running.status();
+    }
+    String failure = work.failure();
+    return new Status(
+        config.to(),
+        config.key() != null,
+        0,
+        Duration.ofNanos(System.nanoTime() - sinceNanos),
+        null,
+        null,
+        0,
+        failure == null ? Map.of() : Map.of("archiving", failure));
+  }
+
+  @Override
+  public long verify() {
+    BackupWork running = work.get();
+    if (running == null) {
+      throw BackupVerifier.notReady(
+          Objects.requireNonNullElse(work.failure(), "the backup is starting"));
+    }
+    return running.verify();
+  }
+}
