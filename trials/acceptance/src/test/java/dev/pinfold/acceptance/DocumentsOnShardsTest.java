@@ -1,5 +1,6 @@
 package dev.pinfold.acceptance;
 
+import java.util.Comparator;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -191,6 +192,41 @@ class DocumentsOnShardsTest {
         PinfoldCommand.run("cluster", "restore", "--config", config(4), "--from", backup)
             .errors()
             .contains("--again"));
+  }
+
+  @Test
+  void aFailedRestoreIsNotServedEvenAfterARestart() throws Exception {
+    ServerProcess lost = serve(0, nodes(0) + ", copies: 1, initial: 1");
+    awaitReady(lost);
+    fill(driver("", 0));
+    String backup = directory.resolve("backup").toString();
+    // The pin store is irrelevant to this command.
+    PinfoldCommand.run("cluster", "backup", "--config", config(0), "--store=cql", "--to", backup)
+        .orFail();
+    lost.kill();
+
+    String shards = nodes(1) + ", copies: 1, initial: 1";
+    ServerProcess server = serve(1, shards);
+    awaitReady(server);
+    Path part;
+    try (Stream<Path> parts = Files.list(Path.of(backup, "documents"))) {
+      part = parts.max(Comparator.naturalOrder()).orElseThrow();
+    }
+    Path aside = Files.move(part, directory.resolve("part"));
+    String[] restore = {"cluster", "restore", "--config", config(1), "--from", backup};
+    assertTrue(PinfoldCommand.run(restore).errors().contains("backup_damaged"));
+    server.kill();
+    ServerProcess restarted = serve(1, shards);
+    Await.until(
+        "it reports the unfinished restore",
+        () -> restarted.admin().get("/health/ready").body().contains("has not finished"));
+    MongoClient client = driver("", 1);
+    assertThrows(MongoException.class, () -> of(client, "orders").countDocuments());
+
+    Files.move(aside, part);
+    PinfoldCommand.run(restore).orFail();
+    awaitReady(restarted);
+    assertShop(driver("", 1));
   }
 
   private static void fill(MongoClient client) {

@@ -212,7 +212,9 @@ final class ContentCommands {
             : "no restore or load is unfinished";
       }
       try (Archive archive = archive(config, "--from")) {
-        List<String> moments = DocumentBackup.moments(archive);
+        // Reading the backups' metadata rejects a wrong key before the cluster stops serving.
+        List<String> moments =
+            DocumentBackup.list(archive).stream().map(DocumentBackup.Saved::name).toList();
         if (moments.isEmpty() || (moment != null && !moments.contains(moment))) {
           throw new ProblemException(
               Problem.of(
