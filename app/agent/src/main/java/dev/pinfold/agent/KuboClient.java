@@ -90,8 +90,13 @@ public final class KuboClient implements AutoCloseable {
   ///
   /// @param progress receives the number of DAG nodes fetched, each time it increases
   public void pinAdd(String cid, boolean recursive, Consumer<Long> progress) {
+    pinAdd(RpcCall.once("pin/add"), cid, recursive, progress);
+  }
+
+  /// @param command `pin/add` with any further options
+  void pinAdd(RpcCall command, String cid, boolean recursive, Consumer<Long> progress) {
     RpcCall call =
-        RpcCall.once("pin/add")
+        command
             .arg(cid)
             .with("recursive", String.valueOf(recursive))
             .with("progress", "true")
@@ -228,6 +233,11 @@ public final class KuboClient implements AutoCloseable {
   /// Returns the commands for uploads and paths. They share this client's connections.
   public KuboContent content() {
     return new KuboContent(rpc, timeouts);
+  }
+
+  /// Returns the commands for the pins with one name. They share this client's connections.
+  public NamedPins named(String name) {
+    return new NamedPins(this, rpc, name);
   }
 
   /// Removes all unpinned blocks and streams their CIDs. If some blocks cannot be removed, the call

@@ -593,6 +593,74 @@ paths:
                     $ref: "#/components/schemas/LineError"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/publications:
+    get:
+      operationId: listPublications
+      tags: [pins]
+      summary: List the published pinsets
+      responses:
+        "200":
+          description: The published pinsets, sorted by name.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [publications]
+                properties:
+                  publications:
+                    type: array
+                    items:
+                      $ref: "#/components/schemas/Publication"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/publications/{name}:
+    parameters:
+      - name: name
+        in: path
+        required: true
+        description: The name of the published pinset.
+        schema: {type: string, pattern: "^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$"}
+    put:
+      operationId: putPublication
+      tags: [pins]
+      summary: Publish a pinset for followers
+      description: |-
+        Anyone who can reach the Pinning Service API can then list the CIDs, sizes and tags of the selected
+        requests, without credentials. Replaces the publication with the same name.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                owner:
+                  $ref: "#/components/schemas/OwnerName"
+                tag:
+                  type: string
+                  description: Publish only the requests with this tag.
+                all:
+                  type: boolean
+                  description: Must be true if neither `owner` nor `tag` is given.
+      responses:
+        "200":
+          description: The publication.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Publication"
+        default:
+          $ref: "#/components/responses/Problem"
+    delete:
+      operationId: removePublication
+      tags: [pins]
+      summary: Stop publishing a pinset
+      responses:
+        "204":
+          description: The pinset is no longer published. Followers keep their pins.
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/peers:
     get:
       operationId: listPeers
@@ -2991,6 +3059,20 @@ components:
           type: [string, "null"]
           format: date-time
           description: The expiry time, or null if the token never expires.
+    Publication:
+      type: object
+      required: [name, owner, tag, path]
+      properties:
+        name: {type: string}
+        owner:
+          type: [string, "null"]
+          description: The owner whose requests are published, or null for all owners.
+        tag:
+          type: [string, "null"]
+          description: The tag that a published request must have, or null.
+        path:
+          type: string
+          description: The path of the listing in the Pinning Service API.
     ServerToken:
       type: object
       required: [id, owner, label, right, created, expires_at]

@@ -343,6 +343,96 @@ paths:
               schema:
                 type: string
 
+  /pinsets/{name}:
+    get:
+      x-pinfold-addition: true
+      tags:
+        - service
+      operationId: getPinsetIndex
+      summary: Get the index of a published pinset
+      description: Send the `ETag` of the previous response in `If-None-Match`.
+      security: []
+      parameters:
+        - name: name
+          in: path
+          required: true
+          description: The name of the published pinset.
+          schema:
+            type: string
+      responses:
+        '200':
+          description: The index.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [format, pins, size_bytes, pages]
+                properties:
+                  format:
+                    type: integer
+                    description: The format of the listing, 1.
+                  pins:
+                    type: integer
+                  size_bytes:
+                    type: integer
+                    description: The sum of the known sizes.
+                  pages:
+                    type: array
+                    description: The first 16 bytes of each page's SHA-256, in hexadecimal.
+                    items:
+                      type: string
+        '304':
+          description: The listing has not changed.
+        '404':
+          description: No pinset is published under this name.
+        '503':
+          description: The first listing is being prepared. Retry after `Retry-After` seconds.
+
+  /pinsets/{name}/{page}:
+    get:
+      x-pinfold-addition: true
+      tags:
+        - service
+      operationId: getPinsetPage
+      summary: Get a page of a published pinset
+      security: []
+      parameters:
+        - name: name
+          in: path
+          required: true
+          description: The name of the published pinset.
+          schema:
+            type: string
+        - name: page
+          in: path
+          required: true
+          description: A digest from the index.
+          schema:
+            type: string
+      responses:
+        '200':
+          description: One line per CID. A page never changes.
+          content:
+            application/x-ndjson:
+              schema:
+                type: object
+                required: [cid]
+                properties:
+                  cid:
+                    type: string
+                  mode:
+                    type: string
+                    description: '`direct`, or omitted for a recursive pin.'
+                  size_bytes:
+                    type: integer
+                    description: Omitted until a peer has measured the content.
+                  tags:
+                    type: array
+                    items:
+                      type: string
+        '404':
+          description: The listing has been replaced. Read the index again.
+
   /token:
     post:
       x-pinfold-addition: true

@@ -13,6 +13,7 @@ import dev.pinfold.cli.client.MigrateCommand;
 import dev.pinfold.cli.client.OwnerCommand;
 import dev.pinfold.cli.client.PeerCommand;
 import dev.pinfold.cli.client.PinCommand;
+import dev.pinfold.cli.client.PublishCommand;
 import dev.pinfold.cli.client.SearchCommand;
 import dev.pinfold.cli.client.TokenCommand;
 import dev.pinfold.cli.client.VersionCommand;
@@ -34,6 +35,7 @@ import dev.pinfold.cli.server.AgentCommand;
 import dev.pinfold.cli.server.CqlCommand;
 import dev.pinfold.cli.server.DemoCommand;
 import dev.pinfold.cli.server.DoctorCommand;
+import dev.pinfold.cli.server.FollowCommand;
 import dev.pinfold.cli.server.PlanCommand;
 import dev.pinfold.cli.server.ServeCommand;
 import dev.pinfold.cli.setup.InitCommand;
@@ -167,6 +169,7 @@ public final class Pinfold implements RootCommand, Runnable {
             .with("init", InitCommand::new)
             .with("serve", ServeCommand::new)
             .with("agent", AgentCommand::new)
+            .with("follow", FollowCommand::new)
             .with("wait", WaitCommand::new)
             .with("doctor", DoctorCommand::new)
             .with("version", VersionCommand::new)
@@ -176,6 +179,7 @@ public final class Pinfold implements RootCommand, Runnable {
             .with("import", ImportCommand::new)
             .with("load", LoadCommand::new)
             .with("export", ExportCommand::new)
+            .withGroup(PublishCommand.NAME, PublishCommand::commandLine)
             .heading("Manage owners, tokens and peers")
             .withGroup(OwnerCommand.NAME, OwnerCommand::commandLine)
             .withGroup(TokenCommand.NAME, TokenCommand::commandLine)

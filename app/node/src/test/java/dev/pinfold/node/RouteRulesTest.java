@@ -45,8 +45,8 @@ class RouteRulesTest {
   }
 
   @Test
-  void onlyGreetingsHealthChecksAndDescriptionsNeedNoCredentials() {
-    String harmless = "GET /(health(/live|/ready)?|metrics|openapi.yaml|console/.*)?";
+  void onlyGreetingsHealthChecksDescriptionsAndPublishedPinsetsNeedNoCredentials() {
+    String harmless = "GET /(health(/live|/ready)?|metrics|openapi.yaml|console/.*|pinsets/.*)?";
     assertRoutes("", route -> (route.access() == Access.OPEN) != route.name().matches(harmless));
   }
 
@@ -126,6 +126,7 @@ class RouteRulesTest {
         admin PUT /v1/cluster/members/{name} WHOLE 4096 0
         admin PUT /v1/owners/{owner}/pins/{cid} WHOLE 262144 0
         admin PUT /v1/peers/{peer} WHOLE 262144 0
+        admin PUT /v1/publications/{name} WHOLE 4096 0
         cluster POST /add STREAMED 0 0
         cluster POST /peers WHOLE 65536 0
         ipfs-proxy * * STREAMED 0 0

@@ -19,6 +19,7 @@ import static dev.pinfold.http.ForwardingPolicy.RETRY;
 
 import dev.pinfold.http.BodyLimit;
 import dev.pinfold.http.Routes;
+import dev.pinfold.http.published.Publications;
 import dev.pinfold.model.Priority;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.jobs.Jobs;
@@ -60,6 +61,10 @@ public final class AdminApi {
           .add("GET /v1/tokens", READ, RETRY, a -> a.tokens::listOfServer)
           .add("POST /v1/tokens", ADMINISTER, ONCE, kib(16), a -> a.tokens::issueForServer)
           .add("DELETE /v1/tokens/{id}", ADMINISTER, ONCE, NONE, a -> a.tokens::revoke)
+          .add("GET /v1/publications", READ, RETRY, a -> a.publications::list)
+          .add("PUT /v1/publications/{name}", ADMINISTER, ONCE, kib(4), a -> a.publications::put)
+          .add(
+              "DELETE /v1/publications/{name}", ADMINISTER, ONCE, NONE, a -> a.publications::remove)
           .add("GET /v1/peers", READ, RETRY, a -> a.peers::list)
           .add("GET /v1/peers/{peer}", READ, RETRY, a -> a.peers::get)
           .add("PUT /v1/peers/{peer}", PEER_PIN, RETRY, kib(256), a -> a.agent::heartbeat)
@@ -123,6 +128,7 @@ public final class AdminApi {
   private final AlertsResource alerts;
   private final OwnersResource owners;
   private final TokensResource tokens;
+  private final PublicationsResource publications;
   private final PeersResource peers;
   private final AgentResource agent;
   private final PinsResource pins;
@@ -162,6 +168,8 @@ public final class AdminApi {
     this.alerts = new AlertsResource(services, front.readiness(), mover, alerts);
     this.owners = new OwnersResource(ownerList, services.departures(), store, audit);
     this.tokens = new TokensResource(ownerList, clock, audit);
+    this.publications =
+        new PublicationsResource(new Publications(services.registry()), ownerList, audit);
     this.peers = new PeersResource(services.peers(), services.sweeps(), store, audit);
     this.agent =
         new AgentResource(services.work(), services.collections(), services.peers(), store, clock);

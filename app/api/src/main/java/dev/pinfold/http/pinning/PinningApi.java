@@ -22,6 +22,7 @@ import dev.pinfold.http.auth.Principal;
 import dev.pinfold.http.exchange.PinStreams;
 import dev.pinfold.http.idempotency.IdempotencyKey;
 import dev.pinfold.http.json.Json;
+import dev.pinfold.http.published.PublishedPinsets;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.Priority;
 import dev.pinfold.model.RequestId;
@@ -61,6 +62,8 @@ public final class PinningApi {
           .add("GET /health/live", OPEN, RETRY, _ -> exchange -> exchange.empty(204))
           .add("GET /openapi.yaml", OPEN, RETRY, _ -> ApiDescription.of("pinning"))
           .add("POST /token", READ, RETRY, NONE, a -> a.tokens)
+          .add("GET /pinsets/{name}", OPEN, RETRY, a -> a.published::index)
+          .add("GET /pinsets/{name}/{page}", OPEN, RETRY, a -> a.published::page)
           .add("GET /pins", READ, FOLLOWER, a -> refusing(a::list))
           .add("POST /pins", PIN, OPERATION, kib(1024), a -> refusing(a::add))
           .add("GET /pins/{requestid}", READ, FOLLOWER, a -> refusing(a::get))
@@ -93,6 +96,7 @@ public final class PinningApi {
   private final PageCounts counts;
   private final Priority highest;
   private final Handler tokens;
+  private final PublishedPinsets published;
   private final @Nullable URI console;
 
   /// @param delegates up to 20 multiaddresses that end in a peer ID; empty to use those of the live
@@ -109,9 +113,11 @@ public final class PinningApi {
       List<String> delegates,
       Priority highest,
       Handler tokens,
+      PublishedPinsets published,
       @Nullable URI console,
       Clock clock) {
     this.tokens = tokens;
+    this.published = published;
     this.console = console;
     this.service = service;
     this.owners = owners;

@@ -14,6 +14,7 @@ import dev.pinfold.http.TokenHandler;
 import dev.pinfold.http.auth.Authentication;
 import dev.pinfold.http.auth.Authenticator;
 import dev.pinfold.http.auth.Principal;
+import dev.pinfold.http.published.PublishedPinsets;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
 import dev.pinfold.model.Pin;
@@ -127,7 +128,15 @@ final class TestPinning implements AutoCloseable {
     service = new PinService(store, peers, ServiceSettings.DEFAULT, clock, random);
     pinning =
         new PinningApi(
-            service, owners, peers, delegates, Priority.HIGH, new TokenHandler(null), null, clock);
+            service,
+            owners,
+            peers,
+            delegates,
+            Priority.HIGH,
+            new TokenHandler(null),
+            new PublishedPinsets(registry, service.store()),
+            null,
+            clock);
     api =
         Api.named("pinning")
             .router(PinningApi.ROUTES.bind(pinning))

@@ -219,8 +219,8 @@ export default {
   'tokens.open': 'Аутентификация отключена, пока не задан параметр admin.token-file. До этого токены не проверяются.',
   'right.read': 'Чтение',
   'right.pin': 'Чтение и закрепление',
-  'right.peer': 'Работа одного пира',
-  'right.join': 'Подключение пиров',
+  'right.peer': 'Работа одного узла',
+  'right.join': 'Подключение узлов',
   'right.administer': 'Администрирование',
 
   // System

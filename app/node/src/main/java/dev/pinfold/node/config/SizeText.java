@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /// Parses and formats sizes such as `256MiB`, `1GB` and `4096`. As in Java and ZFS, `256M` is
 /// binary.
-final class SizeText {
+public final class SizeText {
 
   private static final Pattern SIZE = Pattern.compile("(\\d{1,18}) ?([A-Za-z]*)");
   private static final Map<String, Long> UNITS = new LinkedHashMap<>();
@@ -33,7 +33,7 @@ final class SizeText {
   private SizeText() {}
 
   /// Returns the size in bytes, or -1 if the string is invalid.
-  static long parse(String text) {
+  public static long parse(String text) {
     Matcher matcher = SIZE.matcher(text);
     if (!matcher.matches()) {
       return -1;

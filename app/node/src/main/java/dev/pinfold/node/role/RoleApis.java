@@ -14,6 +14,7 @@ import dev.pinfold.http.cluster.Uploads;
 import dev.pinfold.http.pinning.PinningApi;
 import dev.pinfold.http.proxy.IpfsProxy;
 import dev.pinfold.http.proxy.ProxiedDaemon;
+import dev.pinfold.http.published.PublishedPinsets;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.lifecycle.Readiness;
@@ -93,6 +94,8 @@ public record RoleApis(Apis policies, Map<String, Api> byName) {
       made.put(api.name(), api);
     }
     if (config.pinning().endpoint().enabled()) {
+      PublishedPinsets published = new PublishedPinsets(services.registry(), services.store());
+      closing.add("published pinsets", published::close);
       Api api =
           apis.pinning(
               PinningApi.ROUTES.bind(
@@ -103,6 +106,7 @@ public record RoleApis(Apis policies, Map<String, Api> byName) {
                       config.pinning().delegates(),
                       config.pinning().highestPriority(),
                       apis::issuePinningToken,
+                      published,
                       config.admin().console(),
                       services.clock())));
       made.put(api.name(), api);

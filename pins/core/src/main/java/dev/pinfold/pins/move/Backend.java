@@ -26,6 +26,7 @@ public record Backend(String name, MovablePinStore pins, Registry registry)
           "owner-numbers",
           "tokens",
           "enrollments",
+          "publications",
           "departures",
           "feed-orders",
           "feed-refusals",
