@@ -100,6 +100,8 @@
     <jazzer.version>0.30.0</jazzer.version>
     <!-- The version that MongoDB collates with. Later ones have other rules for some characters and locales. -->
     <icu4j.version>57.1</icu4j.version>
+    <commons-codec.version>1.21.0</commons-codec.version>
+    <standardwebhooks.version>1.3.0</standardwebhooks.version>
     <re2j.version>1.8</re2j.version>
     <zstd.version>1.5.7-9</zstd.version>
     <aws.version>2.59.7</aws.version>

@@ -54,6 +54,10 @@ tags:
     description: ZFS checkpoints of the database, which can be opened and restored.
   - name: feeds
     description: Change feeds that deliver pins to other systems.
+  - name: webhooks
+    description: Signed notifications of an owner's pin and quota events. An owner's token is accepted.
+  - name: denylist
+    description: Content that cannot be pinned, and the removal of its pins.
   - name: backup
     description: Continuous backup of the embedded store, and steps after a restore.
 paths:
@@ -351,6 +355,355 @@ paths:
       responses:
         "201":
           $ref: "#/components/responses/NewToken"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/webhooks:
+    get:
+      operationId: listAllWebhooks
+      tags: [webhooks]
+      summary: List the webhooks of all owners that the caller may access
+      parameters:
+        - name: after
+          in: query
+          description: The `next` of the previous page.
+          schema: {type: string}
+        - name: max
+          in: query
+          description: The maximum number of owners on the page.
+          schema: {type: integer, minimum: 1, maximum: 1000, default: 100}
+      responses:
+        "200":
+          description: A page of webhooks.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/WebhookList"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/owners/{name}/webhooks:
+    parameters:
+      - $ref: "#/components/parameters/name"
+    get:
+      operationId: listWebhooks
+      tags: [webhooks]
+      summary: List an owner's webhooks
+      responses:
+        "200":
+          description: The webhooks.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/WebhookList"
+        default:
+          $ref: "#/components/responses/Problem"
+    post:
+      operationId: createWebhook
+      tags: [webhooks]
+      summary: Create a webhook
+      description: |-
+        Deliveries follow Standard Webhooks 1.0.0. An owner can have 10 webhooks. The URL must lead to a public
+        address or to one in `webhooks.allowed-networks`. Without `events`, the webhook receives all types.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [url]
+              properties:
+                url: {type: string, format: uri, maxLength: 2048}
+                events:
+                  $ref: "#/components/schemas/WebhookEvents"
+                description: {type: string, maxLength: 255}
+      responses:
+        "201":
+          description: The webhook with its `secret`, which is not shown again.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Webhook"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/owners/{name}/webhooks/{id}:
+    parameters:
+      - $ref: "#/components/parameters/name"
+      - $ref: "#/components/parameters/webhook"
+    get:
+      operationId: getWebhook
+      tags: [webhooks]
+      summary: Get a webhook
+      responses:
+        "200":
+          description: The webhook.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Webhook"
+        default:
+          $ref: "#/components/responses/Problem"
+    patch:
+      operationId: changeWebhook
+      tags: [webhooks]
+      summary: Change, enable or disable a webhook
+      description: |-
+        A disabled webhook keeps its pending messages and queues no new ones.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                url: {type: string, format: uri, maxLength: 2048}
+                events:
+                  $ref: "#/components/schemas/WebhookEvents"
+                description: {type: string, maxLength: 255}
+                enabled: {type: boolean}
+      responses:
+        "200":
+          description: The changed webhook.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Webhook"
+        default:
+          $ref: "#/components/responses/Problem"
+    delete:
+      operationId: removeWebhook
+      tags: [webhooks]
+      summary: Remove a webhook with its pending messages and its log
+      responses:
+        "204":
+          description: The webhook is removed.
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/owners/{name}/webhooks/{id}/rotate:
+    parameters:
+      - $ref: "#/components/parameters/name"
+      - $ref: "#/components/parameters/webhook"
+    post:
+      operationId: rotateWebhookSecret
+      tags: [webhooks]
+      summary: Replace the signing secret
+      responses:
+        "200":
+          description: The webhook with its new `secret`. The old secret also signs for 24 hours.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Webhook"
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/owners/{name}/webhooks/{id}/test:
+    parameters:
+      - $ref: "#/components/parameters/name"
+      - $ref: "#/components/parameters/webhook"
+    post:
+      operationId: testWebhook
+      tags: [webhooks]
+      summary: Queue a `webhook.test` event
+      responses:
+        "202":
+          description: The ID of the message.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  id: {type: string}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/owners/{name}/webhooks/{id}/deliveries:
+    parameters:
+      - $ref: "#/components/parameters/name"
+      - $ref: "#/components/parameters/webhook"
+    get:
+      operationId: listWebhookDeliveries
+      tags: [webhooks]
+      summary: List deliveries, newest first
+      parameters:
+        - name: state
+          in: query
+          description: Only messages in this state.
+          schema: {enum: [pending, delivered, failed]}
+        - name: max
+          in: query
+          description: The maximum number of messages.
+          schema: {type: integer, minimum: 1, maximum: 1000, default: 100}
+        - name: token
+          in: query
+          description: The `next` of the previous page.
+          schema: {type: string}
+      responses:
+        "200":
+          description: A page, which may be short without being the last.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  deliveries:
+                    type: array
+                    items:
+                      $ref: "#/components/schemas/WebhookDelivery"
+                  next: {type: [string, "null"]}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/owners/{name}/webhooks/{id}/replay:
+    parameters:
+      - $ref: "#/components/parameters/name"
+      - $ref: "#/components/parameters/webhook"
+    post:
+      operationId: replayWebhookDeliveries
+      tags: [webhooks]
+      summary: Send messages from the log again
+      description: |-
+        Messages that match all given fields start the retry schedule again, with their original IDs. An empty
+        object selects the whole log.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                id: {type: string}
+                state: {enum: [pending, delivered, failed]}
+                since: {type: string, format: date-time}
+      responses:
+        "200":
+          description: The number of queued messages.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  replayed: {type: integer}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/denylist:
+    get:
+      operationId: getDenylist
+      tags: [denylist]
+      summary: Get the state of the denylist files
+      responses:
+        "200":
+          description: The files of the server that responds.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  rules: {type: integer}
+                  rejected: {type: integer, description: The pin requests that the server has rejected.}
+                  files:
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        path: {type: string}
+                        name: {type: string}
+                        rules: {type: integer}
+                        loaded: {type: [string, "null"], format: date-time}
+                        error: {type: [string, "null"], description: Why the rules in use differ from the file.}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/denylist/check:
+    get:
+      operationId: checkDenylist
+      tags: [denylist]
+      summary: Check whether a CID or path is denied
+      parameters:
+        - name: path
+          in: query
+          required: true
+          description: A CID, or a path under `/ipfs` or `/ipns`.
+          schema: {type: string}
+      responses:
+        "200":
+          description: The result, with the deciding rule if the content is denied.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [denied]
+                properties:
+                  denied: {type: boolean}
+                  list: {type: string, description: The name of the list.}
+                  line: {type: integer}
+                  reason: {type: string}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/denylist/matches:
+    get:
+      operationId: listDeniedPins
+      tags: [denylist]
+      summary: List denied pins (the dry run of a removal)
+      description: |-
+        Each request scans up to 20,000 pins. Repeat it until `next` is null.
+      parameters:
+        - name: after
+          in: query
+          description: The `next` of the previous page.
+          schema: {type: string}
+      responses:
+        "200":
+          description: The denied pins in a part of the pinset.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  scanned: {type: integer}
+                  next: {type: [string, "null"]}
+                  matches:
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        cid: {type: string}
+                        requests: {type: integer}
+                        owners: {type: array, maxItems: 100, items: {type: string}}
+                        list: {type: string, description: The name of the list.}
+                        line: {type: integer}
+                        reason: {type: string}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/denylist/removals:
+    post:
+      operationId: removeDeniedPins
+      tags: [denylist]
+      summary: Remove denied pins for all owners
+      description: |-
+        Removes all requests on the given CIDs if the denylist still denies them, and writes an audit event for
+        each CID. Requires the permission `administer`.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              required: [cids]
+              properties:
+                cids: {type: array, maxItems: 100, items: {type: string}}
+      responses:
+        "200":
+          description: The numbers of removed pins and requests.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  pins: {type: integer}
+                  requests: {type: integer}
+                  skipped:
+                    type: array
+                    description: The CIDs that are not denied or not pinned.
+                    items: {type: string}
         default:
           $ref: "#/components/responses/Problem"
   /v1/tokens:
@@ -2231,7 +2584,7 @@ paths:
                     items:
                       type: object
                       properties:
-                        source: {enum: [server, members, shards, backup, volumes, move, feeds, peers]}
+                        source: {enum: [server, members, shards, backup, volumes, move, feeds, peers, webhooks, denylist]}
                         name: {type: string}
                         subject: {type: string}
                         message: {type: string}
@@ -2470,6 +2823,12 @@ components:
         gives access to that owner's data at `/v1/session`, `/v1/search`, `/v1/pins`, `/v1/requests`,
         `/v1/jobs` and `GET /v1/owners/{name}`.
   parameters:
+    webhook:
+      name: id
+      in: path
+      required: true
+      description: The ID of the webhook.
+      schema: {type: string}
     feed:
       name: name
       in: path
@@ -3435,6 +3794,53 @@ components:
         - job_begun
         - job_stopped
         - feed_changed
+        - webhook_created
+        - webhook_changed
+        - webhook_removed
+        - webhook_replayed
+        - denied_pin_removed
+    WebhookEvents:
+      type: array
+      minItems: 1
+      items: {enum: [pin.pinned, pin.failed, pin.expired, pin.removed, quota.exceeded]}
+    Webhook:
+      type: object
+      properties:
+        id: {type: string}
+        owner: {type: string}
+        url: {type: string}
+        description: {type: string}
+        events:
+          $ref: "#/components/schemas/WebhookEvents"
+        enabled: {type: boolean}
+        disabled_reason: {type: [string, "null"]}
+        created: {type: string, format: date-time}
+        pending: {type: integer, description: The messages that wait for delivery.}
+        dropped: {type: integer, description: The undelivered messages that were dropped from a full queue.}
+        failing_since: {type: [string, "null"], format: date-time}
+        last_error: {type: [string, "null"]}
+        secret: {type: string, description: Present only after creation and rotation.}
+    WebhookList:
+      type: object
+      properties:
+        webhooks:
+          type: array
+          items:
+            $ref: "#/components/schemas/Webhook"
+        next: {type: [string, "null"]}
+    WebhookDelivery:
+      type: object
+      properties:
+        id: {type: string, description: The value of the header `webhook-id`.}
+        type: {type: string}
+        timestamp: {type: string, format: date-time}
+        state: {enum: [pending, delivered, failed]}
+        attempts: {type: integer, description: The attempts since the message was queued or replayed.}
+        last_attempt: {type: [string, "null"], format: date-time}
+        next_attempt: {type: [string, "null"], format: date-time}
+        status: {type: [integer, "null"], description: The HTTP status of the last attempt.}
+        error: {type: [string, "null"]}
+        body: {type: string, description: The JSON payload.}
     ClusterPin:
       type: object
       description: |-

@@ -5,6 +5,7 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.backup.BackupCommand;
 import dev.pinfold.cli.backup.RestoreCommand;
 import dev.pinfold.cli.client.ClusterCtlCommands;
+import dev.pinfold.cli.client.DenylistCommand;
 import dev.pinfold.cli.client.EventsCommand;
 import dev.pinfold.cli.client.ExportCommand;
 import dev.pinfold.cli.client.ImportCommand;
@@ -18,6 +19,7 @@ import dev.pinfold.cli.client.SearchCommand;
 import dev.pinfold.cli.client.TokenCommand;
 import dev.pinfold.cli.client.VersionCommand;
 import dev.pinfold.cli.client.WaitCommand;
+import dev.pinfold.cli.client.WebhookCommand;
 import dev.pinfold.cli.cluster.ClusterCommand;
 import dev.pinfold.cli.command.ArgumentOrder;
 import dev.pinfold.cli.command.ExitCode;
@@ -180,9 +182,11 @@ public final class Pinfold implements RootCommand, Runnable {
             .with("load", LoadCommand::new)
             .with("export", ExportCommand::new)
             .withGroup(PublishCommand.NAME, PublishCommand::commandLine)
+            .withGroup(DenylistCommand.NAME, DenylistCommand::commandLine)
             .heading("Manage owners, tokens and peers")
             .withGroup(OwnerCommand.NAME, OwnerCommand::commandLine)
             .withGroup(TokenCommand.NAME, TokenCommand::commandLine)
+            .withGroup(WebhookCommand.NAME, WebhookCommand::commandLine)
             .withGroup(PeerCommand.NAME, PeerCommand::commandLine)
             .with("events", EventsCommand::new)
             .heading("Storage, high availability and backup")

@@ -56,6 +56,7 @@ public final class Load {
               config.admin().eventsKept(),
               clock,
               new SecureRandom());
+      Parts.restrict(config, services);
       services.sweeps().markRules();
       feeding.run(services, load);
     }

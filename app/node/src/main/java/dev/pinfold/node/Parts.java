@@ -2,11 +2,15 @@ package dev.pinfold.node;
 
 import dev.pinfold.http.admin.Membership;
 import dev.pinfold.node.backup.BackupPart;
+import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.denylist.DenylistPart;
 import dev.pinfold.node.feeds.FeedsPart;
 import dev.pinfold.node.member.ReplicationPart;
 import dev.pinfold.node.part.Part;
 import dev.pinfold.node.shards.ShardsPart;
 import dev.pinfold.node.volume.VolumesPart;
+import dev.pinfold.node.webhooks.WebhooksPart;
+import dev.pinfold.pins.service.Services;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +30,13 @@ public final class Parts {
         new ReplicationPart(membership),
         new ShardsPart(),
         new BackupPart(),
-        new FeedsPart());
+        new FeedsPart(),
+        new DenylistPart(),
+        new WebhooksPart());
+  }
+
+  /// Applies the parts' restrictions on pins to the services of an offline command.
+  static void restrict(NodeConfig config, Services services) {
+    DenylistPart.enforce(config, services);
   }
 }

@@ -21,7 +21,7 @@ class ArchitectureTest {
   private static final String NODE = "dev.pinfold.node";
 
   private static final List<String> PARTS =
-      List.of(".backup", ".feeds", ".member", ".shards", ".volume");
+      List.of(".backup", ".denylist", ".feeds", ".member", ".shards", ".volume", ".webhooks");
 
   /// The packages from the bottom up. Those in one layer do not use each other.
   private static final List<List<String>> LAYERS =

@@ -68,20 +68,30 @@ class RouteRulesTest {
   void theseRoutesAcceptAnOwnersToken() {
     assertRoutes(
         """
+        admin DELETE /v1/owners/{name}/webhooks/{id}
         admin DELETE /v1/requests/{id}
         admin DELETE /v1/session
         admin GET /v1/jobs
         admin GET /v1/jobs/{id}
         admin GET /v1/owners/{name}
+        admin GET /v1/owners/{name}/webhooks
+        admin GET /v1/owners/{name}/webhooks/{id}
+        admin GET /v1/owners/{name}/webhooks/{id}/deliveries
         admin GET /v1/pins
         admin GET /v1/pins/count
         admin GET /v1/pins/{cid}
         admin GET /v1/pins/{cid}/events
         admin GET /v1/search
         admin GET /v1/session
+        admin GET /v1/webhooks
+        admin PATCH /v1/owners/{name}/webhooks/{id}
         admin PATCH /v1/requests/{id}
         admin POST /v1/jobs
         admin POST /v1/jobs/{id}/stop
+        admin POST /v1/owners/{name}/webhooks
+        admin POST /v1/owners/{name}/webhooks/{id}/replay
+        admin POST /v1/owners/{name}/webhooks/{id}/rotate
+        admin POST /v1/owners/{name}/webhooks/{id}/test
         admin POST /v1/pins/{cid}/recover
         admin POST /v1/requests
         admin POST /v1/session
@@ -108,13 +118,17 @@ class RouteRulesTest {
         admin DELETE /v1/owners/{owner}/pins/{cid} WHOLE 262144 0
         admin PATCH /v1/move WHOLE 4096 0
         admin PATCH /v1/owners/{name} WHOLE 16384 0
+        admin PATCH /v1/owners/{name}/webhooks/{id} WHOLE 16384 0
         admin PATCH /v1/requests/{id} WHOLE 262144 0
+        admin POST /v1/denylist/removals WHOLE 131072 0
         admin POST /v1/import STREAMED 0 0
         admin POST /v1/jobs WHOLE 2097152 0
         admin POST /v1/move WHOLE 4096 0
         admin POST /v1/owners WHOLE 16384 0
         admin POST /v1/owners/{name}/hand-over WHOLE 16384 0
         admin POST /v1/owners/{name}/tokens WHOLE 16384 0
+        admin POST /v1/owners/{name}/webhooks WHOLE 16384 0
+        admin POST /v1/owners/{name}/webhooks/{id}/replay WHOLE 16384 0
         admin POST /v1/owners/{owner}/bulk/pin LINES 131072 0
         admin POST /v1/owners/{owner}/bulk/status LINES 131072 0
         admin POST /v1/owners/{owner}/bulk/unpin LINES 131072 0

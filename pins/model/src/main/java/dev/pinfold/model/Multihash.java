@@ -57,6 +57,26 @@ public final class Multihash {
     return read(bytes, 0);
   }
 
+  /// Parses the base 58 form of a multihash, which has no multibase prefix.
+  ///
+  /// @throws dev.pinfold.base.ProblemException with code `invalid_multihash` if the text is invalid
+  public static Multihash parseBase58(String text) {
+    try {
+      // Base 58 needs fewer than two characters per byte.
+      if (text.length() > 4 * DIGEST_BYTES_MAX) {
+        throw new Malformed("multihash too long");
+      }
+      return decode(DigitBase.BASE58_BTC.decode(text, 0));
+    } catch (Malformed e) {
+      throw e.problem("invalid_multihash", "multihash", text);
+    }
+  }
+
+  /// Returns the base 58 form, which [#parseBase58] reads.
+  public String toBase58() {
+    return DigitBase.BASE58_BTC.encode("", encode());
+  }
+
   /// Checks that the bytes are one multihash and nothing else.
   ///
   /// @throws Malformed with go-multihash's words if they are not

@@ -11,6 +11,11 @@ public record Audit(AuditLog log) {
   /// @param owner the affected owner; null if no owner is affected
   /// @param details a description of the change, without secrets
   void note(Exchange exchange, AuditEvent.Kind kind, @Nullable String owner, String details) {
+    note(exchange, kind.word(), owner, details);
+  }
+
+  /// Writes an event of a kind that [EventsResource] lists in addition to [AuditEvent.Kind].
+  void note(Exchange exchange, String kind, @Nullable String owner, String details) {
     log.add(kind, exchange.principal().owner(), exchange.requestId(), owner, details);
   }
 }

@@ -9,6 +9,7 @@ import dev.pinfold.pins.service.AuditLog;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Serves the audit log.
 final class EventsResource {
@@ -16,7 +17,15 @@ final class EventsResource {
   private static final int PAGE = 100;
   private static final int PAGE_MAX = 1_000;
   private static final List<String> KINDS =
-      Arrays.stream(AuditEvent.Kind.values()).map(AuditEvent.Kind::word).toList();
+      Stream.concat(
+              Arrays.stream(AuditEvent.Kind.values()).map(AuditEvent.Kind::word),
+              Stream.of(
+                  WebhooksResource.CREATED,
+                  WebhooksResource.CHANGED,
+                  WebhooksResource.REMOVED,
+                  WebhooksResource.REPLAYED,
+                  DenylistResource.PIN_REMOVED))
+          .toList();
   private static final Pattern CURSOR = Pattern.compile("[0-9a-f]{24}");
 
   private final AuditLog log;

@@ -128,7 +128,7 @@ public final class ClusterApi {
               PIN,
               OPERATION,
               NONE,
-              a -> a.changing(e -> a.pin(e, a.resolve(e))))
+              a -> a.changing(e -> a.pin(e, a.resolveAllowed(e))))
           .add(
               "DELETE /pins/{keyType:ipfs|ipns|ipld}/{path...}",
               PIN,
@@ -192,6 +192,13 @@ public final class ClusterApi {
 
   private static Cid cid(Exchange exchange) {
     return ClusterFailures.cid(exchange.path("cid"));
+  }
+
+  /// Resolves a path that the denylist allows.
+  private Cid resolveAllowed(Exchange exchange) {
+    service.checkPath(
+        "/" + exchange.path("keyType") + "/" + String.join("/", exchange.pathRest("path")));
+    return resolve(exchange);
   }
 
   /// The CID that a path resolves to. A bare CID needs no daemon.

@@ -67,6 +67,7 @@ final class PinCommands {
             .mode(direct ? PinMode.DIRECT : PinMode.RECURSIVE)
             .build();
     Owner owner = owners.apply(exchange);
+    paths.forEach(service::checkPath);
     List<Cid> cids = cids(paths);
     Supplier<@Nullable Operation> operations = operations(exchange, owner);
     for (List<Cid> some : batches(cids)) {
@@ -106,6 +107,7 @@ final class PinCommands {
       throw Arguments.invalid("argument \"" + missing + "\" is required");
     }
     Owner owner = owners.apply(exchange);
+    service.checkPath(paths.get(1));
     Cid from = cid(paths.get(0));
     Cid to = cid(paths.get(1));
     if (!from.equals(to)) {

@@ -114,6 +114,9 @@ final class TestServer implements AutoCloseable {
             BackupResource.ROUTES.bind(
                 new BackupResource(
                     null, "", Map.of(), services.work().restoreMark(), services.store(), audit)))
+        // The tests of app/node call these routes. Here they are only declared.
+        .and(WebhooksResource.ROUTES.bind(new WebhooksResource(null, owners, audit)))
+        .and(DenylistResource.ROUTES.bind(new DenylistResource(null, services, audit)))
         .and(FeedsResource.ROUTES.bind(new FeedsResource(List::of, services, audit)));
   }
 

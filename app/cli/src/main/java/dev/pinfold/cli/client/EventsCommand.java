@@ -35,7 +35,8 @@ import picocli.CommandLine.Parameters;
       "Kinds: owner_created, owner_changed, owner_removed, owner_handed_over,",
       "token_created, token_revoked, import_begun, import_ended, settings_changed,",
       "peer_removed, store_moved, checkpoint_made, unpins_released, cluster_changed,",
-      "job_begun, job_stopped, feed_changed."
+      "job_begun, job_stopped, feed_changed, webhook_created, webhook_changed,",
+      "webhook_removed, webhook_replayed, denied_pin_removed."
     })
 public final class EventsCommand implements Callable<Integer> {
 

@@ -56,6 +56,7 @@ final class MetricsPage {
     sections.put("CQL store", "pinfold_cql_.*");
     sections.put("Store migration", "pinfold_move_.*");
     sections.put("Change feeds", "pinfold_feed_.*");
+    sections.put("Webhooks and denylist", "pinfold_(webhooks?|denylist)(_.*)?");
     sections.put("Caches", "pinfold_cache_.*");
     sections.put("ZFS", "pinfold_(zfs|volumes|checkpoints?|snapshot|replication)_.*");
     return sections;

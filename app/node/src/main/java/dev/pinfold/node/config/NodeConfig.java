@@ -64,6 +64,8 @@ public record NodeConfig(
     CqlStoreConfig cql,
     FeedsConfig feeds,
     CachesConfig caches,
+    WebhooksConfig webhooks,
+    List<Path> denylistFiles,
     List<Path> privateFiles,
     Map<String, String> given) {
 
@@ -194,6 +196,8 @@ public record NodeConfig(
             CqlStoreConfig.read(reader),
             FeedsConfig.read(reader, layers.feeds()),
             CachesConfig.read(reader, store),
+            WebhooksConfig.read(reader),
+            reader.get(Settings.DENYLIST_FILES),
             reader.privateFiles(),
             reader.given());
     ListenerRules.check(config, reader);

@@ -444,10 +444,19 @@ final class Settings {
           "OpenSearch or Elasticsearch feed that serves /v1/search. With null, this server"
               + " serves searches itself.");
 
+  static final Setting<List<Path>> DENYLIST_FILES =
+      KEYS.define(
+          "denylist.files",
+          ValueTypes.list(ValueTypes.file()),
+          "[]",
+          "Files in the compact denylist format (IPIP-383) whose content cannot be pinned. They"
+              + " are reloaded when they change, and a later file overrides an earlier one.");
+
   /// The APIs, in the order of the reference.
   static final List<EndpointSettings> ENDPOINTS = List.of(CLUSTER, PINNING, ADMIN, IPFS_PROXY);
 
   static {
+    KEYS.all().addAll(WebhooksConfig.ALL);
     KEYS.all().addAll(CachesConfig.ALL);
     KEYS.all().addAll(BackupSettings.ALL);
     KEYS.all().addAll(ReplicatedSettings.ALL);
@@ -502,6 +511,8 @@ final class Settings {
     sections.put("memory", "Memory of the storage engine, in addition to the Java heap.");
     sections.put("log", "");
     sections.put("search", "");
+    sections.put("denylist", "");
+    sections.put("webhooks", "Delivery of the webhooks that owners register.");
     sections.put(
         "redis", "Redis, for rate limits and a cache shared by all servers on a keyspace.");
     sections.put("http-cache", "A caching proxy or CDN in front of the APIs.");

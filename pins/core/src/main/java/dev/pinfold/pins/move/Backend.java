@@ -35,6 +35,10 @@ public record Backend(String name, MovablePinStore pins, Registry registry)
           "peers",
           "removed-peers",
           "sweeps",
+          "webhooks",
+          "webhook-messages",
+          "webhook-queues",
+          "webhook-state",
           "server");
 
   /// The kind of records that are only added to, the newest first, so that there can be many.

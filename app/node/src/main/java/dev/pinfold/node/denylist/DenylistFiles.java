@@ -1,0 +1,104 @@
+package dev.pinfold.node.denylist;
+
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.http.admin.Denylist;
+import dev.pinfold.model.Cid;
+import dev.pinfold.pins.service.ContentFilter;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+
+/// The denylist that a server's files form together. A later file overrides an earlier one.
+/// Thread-safe, except that one thread calls [#poll].
+final class DenylistFiles implements Denylist, ContentFilter {
+
+  private final List<DenylistFile> files;
+  private final LongAdder rejected = new LongAdder();
+
+  /// Reads the files.
+  DenylistFiles(List<Path> paths, Clock clock) {
+    this.files = paths.stream().map(path -> new DenylistFile(path, clock)).toList();
+  }
+
+  /// Reloads the files that have changed.
+  void poll() {
+    files.forEach(DenylistFile::poll);
+  }
+
+  @Override
+  public List<FileStatus> files() {
+    return files.stream()
+        .map(
+            file -> {
+              DenylistFile.State state = file.state();
+              RuleSet rules = state.rules();
+              return new FileStatus(
+                  file.path().toString(),
+                  rules.name(),
+                  rules.size(),
+                  state.loaded(),
+                  state.error());
+            })
+        .toList();
+  }
+
+  @Override
+  public long rejected() {
+    return rejected.sum();
+  }
+
+  @Override
+  public @Nullable Denial find(Cid cid) {
+    return find(ContentPath.of(cid));
+  }
+
+  @Override
+  public @Nullable Denial find(String path) {
+    return find(ContentPath.parse(path));
+  }
+
+  /// A path without a rule of its own follows the rule for its root, which resolving would read.
+  private @Nullable Denial find(ContentPath path) {
+    for (DenylistFile file : files.reversed()) {
+      RuleSet rules = file.state().rules();
+      RuleSet.Match match = rules.match(path);
+      if (match != null) {
+        return match.denies() ? new Denial(rules.name(), match.line(), match.reason()) : null;
+      }
+    }
+    return path.subpath().isEmpty() ? null : find(path.root());
+  }
+
+  @Override
+  public @Nullable Problem rejection(Cid cid) {
+    return rejection("cid", cid, find(cid));
+  }
+
+  @Override
+  public @Nullable Problem rejection(String path) {
+    try {
+      return rejection("path", path, find(path));
+    } catch (ProblemException _) {
+      // No rule matches an invalid path. The caller reports it in the terms of its API.
+      return null;
+    }
+  }
+
+  private @Nullable Problem rejection(String kind, Object content, @Nullable Denial denial) {
+    if (denial == null) {
+      return null;
+    }
+    rejected.increment();
+    Problem problem =
+        Problem.of(
+                Problem.Kind.INVALID,
+                "cid_denied",
+                "the content is on the server's denylist and cannot be pinned")
+            .with(kind, content.toString())
+            .with("list", denial.list());
+    return denial.reason().isEmpty() ? problem : problem.with("reason", denial.reason());
+  }
+}

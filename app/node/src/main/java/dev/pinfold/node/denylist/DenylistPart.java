@@ -1,0 +1,101 @@
+package dev.pinfold.node.denylist;
+
+import dev.pinfold.base.PeriodicTask;
+import dev.pinfold.http.Routes;
+import dev.pinfold.http.admin.Alert;
+import dev.pinfold.http.admin.Denylist;
+import dev.pinfold.http.admin.DenylistResource;
+import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.doctor.Finding;
+import dev.pinfold.node.doctor.RunningServer;
+import dev.pinfold.node.lifecycle.Closing;
+import dev.pinfold.node.part.Part;
+import dev.pinfold.pins.service.Services;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The denylist of `denylist.files`.
+public final class DenylistPart implements Part {
+
+  private static final Logger LOG = LoggerFactory.getLogger(DenylistPart.class);
+  private static final String SOURCE = "denylist";
+  private static final Duration POLL = Duration.ofSeconds(1);
+
+  @Override
+  public Routes<?> routes() {
+    return DenylistResource.ROUTES;
+  }
+
+  @Override
+  public Starter prepare(NodeConfig config, Closing closing) {
+    return context -> {
+      Services services = context.store().services();
+      DenylistFiles denylist = install(config, services);
+      if (!config.denylistFiles().isEmpty()) {
+        PeriodicTask reload = reloading(denylist);
+        context.closing().add("denylist", reload::close);
+        reload.startAfter(POLL);
+      }
+      return new Running(
+          DenylistResource.ROUTES.bind(new DenylistResource(denylist, services, context.audit())),
+          () -> alerts(denylist),
+          new DenylistMetrics(denylist));
+    };
+  }
+
+  /// Applies the denylist to the services of an offline command.
+  public static void enforce(NodeConfig config, Services services) {
+    install(config, services);
+  }
+
+  private static DenylistFiles install(NodeConfig config, Services services) {
+    DenylistFiles denylist = new DenylistFiles(config.denylistFiles(), services.clock());
+    if (!config.denylistFiles().isEmpty()) {
+      services.pins().filter(denylist);
+    }
+    return denylist;
+  }
+
+  private static PeriodicTask reloading(DenylistFiles denylist) {
+    return new PeriodicTask(
+        Thread.ofPlatform().name("denylist").daemon(),
+        () -> {
+          denylist.poll();
+          return POLL;
+        },
+        e -> {
+          LOG.warn("cannot reload the denylist", e);
+          return POLL;
+        });
+  }
+
+  private static List<Alert> alerts(Denylist denylist) {
+    List<Alert> alerts = new ArrayList<>();
+    for (Denylist.FileStatus file : denylist.files()) {
+      if (file.error() != null) {
+        alerts.add(new Alert(SOURCE, "denylist_invalid", file.path(), file.error()));
+      }
+    }
+    return alerts;
+  }
+
+  @Override
+  public List<Finding> examine(NodeConfig config, RunningServer server, Instant now) {
+    return new DenylistFiles(config.denylistFiles(), Clock.systemUTC())
+        .files().stream()
+            .map(
+                file ->
+                    file.error() == null
+                        ? Finding.ok(SOURCE, file.path() + " has " + file.rules() + " rules")
+                        : Finding.warning(
+                            SOURCE,
+                            file.path() + ": " + file.error(),
+                            "see docs/guides/denylist.md"))
+            .toList();
+  }
+}

@@ -1,0 +1,95 @@
+package dev.pinfold.node.webhooks;
+
+import dev.pinfold.feeds.webhooks.Dispatcher;
+import dev.pinfold.feeds.webhooks.DispatcherStatus;
+import dev.pinfold.feeds.webhooks.Webhooks;
+import dev.pinfold.http.Routes;
+import dev.pinfold.http.admin.Alert;
+import dev.pinfold.http.admin.WebhooksResource;
+import dev.pinfold.mongo.language.Context;
+import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.config.StoreKind;
+import dev.pinfold.node.config.WebhooksConfig;
+import dev.pinfold.node.doctor.Finding;
+import dev.pinfold.node.doctor.RunningServer;
+import dev.pinfold.node.lifecycle.Closing;
+import dev.pinfold.node.part.Part;
+import dev.pinfold.pins.MovablePinStore;
+import dev.pinfold.pins.move.Serving;
+import dev.pinfold.pins.service.Services;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/// Webhooks for the events of owners.
+public final class WebhooksPart implements Part {
+
+  private static final String SOURCE = "webhooks";
+  private static final Duration GAP_ALERT = Duration.ofHours(1);
+
+  @Override
+  public Routes<?> routes() {
+    return WebhooksResource.ROUTES;
+  }
+
+  @Override
+  public Starter prepare(NodeConfig config, Closing closing) {
+    return context -> start(config.webhooks(), context);
+  }
+
+  private static Running start(WebhooksConfig config, Context context) {
+    Services services = context.store().services();
+    Serving serving = context.store().mover().serving();
+    Supplier<MovablePinStore> stores = () -> serving.now().pins();
+    HttpTransport transport =
+        new HttpTransport(new AddressPolicy(config.allowedNetworks()), config.timeout());
+    context.closing().add("webhook client", transport::close);
+    Dispatcher dispatcher =
+        new Dispatcher(
+            services,
+            stores,
+            () -> serving.name().equals(StoreKind.CQL.word()),
+            transport,
+            config.delivery());
+    context.closing().add("webhooks", dispatcher::close);
+    dispatcher.start();
+    Webhooks webhooks = new Webhooks(services, stores, transport);
+    services.pins().quotaEvents().listen(webhooks::quotaExceeded);
+    return new Running(
+        WebhooksResource.ROUTES.bind(
+            new WebhooksResource(webhooks, services.owners(), context.audit())),
+        () -> alerts(dispatcher.status(), services.clock().millis()),
+        new WebhookMetrics(dispatcher));
+  }
+
+  static List<Alert> alerts(DispatcherStatus status, long now) {
+    Map<String, String> alerts = new TreeMap<>();
+    if (status.failing() > 0) {
+      alerts.put(
+          "webhook_failing",
+          "webhooks whose deliveries have all failed for an hour: " + status.failing());
+    }
+    if (status.overflowing() > 0) {
+      alerts.put(
+          "webhook_events_missed",
+          "webhooks that dropped messages from a full queue: " + status.overflowing());
+    } else if (now - status.gapAt() < GAP_ALERT.toMillis()) {
+      alerts.put(
+          "webhook_events_missed",
+          "the change log had a gap, so events may be missing; receivers were notified");
+    }
+    if (status.stalled() != null) {
+      alerts.put("webhooks_stalled", "cannot collect events: " + status.stalled());
+    }
+    return Alert.all(SOURCE, "", alerts);
+  }
+
+  @Override
+  public List<Finding> examine(NodeConfig config, RunningServer server, Instant now) {
+    return server.alerts(
+        SOURCE, "pinfold webhook ls", "no alert is firing", "see docs/guides/webhooks.md");
+  }
+}

@@ -1,0 +1,262 @@
+package dev.pinfold.node.denylist;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.pinfold.http.admin.Denylist;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Multihash;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class DenylistFilesTest {
+
+  @TempDir Path directory;
+  private int writes;
+
+  private static byte[] sha256(String text) {
+    return DoubleHash.digest("SHA-256", text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static Cid cid(int n) {
+    return Cid.v1(Cid.DAG_PB, Multihash.of(Multihash.SHA2_256, sha256("content " + n)));
+  }
+
+  private Path write(String name, String text) throws IOException {
+    Path file = Files.writeString(directory.resolve(name), text);
+    return Files.setLastModifiedTime(file, FileTime.fromMillis(1_000L * ++writes));
+  }
+
+  private DenylistFiles list(String... texts) throws IOException {
+    List<Path> files = new ArrayList<>();
+    for (String text : texts) {
+      files.add(write(files.size() + ".deny", text));
+    }
+    return new DenylistFiles(files, Clock.systemUTC());
+  }
+
+  private static void assertDenied(DenylistFiles list, String denied, String allowed) {
+    assertEquals(
+        denied.lines().toList(),
+        Stream.concat(denied.lines(), allowed.lines())
+            .filter(path -> list.find(path) != null)
+            .toList());
+    assertEquals(List.of(), list.files().stream().filter(file -> file.error() != null).toList());
+  }
+
+  private static String error(DenylistFiles list) {
+    return list.files().getFirst().error();
+  }
+
+  @Test
+  void aCidRuleDeniesEveryVersionCodecAndBaseOfItsMultihash() throws IOException {
+    Multihash hash = cid(1).multihash();
+    String forms =
+        String.join(
+            "\n",
+            cid(1).toString(),
+            cid(1).toString().toUpperCase(Locale.ROOT),
+            Cid.v0(hash).toString(),
+            "f" + HexFormat.of().formatHex(cid(1).bytes()),
+            "/ipfs/" + cid(1) + "/child");
+    String raw = Cid.v1(Cid.RAW, hash).toString();
+    String other = cid(2).toString();
+    for (String rule :
+        List.of(
+            "/ipfs/" + Cid.v0(hash),
+            "/ipfs/" + raw + "/",
+            "/ipfs/" + cid(1) + "/*",
+            "//" + Multihash.of(Multihash.SHA2_256, sha256(Cid.v0(hash).toString())).toBase58())) {
+      assertDenied(list(rule), forms + "\n" + raw, other);
+    }
+    assertDenied(
+        list("//" + HexFormat.of().formatHex(sha256(cid(1) + "/"))), forms, other + "\n" + raw);
+  }
+
+  /// The hashes are the known answers that IPIP-383 gives.
+  @Test
+  void matchesTheDoubleHashesOfTheSpecification() throws IOException {
+    assertDenied(
+        list(
+            """
+            //QmX9dhRcQcKUw3Ws8485T5a9dtjrSCQaUAHnG4iK9i4ceM
+            //gW813G35CnLsy7gRYYHuf63hrz71U1xoLFDVeV7actx6oX
+            //d9d295bde21f422d471a90f2a37ec53049fdf3e5fa3ee2e8f20e10003da429e7
+            //c555c4de78827ba42527dd3dc5398db38d6c0a8c345a88e0158b2d100f317e50
+            """),
+        """
+        bafybeidjwik6im54nrpfg7osdvmx7zojl5oaxqel5cmsz46iuelwf5acja
+        /ipfs/bafyb4ieqht3b2rssdmc7sjv2cy2gfdilxkfh7623nvndziyqnawkmo266a/path
+        bafybeiefwqslmf6zyyrxodaxx4vwqircuxpza5ri45ws3y5a62ypxti42e
+        /ipns/bad-domain-name.tld
+        """,
+        """
+        bafyb4ieqht3b2rssdmc7sjv2cy2gfdilxkfh7623nvndziyqnawkmo266a
+        /ipfs/bafyb4ieqht3b2rssdmc7sjv2cy2gfdilxkfh7623nvndziyqnawkmo266a/path2
+        /ipns/good-domain-name.tld
+        """);
+  }
+
+  @Test
+  void pathRulesDenyOnlyTheirPaths() throws IOException {
+    String root = "/ipfs/" + cid(1);
+    assertDenied(
+        list(
+            """
+            @/a%20b+c
+            @/photos/*
+            !@/photos/public*
+            /ipns/Site.Example
+            """
+                .replace("@", root)),
+        """
+        @/a b+c/
+        @/x/../photos//1.jpg
+        @/photoshop
+        /ipns/site.example./page
+        """
+            .replace("@", root),
+        """
+        @
+        @/a b+c/d
+        @/photo
+        @/photos/public/1.jpg
+        /ipns/other.example
+        """
+            .replace("@", root));
+  }
+
+  @Test
+  void theLastRuleWinsAcrossFormsAndFiles() throws IOException {
+    String hashed = "//" + HexFormat.of().formatHex(sha256(cid(1) + "/"));
+    assertDenied(
+        list(
+            String.join(
+                "\n",
+                hashed,
+                "!/ipfs/" + cid(1),
+                "!/ipfs/" + cid(2),
+                "/ipfs/" + cid(2),
+                "/ipfs/" + cid(3),
+                "!/ipfs/" + cid(4)),
+            "!/ipfs/" + cid(3) + "\n/ipfs/" + cid(4)),
+        cid(2) + "\n" + cid(4),
+        cid(1) + "\n" + cid(3));
+  }
+
+  @Test
+  void theHeaderAndHintsGiveTheNameAndReason() throws IOException {
+    DenylistFiles list =
+        list(
+            """
+            version: 1
+            name: Takedowns
+            custom: [ignored]
+            hints:
+              reason: court order
+            ---
+            # a comment
+
+            /ipfs/%s status:410 reason:malware
+            /ipfs/%s
+            """
+                .formatted(cid(1), cid(2))
+                .replace("\n", "\r\n"));
+    assertEquals(new Denylist.Denial("Takedowns", 9, "malware"), list.find(cid(1)));
+    assertEquals(new Denylist.Denial("Takedowns", 10, "court order"), list.find(cid(2)));
+    assertEquals(
+        Map.of("cid", cid(1).toString(), "list", "Takedowns", "reason", "malware"),
+        list.rejection(cid(1)).details());
+  }
+
+  static Stream<Arguments> invalidFiles() {
+    return Stream.of(
+        Arguments.of("version: 2\n---\n", "unsupported version"),
+        Arguments.of("name: [\n---\n", "not valid YAML"),
+        Arguments.of("# list\n/ipfs/nothing\n", "line 2: invalid path"),
+        Arguments.of("<html>\n<body>", "line 1: a rule must start with"),
+        Arguments.of("//d9d295bde2", "line 1: a double hash must be"),
+        Arguments.of("/ipns/a.example/%zz", "line 1: "),
+        Arguments.of(
+            "//" + Multihash.of(0xD5, new byte[16]).toBase58(), "unsupported hash function md5"),
+        Arguments.of("/".repeat(3 << 20), "line 1 is longer than 2 MiB"));
+  }
+
+  @ParameterizedTest(name = "{1}")
+  @MethodSource("invalidFiles")
+  void anInvalidFileKeepsTheLastValidList(String text, String expected) throws IOException {
+    DenylistFiles list = list("/ipfs/" + cid(1));
+    write("0.deny", text);
+    list.poll();
+    list.poll();
+    assertTrue(error(list).contains(expected), error(list));
+    assertNotNull(list.find(cid(1)));
+    write("0.deny", "/ipfs/" + cid(2));
+    list.poll();
+    list.poll();
+    assertDenied(list, cid(2).toString(), cid(1).toString());
+  }
+
+  @Test
+  void aFileThatIsMissingOrStillChangingKeepsItsRules() throws IOException {
+    DenylistFiles list = list("/ipfs/" + cid(1));
+    write("0.deny", "");
+    list.poll();
+    assertNotNull(list.find(cid(1)));
+    Files.delete(directory.resolve("0.deny"));
+    list.poll();
+    list.poll();
+    assertEquals("file not found; the previous list stays in use", error(list));
+    assertNotNull(list.find(cid(1)));
+  }
+
+  @Test
+  void withoutAnEarlierListTheValidLinesAreUsed() throws IOException {
+    DenylistFiles list = list("typo\n/ipfs/" + cid(1));
+    assertNotNull(list.find(cid(1)));
+    assertTrue(error(list).endsWith("only the valid lines are in use"));
+  }
+
+  @Test
+  @Tag("imports")
+  void aMillionRulesTakeTwentyBytesEach() throws IOException {
+    int count = 1_000_000;
+    Path file = directory.resolve("large.deny");
+    try (Writer out = Files.newBufferedWriter(file)) {
+      for (int n = 0; n < count; n++) {
+        out.write(
+            n % 2 == 0
+                ? "//" + HexFormat.of().formatHex(sha256(cid(n) + "/")) + "\n"
+                : "//"
+                    + Multihash.of(Multihash.SHA2_256, sha256(cid(n).multihash().toBase58()))
+                        .toBase58()
+                    + "\n");
+      }
+    }
+    RuleSet rules = DenylistParser.parse(file).rules();
+    assertEquals(count, rules.size());
+    assertTrue(rules.bytes() < 21L * count, "bytes: " + rules.bytes());
+    for (int n = 0; n < 2 * count; n += 7) {
+      RuleSet.Match match = rules.match(ContentPath.of(cid(n)));
+      assertEquals(n < count ? n + 1 : 0, match == null ? 0 : match.line());
+    }
+  }
+}

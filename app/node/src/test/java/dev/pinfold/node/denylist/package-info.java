@@ -1,0 +1,4 @@
+@NullMarked
+package dev.pinfold.node.denylist;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.pinfold.node.webhooks;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,21 @@
+package dev.pinfold.feeds.webhooks;
+
+import org.jspecify.annotations.Nullable;
+
+/// The state of all webhooks of a store.
+///
+/// @param failing the number of enabled webhooks whose attempts have all failed for an hour
+/// @param overflowing the number of enabled webhooks that dropped messages and have not caught up
+/// @param gapAt the Unix time in milliseconds of the last gap in the change log, or 0
+/// @param stalled why events have not been collected for a minute; otherwise null
+public record DispatcherStatus(
+    long enabled,
+    long disabled,
+    long failing,
+    long overflowing,
+    long pending,
+    long gapAt,
+    @Nullable String stalled) {
+
+  static final DispatcherStatus IDLE = new DispatcherStatus(0, 0, 0, 0, 0, 0, null);
+}

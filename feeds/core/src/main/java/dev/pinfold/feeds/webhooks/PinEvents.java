@@ -1,0 +1,121 @@
+package dev.pinfold.feeds.webhooks;
+
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinStatus;
+import dev.pinfold.model.Placement;
+import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.model.RequestId;
+import dev.pinfold.model.RequestRef;
+import dev.pinfold.pins.PinEvent;
+import dev.pinfold.pins.PinEvent.Kind;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Derives webhook events from the state and history of a changed pin. The result depends only on
+/// the arguments, and the same event always has the same [key][Event#key].
+final class PinEvents {
+
+  /// @param request null for a removal that an earlier version of the server recorded
+  /// @param key identifies the event among those of its type
+  /// @param error the reason for a failure; otherwise empty
+  record Event(
+      EventType type,
+      int owner,
+      @Nullable RequestId request,
+      String key,
+      Instant at,
+      String error) {}
+
+  private PinEvents() {}
+
+  /// Returns the events that occurred at `from` or later.
+  ///
+  /// @param pin null if the pin is gone
+  /// @param history newest first
+  static List<Event> of(Cid cid, @Nullable Pin pin, List<PinEvent> history, Instant from) {
+    List<PinEvent> recent =
+        history.reversed().stream().filter(entry -> !entry.at().isBefore(from)).toList();
+    List<Event> events = new ArrayList<>();
+    for (PinEvent entry : recent) {
+      if (entry.kind() == Kind.RELEASED || entry.kind() == Kind.EXPIRED) {
+        events.add(
+            new Event(
+                entry.kind() == Kind.EXPIRED ? EventType.EXPIRED : EventType.REMOVED,
+                entry.owner(),
+                RequestId.parse(entry.details()).orElse(null),
+                cid + " " + entry.details() + " " + entry.at().toEpochMilli(),
+                entry.at(),
+                ""));
+      }
+    }
+    Placement deciding = pin == null ? null : decidingPlacement(pin);
+    if (pin == null || deciding == null) {
+      return events;
+    }
+    boolean pinned = pin.status() == PinStatus.PINNED;
+    Instant edited = lastEdit(pin, recent);
+    for (RequestRef ref : pin.requests()) {
+      Instant since = later(deciding.observed(), Instant.ofEpochMilli(ref.id().millis()));
+      Instant at = since.isBefore(from) ? edited : since;
+      if (at != null) {
+        events.add(
+            new Event(
+                pinned ? EventType.PINNED : EventType.FAILED,
+                ref.owner(),
+                ref.id(),
+                ref.id() + " " + since.toEpochMilli(),
+                at,
+                pinned ? "" : deciding.error()));
+      }
+    }
+    return events;
+  }
+
+  /// Returns the replica that completed the minimum of a pinned pin, or the last placement that
+  /// used up its attempts on a failed pin. Returns null for other statuses.
+  private static @Nullable Placement decidingPlacement(Pin pin) {
+    Stream<Placement> oldestFirst =
+        pin.placements().values().stream().sorted(Comparator.comparing(Placement::observed));
+    Stream<Placement> candidates =
+        switch (pin.status()) {
+          case PINNED ->
+              oldestFirst
+                  .filter(each -> each.status() == PlacementStatus.PINNED)
+                  .limit(Math.max(1, pin.replicationMin()));
+          case FAILED ->
+              oldestFirst.filter(
+                  each -> each.status() == PlacementStatus.FAILED && each.due() == null);
+          case QUEUED, PINNING -> Stream.empty();
+        };
+    return candidates.reduce((_, next) -> next).orElse(null);
+  }
+
+  /// Returns the time of a recent change that may have decided the status without a peer's report,
+  /// by changing the minimum or the peers of an incompletely replicated pin. If the status was
+  /// already decided, the event is repeated with its earlier key.
+  private static @Nullable Instant lastEdit(Pin pin, List<PinEvent> recent) {
+    boolean incomplete =
+        pin.placements().values().stream().anyMatch(each -> each.status() != PlacementStatus.PINNED)
+            || recent.stream().anyMatch(entry -> entry.kind() == Kind.UNASSIGNED);
+    Set<Kind> edits =
+        pin.status() == PinStatus.PINNED
+            ? EnumSet.of(Kind.CHANGED, Kind.RELEASED, Kind.EXPIRED)
+            : EnumSet.of(Kind.CHANGED, Kind.REQUESTED, Kind.UNASSIGNED);
+    return recent.reversed().stream()
+        .filter(entry -> incomplete && edits.contains(entry.kind()))
+        .map(PinEvent::at)
+        .findFirst()
+        .orElse(null);
+  }
+
+  private static Instant later(Instant a, Instant b) {
+    return a.isAfter(b) ? a : b;
+  }
+}

@@ -1,0 +1,70 @@
+package dev.pinfold.feeds.webhooks;
+
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Map;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
+
+/// The secrets of a webhook, for the symmetric signatures of Standard Webhooks 1.0.0.
+///
+/// @param previous the secret before the last rotation, or null
+/// @param previousUntil the Unix time in milliseconds until which `previous` also signs
+public record SigningKeys(String secret, @Nullable String previous, long previousUntil) {
+
+  private static final String PREFIX = "whsec_";
+  private static final String ALGORITHM = "HmacSHA256";
+  private static final int SECRET_BYTES = 32;
+  private static final Duration OVERLAP = Duration.ofDays(1);
+
+  static SigningKeys generate(SecureRandom random) {
+    byte[] key = new byte[SECRET_BYTES];
+    random.nextBytes(key);
+    return new SigningKeys(PREFIX + Base64.getEncoder().encodeToString(key), null, 0);
+  }
+
+  SigningKeys rotateTo(SigningKeys next, long now) {
+    return new SigningKeys(next.secret, secret, now + OVERLAP.toMillis());
+  }
+
+  /// Returns the headers that authenticate an attempt made at `now`, in Unix milliseconds.
+  Map<String, String> headers(Message message, long now) {
+    String timestamp = Long.toString(now / 1_000);
+    String content = message.id() + "." + timestamp + "." + message.body();
+    String signatures = sign(secret, content);
+    if (previous != null && now < previousUntil) {
+      signatures += " " + sign(previous, content);
+    }
+    return Map.of(
+        "webhook-id",
+        message.id(),
+        "webhook-timestamp",
+        timestamp,
+        "webhook-signature",
+        signatures);
+  }
+
+  private static String sign(String secret, String content) {
+    try {
+      Mac mac = Mac.getInstance(ALGORITHM);
+      mac.init(
+          new SecretKeySpec(
+              Base64.getDecoder().decode(secret.substring(PREFIX.length())), ALGORITHM));
+      return "v1,"
+          + Base64.getEncoder()
+              .encodeToString(mac.doFinal(content.getBytes(StandardCharsets.UTF_8)));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("every JVM provides " + ALGORITHM, e);
+    }
+  }
+
+  /// Omits the secrets.
+  @Override
+  public String toString() {
+    return "SigningKeys";
+  }
+}

@@ -1,0 +1,114 @@
+package dev.pinfold.feeds.webhooks;
+
+import dev.pinfold.pins.Registry;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/// The stored webhooks, in one record per owner. Thread-safe.
+///
+/// Every change is also added to a short list of signals, so that the dispatcher, on whichever
+/// server it runs, polls only one record.
+final class Subscriptions {
+
+  private static final String SIGNALS = "signals";
+  private static final int SIGNALS_MAX = 256;
+
+  /// @param removed the ids of removed webhooks whose queues are yet to be deleted
+  record Owned(List<Webhook> webhooks, List<String> removed) {
+    static final Owned NONE = new Owned(List.of(), List.of());
+  }
+
+  /// @param count the number of signals so far
+  /// @param owners the owners of the most recent signals, oldest first
+  record Signals(long count, List<Integer> owners) {}
+
+  private final Records<Owned> owned;
+  private final Records<Signals> signals;
+
+  Subscriptions(Registry registry) {
+    this.owned = new Records<>(registry, "webhooks", Owned.class, Owned.NONE);
+    this.signals =
+        new Records<>(registry, "webhook-state", Signals.class, new Signals(0, List.of()));
+  }
+
+  Owned of(int owner) {
+    return owned.get(Integer.toString(owner));
+  }
+
+  /// Returns the records of up to `max` owners, by their keys in the registry.
+  SortedMap<String, Owned> page(String after, int max) {
+    SortedMap<String, Owned> page = new TreeMap<>();
+    owned
+        .registry()
+        .list(owned.kind(), after, max)
+        .forEach((id, json) -> page.put(id, owned.decode(json)));
+    return page;
+  }
+
+  Map<Integer, Owned> all() {
+    Map<Integer, Owned> all = new HashMap<>();
+    owned
+        .registry()
+        .forEach(owned.kind(), (id, json) -> all.put(Integer.valueOf(id), owned.decode(json)));
+    return all;
+  }
+
+  Owned update(int owner, UnaryOperator<Owned> change) {
+    Owned changed = owned.update(Integer.toString(owner), change);
+    signal(owner);
+    return changed;
+  }
+
+  /// Changes a webhook, if it still exists.
+  Owned change(Webhook webhook, UnaryOperator<Webhook> change) {
+    return update(
+        webhook.owner(),
+        old ->
+            new Owned(
+                old.webhooks().stream()
+                    .map(each -> each.id().equals(webhook.id()) ? change.apply(each) : each)
+                    .toList(),
+                old.removed()));
+  }
+
+  void remove(Webhook webhook) {
+    update(
+        webhook.owner(),
+        old ->
+            new Owned(
+                old.webhooks().stream().filter(each -> !each.id().equals(webhook.id())).toList(),
+                Stream.concat(old.removed().stream(), Stream.of(webhook.id()))
+                    .distinct()
+                    .toList()));
+  }
+
+  /// Records that the queue of a removed webhook is deleted.
+  void forget(int owner, String id) {
+    update(
+        owner,
+        old ->
+            new Owned(
+                old.webhooks(), old.removed().stream().filter(each -> !each.equals(id)).toList()));
+  }
+
+  /// Notifies the dispatcher that an owner's webhooks or queues have changed.
+  void signal(int owner) {
+    signals.update(
+        SIGNALS,
+        old ->
+            new Signals(
+                old.count() + 1,
+                Stream.concat(old.owners().stream(), Stream.of(owner))
+                    .skip(old.owners().size() < SIGNALS_MAX ? 0 : 1)
+                    .toList()));
+  }
+
+  Signals signals() {
+    return signals.get(SIGNALS);
+  }
+}

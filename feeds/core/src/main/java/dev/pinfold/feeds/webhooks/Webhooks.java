@@ -1,0 +1,241 @@
+package dev.pinfold.feeds.webhooks;
+
+import com.github.benmanes.caffeine.cache.Caffeine;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.base.Seldom;
+import dev.pinfold.feeds.webhooks.Subscriptions.Owned;
+import dev.pinfold.pins.MovablePinStore;
+import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.service.Owner;
+import dev.pinfold.pins.service.Services;
+import java.lang.System.Logger;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Manages the webhooks of owners. It works on any server of a store, whichever of them runs the
+/// [Dispatcher].
+///
+/// Thread-safe. A change is durable when the call returns.
+public final class Webhooks {
+
+  private static final Logger LOG = System.getLogger(Webhooks.class.getName());
+
+  private static final int PER_OWNER_MAX = 10;
+  private static final Duration QUOTA_INTERVAL = Duration.ofMinutes(10);
+
+  /// A page of webhooks.
+  ///
+  /// @param next the token of the next page; null on the last page
+  public record Page(List<Webhook> webhooks, @Nullable String next) {}
+
+  private final Registry registry;
+  private final Subscriptions subscriptions;
+  private final Supplier<MovablePinStore> stores;
+  private final Transport transport;
+  private final Clock clock;
+  private final SecureRandom random = new SecureRandom();
+  private final Seldom seldom = new Seldom();
+
+  /// The webhooks and resources of recent quota events.
+  private final Map<String, Boolean> quotasReported =
+      Caffeine.newBuilder().expireAfterWrite(QUOTA_INTERVAL).<String, Boolean>build().asMap();
+
+  /// @param stores supplies the active store
+  public Webhooks(Services services, Supplier<MovablePinStore> stores, Transport transport) {
+    this.registry = services.registry();
+    this.subscriptions = new Subscriptions(registry);
+    this.stores = stores;
+    this.transport = transport;
+    this.clock = services.clock();
+  }
+
+  public List<Webhook> of(Owner owner) {
+    return subscriptions.of(owner.number()).webhooks();
+  }
+
+  /// Returns the webhooks of up to `ownersMax` owners.
+  ///
+  /// @param after the `next` of the previous page, or an empty string
+  public Page page(String after, int ownersMax) {
+    SortedMap<String, Owned> page = subscriptions.page(after, ownersMax);
+    return new Page(
+        page.values().stream().flatMap(owned -> owned.webhooks().stream()).toList(),
+        page.size() < ownersMax ? null : page.lastKey());
+  }
+
+  /// Returns one of an owner's webhooks.
+  ///
+  /// @throws ProblemException `webhook_not_found`
+  public Webhook require(Owner owner, String id) {
+    return find(subscriptions.of(owner.number()), id);
+  }
+
+  private static Webhook find(Owned owned, String id) {
+    return owned.webhooks().stream()
+        .filter(webhook -> webhook.id().equals(id))
+        .findAny()
+        .orElseThrow(
+            () ->
+                new ProblemException(
+                    Problem.of(Problem.Kind.NOT_FOUND, "webhook_not_found", "webhook not found")
+                        .with("id", id)));
+  }
+
+  /// Creates a webhook, which receives the events of all later changes.
+  ///
+  /// @throws ProblemException `too_many_webhooks`, or a problem of [Transport#check]
+  public Webhook create(Owner owner, Webhook.Target target) {
+    transport.check(target.url());
+    Webhook created =
+        new Webhook(
+            "wh_" + HexFormat.of().toHexDigits(random.nextLong()),
+            owner.number(),
+            owner.name(),
+            clock.millis(),
+            target,
+            SigningKeys.generate(random),
+            null,
+            now());
+    subscriptions.update(
+        owner.number(),
+        old -> {
+          if (old.webhooks().size() >= PER_OWNER_MAX) {
+            throw new ProblemException(
+                Problem.of(
+                        Problem.Kind.LIMIT,
+                        "too_many_webhooks",
+                        "the owner has reached the maximum number of webhooks; remove one first")
+                    .with("allowed", PER_OWNER_MAX));
+          }
+          return new Owned(
+              Stream.concat(old.webhooks().stream(), Stream.of(created)).toList(), old.removed());
+        });
+    return created;
+  }
+
+  private Webhook.Position now() {
+    MovablePinStore store = stores.get();
+    return new Webhook.Position(store.history(), store.lastChange(), clock.millis());
+  }
+
+  /// Changes a webhook. Its pending messages go to the new URL.
+  ///
+  /// @param enabled null to keep the current state
+  public Webhook change(
+      Webhook webhook, UnaryOperator<Webhook.Target> edit, @Nullable Boolean enabled) {
+    String url = edit.apply(webhook.target()).url();
+    if (!url.equals(webhook.target().url())) {
+      transport.check(url);
+    }
+    Webhook.Position now = now();
+    return update(
+        webhook,
+        old -> {
+          Webhook edited = old.with(edit.apply(old.target()), old.keys());
+          if (enabled == null) {
+            return edited;
+          }
+          return enabled ? edited.enable(now) : edited.disable("disabled through the API");
+        });
+  }
+
+  /// Replaces the secret. The previous one also signs for another day.
+  public Webhook rotate(Webhook webhook) {
+    SigningKeys next = SigningKeys.generate(random);
+    return update(
+        webhook, old -> old.with(old.target(), old.keys().rotateTo(next, clock.millis())));
+  }
+
+  private Webhook update(Webhook webhook, UnaryOperator<Webhook> change) {
+    return find(subscriptions.change(webhook, change), webhook.id());
+  }
+
+  /// Removes a webhook with its pending messages and its log.
+  public void remove(Webhook webhook) {
+    subscriptions.remove(webhook);
+  }
+
+  /// Returns the queue of a webhook, for reading.
+  public MessageQueue queue(Webhook webhook) {
+    return new MessageQueue(registry, webhook.id());
+  }
+
+  /// Queues a test event, and returns its id.
+  ///
+  /// @throws ProblemException `webhook_disabled`
+  public String test(Webhook webhook) {
+    requireEnabled(webhook);
+    Message message =
+        Message.of(webhook, EventType.TEST, UUID.randomUUID().toString(), clock.millis(), _ -> {});
+    send(webhook, message);
+    return message.id();
+  }
+
+  /// Sends the matching messages of the log again, and returns their number.
+  ///
+  /// @throws ProblemException `webhook_disabled`
+  public int replay(Webhook webhook, Predicate<Message> filter) {
+    requireEnabled(webhook);
+    int count = queue(webhook).replay(filter);
+    subscriptions.signal(webhook.owner());
+    return count;
+  }
+
+  private static void requireEnabled(Webhook webhook) {
+    String reason = webhook.disabledReason();
+    if (reason != null) {
+      throw new ProblemException(
+          Problem.of(
+                  Problem.Kind.CONFLICT,
+                  "webhook_disabled",
+                  "the webhook is disabled; enable it first")
+              .with("reason", reason));
+    }
+  }
+
+  private void send(Webhook webhook, Message message) {
+    queue(webhook).append(List.of(message));
+    subscriptions.signal(webhook.owner());
+  }
+
+  /// Queues a quota event, unless one was queued recently. If the store fails, the next rejection
+  /// retries.
+  public void quotaExceeded(Owner owner, String resource, long used, long allowed) {
+    try {
+      for (Webhook webhook : of(owner)) {
+        String key = webhook.id() + " " + resource + " " + allowed;
+        if (webhook.wants(EventType.QUOTA_EXCEEDED) && !quotasReported.containsKey(key)) {
+          long now = clock.millis();
+          send(
+              webhook,
+              Message.of(
+                  webhook,
+                  EventType.QUOTA_EXCEEDED,
+                  key + " " + now / QUOTA_INTERVAL.toMillis(),
+                  now,
+                  json -> {
+                    json.writeStringField("resource", resource);
+                    json.writeNumberField("used", used);
+                    json.writeNumberField("allowed", allowed);
+                  }));
+          quotasReported.put(key, true);
+        }
+      }
+    } catch (ProblemException e) {
+      seldom.say(
+          "quota", more -> LOG.log(Logger.Level.WARNING, "cannot queue a quota event" + more, e));
+    }
+  }
+}
