@@ -10,7 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
@@ -120,5 +122,15 @@ class AuthorityTest {
     assertEquals(TlsFailure.PLAIN, TlsFailure.of(new IOException(failure)));
     assertEquals(TlsFailure.OTHER, TlsFailure.of(new SSLException("handshake_failure")));
     assertEquals(null, TlsFailure.of(new IOException("connection reset")));
+  }
+
+  @Test
+  void lengthsHaveTheirShortestForm() {
+    Map.of(127, "047f", 128, "048180", 255, "0481ff", 256, "04820100")
+        .forEach(
+            (length, head) ->
+                assertEquals(
+                    head + "00".repeat(length),
+                    HexFormat.of().formatHex(Der.element(Der.OCTETS, new byte[length]))));
   }
 }
