@@ -58,6 +58,14 @@ public record Pin(
     return requests.isEmpty() ? spec.mode() : PinMode.DIRECT;
   }
 
+  /// Returns whether this is the root of sharded content that no request wants stored whole. Peers
+  /// store its shards, so the root has no placements.
+  public boolean isSharded() {
+    return spec.type() == PinType.META
+        && !requests.isEmpty()
+        && (requests.size() == 1 || mode() == PinMode.DIRECT);
+  }
+
   /// Whether nobody wants it any more.
   public boolean isReleased() {
     return requests.isEmpty();

@@ -30,6 +30,10 @@ public record IndexDefinition(int id, String name, List<Path> paths, boolean spa
 
   static final int PATHS_MAX = 8;
   private static final int ENTRIES_MAX = 1_000;
+
+  /// The limit for an index on the members of a map.
+  private static final int MEMBER_ENTRIES_MAX = 10_000;
+
   private static final int NAME_BYTES_MAX = 255;
 
   public IndexDefinition {
@@ -190,7 +194,8 @@ public record IndexDefinition(int id, String name, List<Path> paths, boolean spa
       }
       entries = combine(entries, keys);
     }
-    if (entries.size() > ENTRIES_MAX) {
+    int allowed = many != null && isWildcard(many) ? MEMBER_ENTRIES_MAX : ENTRIES_MAX;
+    if (entries.size() > allowed) {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.LIMIT,
@@ -200,9 +205,9 @@ public record IndexDefinition(int id, String name, List<Path> paths, boolean spa
                       + " entries in index "
                       + name
                       + ", which exceeds the limit of "
-                      + ENTRIES_MAX)
+                      + allowed)
               .with("index", name)
-              .with("allowed", ENTRIES_MAX));
+              .with("allowed", allowed));
     }
     return entries;
   }

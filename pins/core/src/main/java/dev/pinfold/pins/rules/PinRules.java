@@ -234,7 +234,7 @@ public final class PinRules {
   }
 
   private static boolean isWantedByAll(Pin pin) {
-    return !pin.isReleased() && pin.replicationMin() < 0;
+    return !pin.isReleased() && !pin.isSharded() && pin.replicationMin() < 0;
   }
 
   // ---- changes and refusals

@@ -51,7 +51,9 @@ final class PlacementRules {
     int max = pin.replicationMax();
     List<String> allocations = List.of();
     Collection<String> wanted = List.of();
-    if (!pin.isReleased()) {
+    if (pin.isSharded()) {
+      allocations = nominalAllocations(pin, allocator);
+    } else if (!pin.isReleased()) {
       if (min < 0 || max < 0) {
         wanted = allocator.everyone();
       } else {
@@ -85,6 +87,17 @@ final class PlacementRules {
       }
     }
     return pin.withAllocations(allocations).with(placements, status(pin, placements), now, version);
+  }
+
+  /// Returns the allocations to show for the root of sharded content, which no peer stores. They
+  /// are those that it was imported with, if any.
+  private static List<String> nominalAllocations(Pin pin, Allocator allocator) {
+    if (pin.version() != 0 || pin.replicationMin() < 0) {
+      return pin.placements().isEmpty() ? pin.allocations() : List.of();
+    }
+    int max = Math.max(1, pin.replicationMax());
+    return allocator.allocate(
+        new Allocator.Demand(List.of(), Set.of(), Set.of(), 1, max, List.of(), false));
   }
 
   /// Makes due what waits for a time that a clock which was ahead has given it.
@@ -157,8 +170,11 @@ final class PlacementRules {
   }
 
   /// The status of a pin as a whole, with these placements. One that all peers should hold needs
-  /// one of them: it is served by those that live.
+  /// one of them: it is served by those that live. The root of sharded content needs no peer.
   static PinStatus status(Pin pin, SortedMap<String, Placement> placements) {
+    if (pin.isSharded()) {
+      return PinStatus.PINNED;
+    }
     return PinStatus.of(placements.values(), Math.max(1, pin.replicationMin()), pin.status());
   }
 }

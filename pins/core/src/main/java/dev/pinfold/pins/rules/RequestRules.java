@@ -6,6 +6,7 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.PinType;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Command;
@@ -41,6 +42,7 @@ final class RequestRules {
     RequestRef mine = pin == null ? null : find(pin, want);
     PinRequest before = mine == null ? null : requests.apply(mine.id());
     PinRules.checkVersion(want.expectedVersion(), before == null ? 0 : before.version());
+    checkType(pin, before, spec);
     if (before != null
         && before.spec().mode() == PinMode.RECURSIVE
         && spec.mode() == PinMode.DIRECT) {
@@ -75,6 +77,28 @@ final class RequestRules {
         new PinRequest(id, want.cid(), want.keyed(), spec, want.created(), after.status(), version);
     return new Change(
         pin, after, List.of(request), List.of(), events, new Outcome.Done(after, request, false));
+  }
+
+  /// Rejects a change of a request's type, and a direct pin on the root of sharded content, which
+  /// no peer would store.
+  private static void checkType(@Nullable Pin pin, @Nullable PinRequest before, PinSpec spec) {
+    PinType was = spec.type();
+    if (before != null) {
+      was = before.spec().type();
+    } else if (pin != null && pin.isSharded() && spec.mode() == PinMode.DIRECT) {
+      was = PinType.META;
+    }
+    if (was != spec.type()) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.CONFLICT,
+              "other_pin_type",
+              "cannot repin CID with different tracking method, clear state with pin rm to"
+                  + " proceed. New: "
+                  + spec.type().word()
+                  + ". Was: "
+                  + was.word()));
+    }
   }
 
   /// The peers that the leading request prefers, then those of this one.

@@ -21,6 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks the garbage collections requested from IPFS peers until their agents report a result.
@@ -87,6 +88,7 @@ public final class GarbageCollections {
 
   private final Registry registry;
   private final Clock clock;
+  private final Consumer<String> requestHeartbeat;
 
   /// The cached registry records, by peer and id. Written under the lock.
   private final ConcurrentSkipListMap<String, Asked> known = new ConcurrentSkipListMap<>();
@@ -101,7 +103,14 @@ public final class GarbageCollections {
   @GuardedBy("lock")
   private long ends;
 
+  /// Creates a tracker whose requests wait for the agents' next regular heartbeats.
   public GarbageCollections(Registry registry, Clock clock) {
+    this(registry, clock, _ -> {});
+  }
+
+  /// @param requestHeartbeat asks a peer's agent to send a heartbeat immediately
+  GarbageCollections(Registry registry, Clock clock, Consumer<String> requestHeartbeat) {
+    this.requestHeartbeat = requestHeartbeat;
     this.registry = registry;
     this.clock = clock;
   }
@@ -125,6 +134,7 @@ public final class GarbageCollections {
         id += "-again";
       }
       keep(new Asked(peer, id, now, null));
+      requestHeartbeat.accept(peer);
       return id;
     } finally {
       lock.unlock();

@@ -39,7 +39,10 @@ public record Outages(Map<String, String> reasons) {
 
   /// Returns whether a pin is stored as pinned although no live daemon holds it.
   public boolean isUnavailable(Pin pin) {
-    return !isEmpty() && pin.status() == PinStatus.PINNED && liveCopies(pin) == 0;
+    return !isEmpty()
+        && pin.status() == PinStatus.PINNED
+        && !pin.isSharded()
+        && liveCopies(pin) == 0;
   }
 
   /// Returns the status to show for a pin. An [unavailable][#isUnavailable] pin is `pinning` while

@@ -62,11 +62,14 @@ public final class PinRecovery {
 
   /// Has every available agent compare all of its placements with its daemon. Does not wait.
   public void verifyAllPeers() {
-    for (Peer peer : peers.all()) {
-      if (isAvailable(peer.id())) {
-        peers.checks().requestAll(peer.id());
-        service.arrivals().requestHeartbeat(peer.id());
-      }
+    peers.all().forEach(peer -> verify(peer.id()));
+  }
+
+  /// Has one agent, if it is available, compare all of its placements with its daemon.
+  public void verify(String peer) {
+    if (isAvailable(peer)) {
+      peers.checks().requestAll(peer);
+      service.arrivals().requestHeartbeat(peer);
     }
   }
 

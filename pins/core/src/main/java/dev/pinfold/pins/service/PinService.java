@@ -6,6 +6,7 @@ import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.PinType;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.Priority;
 import dev.pinfold.model.RequestId;
@@ -45,6 +46,7 @@ public final class PinService {
   private final Quotas quotas;
   private final Arrivals arrivals;
   private final Retentions retentions;
+  private final ShardedContent sharded;
   private final LongAdder pinned = new LongAdder();
   private final QuotaEvents quotaEvents = new QuotaEvents();
   private volatile @Nullable ContentFilter filter;
@@ -59,6 +61,7 @@ public final class PinService {
     this.quotas = new Quotas(store);
     this.arrivals = new Arrivals();
     this.retentions = new Retentions(this, store, clock);
+    this.sharded = new ShardedContent(this, store);
   }
 
   /// The store, for reading.
@@ -103,7 +106,7 @@ public final class PinService {
 
   /// Returns an allocator that accepts fewer peers than a pin's minimum.
   Allocator lenientAllocator() {
-    return importing(peers.allocator(), List.of());
+    return importing(peers.allocator(), List.of(), false);
   }
 
   Retentions retentions() {
@@ -183,13 +186,16 @@ public final class PinService {
     Allocator chosen =
         holders.isEmpty() ? peers.allocator() : preferring(peers.allocator(), holders);
     Cid from = spec.pinUpdate();
+    PinSpec stored = PinSpec.DEFAULT;
     if (from != null) {
       Pin existing = store.pin(from);
       PinRequest own = existing == null ? null : own(owner, existing);
       if (existing == null || own == null) {
         throw notPinned();
       }
-      spec = updated(spec, own.spec(), from, now);
+      stored = own.spec();
+      ShardedContent.checkReplaceable(stored);
+      spec = updated(spec, stored, from, now);
       chosen = preferring(chosen, existing.allocations());
     }
     return new Submission(
@@ -197,7 +203,7 @@ public final class PinService {
             wish.cid(),
             ids.next(owner.number()),
             wish.keyed(),
-            specs.complete(spec, now),
+            specs.complete(spec, stored, now),
             now,
             chosen,
             wish.expectedVersion()),
@@ -267,9 +273,23 @@ public final class PinService {
   /// @param imported requests to import; one replaces the owner's request on the same CID
   /// @return an outcome for each, in their order
   public List<Outcome> restore(Owner owner, List<Imported> imported) {
+    return restore(owner, imported, false);
+  }
+
+  /// Imports requests as [#restore(Owner, List)] does, but also moves existing pins to the listed
+  /// peers. Use it to mirror the changes of a system that still controls the daemons.
+  public List<Outcome> mirror(Owner owner, List<Imported> imported) {
+    return restore(owner, imported, true);
+  }
+
+  private List<Outcome> restore(Owner owner, List<Imported> imported, boolean moving) {
     owner.checkMayWrite();
     List<Submission> submissions = new ArrayList<>(imported.size());
     for (Imported pin : imported) {
+      Allocator allocator = importing(peers.allocator(), pin.allocations(), moving);
+      if (pin.spec().type() == PinType.META) {
+        allocator = Allocator.fixed(pin.allocations(), allocator.everyone());
+      }
       submissions.add(
           new Submission(
               new Command.Want(
@@ -278,7 +298,7 @@ public final class PinService {
                   true,
                   pin.spec(),
                   pin.created(),
-                  importing(peers.allocator(), pin.allocations()),
+                  allocator,
                   null),
               null,
               false));
@@ -291,7 +311,7 @@ public final class PinService {
   /// @param spec with factors that are not 0
   public record Imported(Cid cid, PinSpec spec, Instant created, List<String> allocations) {
     public Imported {
-      SpecRules.checkBounds(spec);
+      SpecRules.checkImported(spec);
       allocations = List.copyOf(allocations);
     }
   }
@@ -348,12 +368,15 @@ public final class PinService {
 
   /// Takes the peers that a pin had elsewhere for its own if it has none here, also those that are
   /// not known yet.
-  private static Allocator importing(Allocator allocator, List<String> holders) {
+  ///
+  /// @param moving whether those peers also replace the ones that the pin has here
+  private static Allocator importing(Allocator allocator, List<String> holders, boolean moving) {
     return new Allocator() {
       @Override
       public List<String> allocate(Demand demand) {
         Demand here = demand.lenient();
-        return allocator.allocate(here.current().isEmpty() ? here.on(holders) : here);
+        boolean replaced = here.current().isEmpty() || (moving && !holders.isEmpty());
+        return allocator.allocate(replaced ? here.on(holders) : here);
       }
 
       @Override
@@ -386,6 +409,7 @@ public final class PinService {
       }
       return before.orThrow();
     }
+    ShardedContent.checkReplaceable(existing.spec());
     Outcome.Done done = apply(List.of(made)).getFirst().orThrow();
     PinRequest request = Objects.requireNonNull(done.request());
     Outcome failure = retentions.retain(existing, request);
@@ -443,7 +467,7 @@ public final class PinService {
                     request.cid(),
                     request.id(),
                     request.keyed(),
-                    specs.complete(edit.apply(request.spec()), now),
+                    specs.complete(edit.apply(request.spec()), request.spec(), now),
                     request.created(),
                     allocator,
                     request.version()),
@@ -462,12 +486,20 @@ public final class PinService {
     return release(owner, List.of(Withdrawal.of(cid))).getFirst().orThrow();
   }
 
-  /// Removes requests of the owner independently; they share commits.
+  /// Removes requests of the owner independently; they share commits. The root of sharded content
+  /// is removed together with its shards, which cannot be unpinned by their CIDs.
   ///
   /// @return an outcome for each, in their order; refused as `not_pinned` if there is no such
   ///     request
   /// @throws ProblemException `owner_suspended`
   public List<Outcome> release(Owner owner, List<Withdrawal> withdrawals) {
+    owner.checkMayWrite();
+    return sharded.release(owner, withdrawals);
+  }
+
+  /// Removes exactly these requests, even if they are parts of sharded content. Use it to mirror
+  /// the removals of another system, which lists each part.
+  public List<Outcome> releaseExactly(Owner owner, List<Withdrawal> withdrawals) {
     owner.checkMayWrite();
     return apply(
         withdrawals.stream()

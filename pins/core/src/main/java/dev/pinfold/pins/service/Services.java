@@ -49,7 +49,7 @@ public record Services(
         peers,
         new PeerWork(pins, peers, sweeps, new RestoreMark(registry), settings, clock),
         sweeps,
-        new GarbageCollections(registry, clock),
+        new GarbageCollections(registry, clock, pins.arrivals()::requestHeartbeat),
         new AuditLog(registry, eventsKept, clock, random),
         new History(pins, clock),
         registry,

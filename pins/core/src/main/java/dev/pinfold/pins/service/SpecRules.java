@@ -10,11 +10,17 @@ import java.util.Map;
 /// Validates the options of requests and fills in the defaults.
 final class SpecRules {
 
-  private static final int NAME_BYTES_MAX = 1_024;
-  private static final int METADATA_MAX = 1_000;
-  private static final int METADATA_KEY_BYTES_MAX = 255;
-  private static final int METADATA_BYTES_MAX = 64 << 10;
-  private static final int ORIGINS_MAX = 100;
+  /// The limits on the name, metadata and origins of a request.
+  private record Limits(
+      int nameBytes, int entries, int keyBytesMin, int keyBytes, int metadataBytes, int origins) {
+
+    /// For values that a client sends.
+    static final Limits NEW = new Limits(1_024, 1_000, 1, 255, 64 << 10, 100);
+
+    /// For imported values, which other systems may have accepted without any limit.
+    static final Limits STORED = new Limits(256 << 10, 10_000, 0, 1_024, 256 << 10, 1_000);
+  }
+
   private static final int ORIGIN_BYTES_MAX = 2_048;
   private static final int TAGS_MAX = 100;
   private static final int TAG_BYTES_MAX = 255;
@@ -30,9 +36,14 @@ final class SpecRules {
 
   /// The spec with the server's defaults for what it leaves open.
   ///
+  /// @param stored the stored spec that `spec` is derived from, or the default spec. Values that
+  ///     are taken from it unchanged may exceed the limits for new requests
   /// @throws ProblemException why it is refused
-  PinSpec complete(PinSpec spec, Instant now) {
-    checkBounds(spec);
+  PinSpec complete(PinSpec spec, PinSpec stored, Instant now) {
+    checkName(spec, limits(spec.name(), stored.name()));
+    checkMetadata(spec, limits(spec.metadata(), stored.metadata()));
+    checkOrigins(spec, limits(spec.origins(), stored.origins()));
+    checkLabels(spec);
     Instant expireAt = spec.expireAt();
     if (expireAt != null && !expireAt.isAfter(now)) {
       throw new ProblemException(
@@ -61,30 +72,47 @@ final class SpecRules {
     return new ProblemException(Problem.of(Problem.Kind.INVALID, "invalid_replication", message));
   }
 
+  private static Limits limits(Object value, Object stored) {
+    return value.equals(stored) ? Limits.STORED : Limits.NEW;
+  }
+
+  /// Checks the limits of an imported request.
+  ///
   /// @throws ProblemException `invalid_name`, `invalid_metadata` and so on
-  static void checkBounds(PinSpec spec) {
-    bound("name", "invalid_name", bytes(spec.name()), NAME_BYTES_MAX, "bytes");
-    bound("metadata", "invalid_metadata", spec.metadata().size(), METADATA_MAX, "entries");
+  static void checkImported(PinSpec spec) {
+    checkName(spec, Limits.STORED);
+    checkMetadata(spec, Limits.STORED);
+    checkOrigins(spec, Limits.STORED);
+    checkLabels(spec);
+  }
+
+  private static void checkName(PinSpec spec, Limits limits) {
+    bound("name", "invalid_name", bytes(spec.name()), limits.nameBytes(), "bytes");
+  }
+
+  private static void checkMetadata(PinSpec spec, Limits limits) {
+    bound("metadata", "invalid_metadata", spec.metadata().size(), limits.entries(), "entries");
     int sum = 0;
     for (Map.Entry<String, String> entry : spec.metadata().entrySet()) {
-      if (entry.getKey().isEmpty()) {
+      if (entry.getKey().length() < limits.keyBytesMin()) {
         throw new ProblemException(
             Problem.of(Problem.Kind.INVALID, "invalid_metadata", "a metadata key must not be empty")
                 .with("field", "metadata"));
       }
-      bound(
-          "metadata key",
-          "invalid_metadata",
-          bytes(entry.getKey()),
-          METADATA_KEY_BYTES_MAX,
-          "bytes");
+      bound("metadata key", "invalid_metadata", bytes(entry.getKey()), limits.keyBytes(), "bytes");
       sum += bytes(entry.getKey()) + bytes(entry.getValue());
     }
-    bound("metadata", "invalid_metadata", sum, METADATA_BYTES_MAX, "bytes");
-    bound("origins", "invalid_origins", spec.origins().size(), ORIGINS_MAX, "entries");
+    bound("metadata", "invalid_metadata", sum, limits.metadataBytes(), "bytes");
+  }
+
+  private static void checkOrigins(PinSpec spec, Limits limits) {
+    bound("origins", "invalid_origins", spec.origins().size(), limits.origins(), "entries");
     for (String origin : spec.origins()) {
       bound("origin", "invalid_origins", bytes(origin), ORIGIN_BYTES_MAX, "bytes");
     }
+  }
+
+  private static void checkLabels(PinSpec spec) {
     bound("tags", "invalid_tags", spec.tags().size(), TAGS_MAX, "entries");
     for (String tag : spec.tags()) {
       bound("tag", "invalid_tags", bytes(tag), TAG_BYTES_MAX, "bytes");

@@ -199,6 +199,7 @@ public final class Sweeps {
   /// True if the pin is on more or fewer peers than it should be, or on too few that are there.
   private boolean isUneven(Pin pin) {
     return !pin.isReleased()
+        && !pin.isSharded()
         && pin.replicationMin() > 0
         && (pin.allocations().size() != pin.replicationMax()
             || pin.allocations().stream().filter(peers::isKept).count() < pin.replicationMin());

@@ -65,6 +65,11 @@ public final class Invariants {
               }
               check(pin, placement);
             });
+    if (pin.isSharded()) {
+      assertEquals(Set.of(), held, () -> "no peer stores the root of sharded content: " + pin);
+      assertEquals(PinStatus.PINNED, pin.status(), what);
+      return;
+    }
     if (pin.isReleased()) {
       assertEquals(Set.of(), held, () -> "nobody is to hold what nobody wants: " + pin);
     } else if (pin.replicationMin() < 0) {

@@ -147,6 +147,53 @@ abstract class RequestsContract extends ContractSection {
   }
 
   @Test
+  void keepsListsAndRemovesARequestAtTheLimitsOfAnImport() {
+    String longKey = "k".repeat(1_024);
+    Map<String, String> metadata =
+        new HashMap<>(Map.of("", "empty", longKey, "v".repeat(150 << 10)));
+    int entries = count(1_100, 10_000);
+    for (int i = metadata.size(); i < entries; i++) {
+      metadata.put("k" + i, "v");
+    }
+    String name = "n".repeat(256 << 10);
+    PinSpec spec = ONE.toBuilder().name(name).metadata(metadata).build();
+    PinRequest request = made(keyed(ALICE, CID, spec, ON_AB));
+    done(told(CID, "a", Observation.PINNED));
+    reopen();
+    assertEquals(spec, pin(CID).spec());
+    RequestQuery all = RequestQuery.of(ALICE);
+    for (RequestQuery query :
+        List.of(
+            all,
+            all.withName(
+                new RequestQuery.NameMatch(name, RequestQuery.NameMatch.Kind.WHOLE, false)),
+            all.withMetadata(Map.of("k" + (entries - 1), "v")),
+            all.withMetadata(Map.of("", "empty")))) {
+      assertEquals(List.of(request(request.id())), store.requests(query, 10, null).requests());
+    }
+    done(new Command.Release(CID, ALICE, null, ON_AB, null, null));
+    assertEquals(List.of(), store.requests(all, 10, null).requests());
+  }
+
+  @Test
+  void theRootOfShardedContentIsPlacedOnlyWhileAnotherRequestWantsItWhole() {
+    PinSpec direct = ONE.toBuilder().mode(PinMode.DIRECT).build();
+    made(keyed(ALICE, CID, direct.toBuilder().type(PinType.META).build(), ON_AB));
+    done(new Command.Assign(CID, ON_AB, null, null));
+    assertEquals(Map.of(), pin(CID).placements());
+    assertEquals(PinStatus.PINNED, pin(CID).status());
+    assertEquals("other_pin_type", refused(keyed(ALICE, CID, ONE, ON_AB)).code());
+    assertEquals("other_pin_type", refused(keyed(BOB, CID, direct, ON_AB)).code());
+
+    made(keyed(BOB, CID, ONE, ON_AB));
+    assertEquals(PinStatus.QUEUED, pin(CID).status());
+    assertEquals(Set.of("a"), pin(CID).placements().keySet());
+    done(new Command.Release(CID, BOB, null, ON_AB, null, null));
+    assertEquals(List.of(), pin(CID).allocations());
+    assertEquals(PinStatus.PINNED, pin(CID).status());
+  }
+
+  @Test
   void refusesTextThatIsNone() {
     Problem problem = refused(keyed(ALICE, CID, named("half \ud83d of a pair"), ON_AB));
     assertEquals(Problem.Kind.INVALID, problem.kind());
