@@ -14,8 +14,8 @@ info:
     addition to the listed responses, any operation may return `400` for an invalid request, `401` for
     missing credentials, `413` if the body is too large, `429` or `503` under overload, and `500`.
 
-    **Parameters.** Unknown parameters are ignored. `local=true` applies to the whole cluster, because the
-    server is not an IPFS peer itself.
+    **Parameters.** Unknown parameters are ignored. `local=true` limits status, recovery and garbage
+    collection to the local peer: the one in `ipfs.local-peer`, or else the one whose daemon is `ipfs.add-api`.
 
     **Authentication.** If no credentials are configured, none are required. Otherwise use basic
     authentication or a token from `POST /token`. Reads show the pins of all users, and writes change only
@@ -303,7 +303,7 @@ paths:
       parameters:
         - name: local
           in: query
-          description: Run only on the daemon at `ipfs.add-api`.
+          description: Run only on the local peer or, if there is none, on the daemon at `ipfs.add-api`.
           schema: {type: boolean}
       responses:
         "200":
@@ -339,7 +339,7 @@ paths:
     get:
       operationId: id
       tags: [peers]
-      summary: Get the server's identity as a cluster peer
+      summary: Get the identity of the local peer, or of the server if there is none
       responses:
         "200": {$ref: "#/components/responses/peer"}
   /version:

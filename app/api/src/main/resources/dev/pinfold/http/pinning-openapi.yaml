@@ -505,10 +505,11 @@ components:
       name: requestid
       in: path
       required: true
-      description: The ID of a pin request, as returned when it was created.
+      description: |-
+        The ID of a pin request, as returned when it was created. As in IPFS Cluster, a CID identifies a request
+        that was imported or created through the IPFS Cluster API.
       schema:
         type: string
-        format: uuid
     cid:
       name: cid
       in: query
@@ -810,7 +811,7 @@ components:
       properties:
         requestid:
           type: string
-          format: uuid
+          description: A UUID, or the CID if the request was addressed by its CID.
         status:
           $ref: '#/components/schemas/Status'
         created:

@@ -103,6 +103,10 @@ public final class Pinfold implements RootCommand, Runnable {
               new FileOutputStream(FileDescriptor.out),
               new PrintWriter(System.err, true, StandardCharsets.UTF_8),
               interruption);
+      if (interruption.isRegularEnd()) {
+        // Once the shutdown hook returns, the JVM exits with the code of the signal.
+        Runtime.getRuntime().halt(code);
+      }
       isEnding = interruption.isRequested();
     }
     if (isEnding) {

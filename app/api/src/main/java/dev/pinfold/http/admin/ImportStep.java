@@ -6,6 +6,7 @@ import dev.pinfold.http.exchange.Listed.Change;
 import dev.pinfold.http.exchange.Listed.Wish;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinMode;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Outcome;
@@ -90,6 +91,8 @@ final class ImportStep {
   List<Result> apply(List<Listed> entries) throws InterruptedException {
     Result[] results = new Result[entries.size()];
     List<Integer> restored = new ArrayList<>();
+    List<Integer> mirrored = new ArrayList<>();
+    List<Integer> recreated = new ArrayList<>();
     List<Integer> wanted = new ArrayList<>();
     List<Integer> released = new ArrayList<>();
     Owner whose = owner.get();
@@ -102,11 +105,20 @@ final class ImportStep {
         case Change change -> {
           Imported after = current(change.after());
           if (isSame(present.get(i), after)) {
-            results[i] = Result.of(Effect.UNCHANGED);
+            if (after != null && isMoved(change)) {
+              mirrored.add(i);
+            } else {
+              results[i] = Result.of(Effect.UNCHANGED);
+            }
           } else if (!isSame(present.get(i), current(change.before()))) {
             results[i] = Result.of(present.get(i) == null ? Effect.MISSING : Effect.DIFFERENT);
+          } else if (after == null) {
+            released.add(i);
           } else {
-            (after == null ? released : restored).add(i);
+            (change.before() == null ? restored : mirrored).add(i);
+            if (needsRemoval(present.get(i), after)) {
+              recreated.add(i);
+            }
           }
         }
         default -> throw new IllegalArgumentException("An entry without a pin");
@@ -114,6 +126,7 @@ final class ImportStep {
     }
     if (dryRun || whose == null) {
       restored.forEach(i -> results[i] = Result.of(Effect.IMPORTED));
+      mirrored.forEach(i -> results[i] = Result.of(Effect.IMPORTED));
       wanted.forEach(
           i -> results[i] = Result.of(present.get(i) == null ? Effect.IMPORTED : Effect.UNCHANGED));
       released.forEach(i -> results[i] = Result.of(Effect.REMOVED));
@@ -129,17 +142,38 @@ final class ImportStep {
         Effect.IMPORTED,
         results,
         places -> service.want(whose, places.stream().map(i -> wish(entries.get(i))).toList()));
-    run(
-        released,
-        Effect.REMOVED,
-        results,
+    Function<List<Integer>, List<Outcome>> release =
         places ->
-            service.release(
+            service.releaseExactly(
                 whose,
                 places.stream()
                     .map(i -> withdrawal(ImportStep.cid(entries.get(i)), present.get(i)))
-                    .toList()));
+                    .toList());
+    run(released, Effect.REMOVED, results, release);
+    run(recreated, Effect.REMOVED, results, release);
+    recreated.removeIf(i -> results[i].equals(Result.of(Effect.REMOVED)));
+    mirrored.removeAll(recreated);
+    run(
+        mirrored,
+        Effect.IMPORTED,
+        results,
+        places -> service.mirror(whose, places.stream().map(i -> pin(entries.get(i))).toList()));
     return List.of(results);
+  }
+
+  /// Returns whether the source has changed a pin's peers, which are not part of its spec.
+  private static boolean isMoved(Change change) {
+    Imported before = change.before();
+    Imported after = change.after();
+    return before != null && after != null && !before.allocations().equals(after.allocations());
+  }
+
+  /// Returns whether the source has removed a pin and created it again in a form to which the rules
+  /// do not let a request change.
+  private static boolean needsRemoval(@Nullable PinRequest here, Imported there) {
+    return here != null
+        && (here.spec().type() != there.spec().type()
+            || (here.spec().mode() == PinMode.RECURSIVE && there.spec().mode() == PinMode.DIRECT));
   }
 
   private static Imported pin(Listed entry) {

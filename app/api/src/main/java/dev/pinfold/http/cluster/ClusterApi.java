@@ -59,7 +59,7 @@ import org.jspecify.annotations.Nullable;
 /// Reads show the pinset of all owners, and writes change the caller's own requests. A response is
 /// sent once its effect is durable and visible to all later requests. An invalid option changes
 /// nothing, and `mode=direct` is honoured on every route.
-/// `local=true` applies to the whole cluster, because the server is not a peer itself.
+/// `local=true` refers to the [LocalPeer].
 /// `cluster-openapi.yaml`, served at `/openapi.yaml`, describes each route.
 public final class ClusterApi {
 
@@ -99,10 +99,10 @@ public final class ClusterApi {
               NONE,
               a -> a.changing(a.clusterPeers::remove))
           .add("GET /health/graph", READ, RETRY, a -> a.clusterPeers::graph)
-          .add("GET /health/alerts", READ, RETRY, a -> a.clusterPeers::alerts)
+          .add("GET /health/alerts", READ, RETRY, a -> a.metrics::alerts)
           .add("GET /health/bandwidth", READ, RETRY, a -> a.clusterPeers::bandwidth)
-          .add("GET /monitor/metrics", READ, RETRY, a -> a.clusterPeers::metricNames)
-          .add("GET /monitor/metrics/{name}", READ, RETRY, a -> a.clusterPeers::metrics)
+          .add("GET /monitor/metrics", READ, RETRY, a -> a.metrics::names)
+          .add("GET /monitor/metrics/{name}", READ, RETRY, a -> a.metrics::values)
           .add(
               "POST /ipfs/gc",
               ADMINISTER,
@@ -142,7 +142,9 @@ public final class ClusterApi {
   private final Peers peers;
   private final Clock clock;
   private final @Nullable IpfsDaemon daemon;
+  private final LocalPeer local;
   private final ClusterPeers clusterPeers;
+  private final PeerMetrics metrics;
   private final UploadHandler uploadHandler;
   private final PinRecovery recovery;
   private final Handler token;
@@ -173,7 +175,9 @@ public final class ClusterApi {
     this.recovery = new PinRecovery(service, peers);
     this.daemon = uploads == null ? null : uploads.daemon();
     Collecting collecting = new Collecting(peers, collections, identity, daemon);
-    this.clusterPeers = new ClusterPeers(peers, sweeps, identity, collecting, clock);
+    this.local = new LocalPeer(peers, identity.localPeer(), daemon);
+    this.clusterPeers = new ClusterPeers(peers, sweeps, identity, local, collecting);
+    this.metrics = new PeerMetrics(peers, service.store(), clock);
     this.uploadHandler = new UploadHandler(uploads, clock);
   }
 
@@ -312,15 +316,12 @@ public final class ClusterApi {
   private void status(Exchange exchange) {
     Cid cid = cid(exchange);
     exchange.mayBeKept(ReadCache.ofPin(cid));
-    exchange.json(info(cid, service.store().cachedPin(cid)));
+    exchange.json(info(local.selected(exchange)).document(cid, service.store().cachedPin(cid)));
   }
 
-  private byte[] info(Cid cid, @Nullable Pin pin) {
-    return everywhere().document(cid, pin);
-  }
-
-  private PinInfo everywhere() {
-    return new PinInfo(peers, Set.of(), clock.instant());
+  /// @param peer the one peer to show; null for all
+  private PinInfo info(@Nullable String peer) {
+    return new PinInfo(peers, Set.of(), peer, clock.instant());
   }
 
   private void statuses(Exchange exchange) {
@@ -334,7 +335,7 @@ public final class ClusterApi {
       throw Failure.of(400, "invalid_filter", "invalid filter value").raise();
     }
     ExtensionFilter labels = PinOptions.filter(exchange.query());
-    PinInfo info = new PinInfo(peers, wanted, clock.instant());
+    PinInfo info = new PinInfo(peers, wanted, local.selected(exchange), clock.instant());
     Set<PlacementStatus> queued = info.queued(service.store());
     if (queued != null) {
       unsettled(exchange, info, labels, queued);
@@ -354,12 +355,12 @@ public final class ClusterApi {
     for (String part : text.split(",", -1)) {
       cids.add(ClusterFailures.cid(part));
     }
+    PinInfo info = info(local.selected(exchange));
     exchange.hold(PinStreams.HELD_BYTES);
     exchange.stream(
         JSON,
         WhenEmpty.NO_CONTENT,
         sink -> {
-          PinInfo info = everywhere();
           for (int from = 0; from < cids.size(); from += PinStreams.PINS) {
             List<Cid> some = cids.subList(from, Math.min(cids.size(), from + PinStreams.PINS));
             List<@Nullable Pin> pins = service.store().pins(some);
@@ -425,13 +426,20 @@ public final class ClusterApi {
   private void recover(Exchange exchange) {
     Cid cid = cid(exchange);
     Pin pin = service.store().pin(cid);
-    exchange.json(info(cid, pin == null ? null : recovery.recover(cid, null)));
+    String peer = local.selected(exchange);
+    Pin recovered = pin == null ? null : recovery.recover(cid, peer);
+    exchange.json(info(peer).document(cid, recovered));
   }
 
   private void recoverAll(Exchange exchange) {
-    recovery.verifyAllPeers();
+    String peer = local.selected(exchange);
+    if (peer == null) {
+      recovery.verifyAllPeers();
+    } else {
+      recovery.verify(peer);
+    }
     Set<PlacementStatus> failed = EnumSet.of(PlacementStatus.FAILED, PlacementStatus.UNPIN_FAILED);
-    PinInfo info = everywhere();
+    PinInfo info = info(peer);
     exchange.hold(PinStreams.HELD_BYTES);
     exchange.stream(
         JSON,
@@ -439,9 +447,12 @@ public final class ClusterApi {
         sink -> {
           String token = null;
           do {
-            PinStore.PinPage page = service.store().unsettled(failed, PAGE, token);
+            PinStore.PinPage page =
+                peer == null
+                    ? service.store().unsettled(failed, PAGE, token)
+                    : service.store().unsettled(peer, failed, PAGE, token);
             for (Pin pin : page.pins()) {
-              sink.item(info.document(pin.cid(), service.recover(pin.cid(), null)));
+              sink.item(info.document(pin.cid(), service.recover(pin.cid(), peer)));
             }
             token = page.next();
           } while (token != null);

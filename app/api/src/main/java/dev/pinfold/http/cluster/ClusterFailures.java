@@ -29,7 +29,13 @@ final class ClusterFailures {
     Problem problem = e.problem();
     return switch (problem.code()) {
       // IPFS Cluster detects these after its API layer and reports them as server errors.
-      case "expired_already", "invalid_replication", "pinned_recursively", "not_enough_peers" ->
+      case "expired_already",
+          "invalid_replication",
+          "pinned_recursively",
+          "not_enough_peers",
+          "other_pin_type",
+          "part_of_sharded_pin",
+          "sharded_pin_not_updatable" ->
           Failure.of(500, problem.code(), problem.message()).raise();
       case "not_pinned" -> Failure.of(404, problem.code(), problem.message()).raise();
       default -> e;

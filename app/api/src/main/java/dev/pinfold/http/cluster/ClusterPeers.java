@@ -8,13 +8,9 @@ import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.PeerId;
-import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.Sweeps;
-import java.time.Clock;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,7 +18,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// The IPFS Cluster REST routes for peer identity, health, metrics and garbage collection.
+/// The IPFS Cluster REST routes for peer identity, health and garbage collection.
 ///
 /// Each agent appears as a cluster peer. Agents register through their heartbeats, so peers cannot
 /// be added through this API.
@@ -30,21 +26,20 @@ final class ClusterPeers {
 
   private static final String JSON = "application/json";
   private static final String RPC = "/ipfscluster/1.0/rpc";
-  private static final Duration METRIC_LIFE = Duration.ofSeconds(30);
 
   private final Peers peers;
   private final Sweeps sweeps;
   private final ServerIdentity identity;
   private final Collecting collecting;
-  private final Clock clock;
+  private final LocalPeer local;
 
   ClusterPeers(
-      Peers peers, Sweeps sweeps, ServerIdentity identity, Collecting collecting, Clock clock) {
+      Peers peers, Sweeps sweeps, ServerIdentity identity, LocalPeer local, Collecting collecting) {
     this.peers = peers;
     this.sweeps = sweeps;
     this.identity = identity;
     this.collecting = collecting;
-    this.clock = clock;
+    this.local = local;
   }
 
   void version(Exchange exchange) {
@@ -54,10 +49,13 @@ final class ClusterPeers {
                 json.beginObject().text("version", ServerIdentity.CLUSTER_VERSION).endObject()));
   }
 
+  /// Describes the local peer, or the server itself if there is none.
   void id(Exchange exchange) {
-    exchange.json(Json.document(this::self));
+    Peer peer = local.find();
+    exchange.json(Json.document(peer == null ? this::self : json -> id(peer, json)));
   }
 
+  /// Clients expect every peer to have a daemon, so the server shows that of the first live peer.
   private void self(JsonWriter json) {
     List<Peer> alive = alive();
     Peer first = alive.isEmpty() ? null : alive.getFirst();
@@ -174,25 +172,29 @@ final class ClusterPeers {
 
   // ---- health
 
-  /// The server appears as a peer without a daemon that is linked to all others. `ipfs-cluster-ctl`
-  /// draws one node per key of the link maps, so every peer and daemon needs a key.
+  /// All peers are linked to the server. The local peer stands for it; without one, it appears as a
+  /// peer without a daemon. `ipfs-cluster-ctl` draws one node per key of the link maps, so every
+  /// peer and daemon needs a key.
   void graph(Exchange exchange) {
     List<Peer> alive = alive();
     Map<String, SortedSet<String>> links = daemonLinks(alive);
+    Peer here = local.find();
+    String hub = here == null ? identity.id() : here.id();
+    List<Peer> others = alive.stream().filter(peer -> !peer.id().equals(hub)).toList();
     exchange.json(
         Json.document(
             json -> {
               json.beginObject()
-                  .text("cluster_id", identity.id())
+                  .text("cluster_id", hub)
                   .beginObject("id_to_peername")
-                  .text(identity.id(), identity.name());
-              alive.forEach(peer -> json.text(peer.id(), peer.name()));
+                  .text(hub, here == null ? identity.name() : here.name());
+              others.forEach(peer -> json.text(peer.id(), peer.name()));
               json.endObject().beginObject("ipfs_links");
-              links.forEach((daemon, others) -> json.texts(daemon, List.copyOf(others)));
+              links.forEach((daemon, linked) -> json.texts(daemon, List.copyOf(linked)));
               json.endObject()
                   .beginObject("cluster_links")
-                  .texts(identity.id(), alive.stream().map(Peer::id).toList());
-              alive.forEach(peer -> json.texts(peer.id(), List.of(identity.id())));
+                  .texts(hub, others.stream().map(Peer::id).toList());
+              others.forEach(peer -> json.texts(peer.id(), List.of(hub)));
               json.endObject().beginObject("cluster_trust_links");
               alive.forEach(peer -> json.bool(peer.id(), true));
               json.endObject().beginObject("cluster_to_ipfs");
@@ -221,100 +223,26 @@ final class ClusterPeers {
     return links;
   }
 
-  void alerts(Exchange exchange) {
-    exchange.json(
-        Json.document(
-            json -> {
-              json.beginArray();
-              for (Peer peer : peers.all()) {
-                if (!peers.isAlive(peer)) {
-                  metric("ping", peer, "", json)
-                      .text("triggered_at", Rfc3339.format(peer.seen()))
-                      .endObject();
-                }
-              }
-              json.endArray();
-            }));
-  }
-
   void bandwidth(Exchange exchange) {
     exchange.json(Json.document(json -> json.beginObject().endObject()));
   }
 
-  // ---- metrics
-
-  void metricNames(Exchange exchange) {
-    exchange.json(
-        Json.document(
-            json -> {
-              json.beginArray().text("freespace").text("ping");
-              tags().forEach(tag -> json.text("tag:" + tag));
-              json.endArray();
-            }));
-  }
-
-  private SortedSet<String> tags() {
-    SortedSet<String> tags = new TreeSet<>();
-    peers.all().forEach(peer -> tags.addAll(peer.tags().keySet()));
-    return tags;
-  }
-
-  void metrics(Exchange exchange) {
-    String name = exchange.path("name");
-    String tag = name.startsWith("tag:") ? name.substring(4) : "";
-    boolean known =
-        name.equals("ping") || name.equals("freespace") || (!tag.isEmpty() && tags().contains(tag));
-    if (!known || peers.all().isEmpty()) {
-      exchange.json(Json.document(JsonWriter::nul));
-      return;
-    }
-    exchange.json(
-        Json.document(
-            json -> {
-              json.beginArray();
-              for (Peer peer : peers.all()) {
-                String value =
-                    switch (name) {
-                      case "ping" -> "";
-                      case "freespace" -> Long.toString(peer.freeBytes());
-                      default -> peer.tags().getOrDefault(tag, "");
-                    };
-                metric(name, peer, value, json).endObject();
-              }
-              json.endArray();
-            }));
-  }
-
-  private JsonWriter metric(String name, Peer peer, String value, JsonWriter json) {
-    Instant expire = peer.seen().plus(METRIC_LIFE);
-    return json.beginObject()
-        .text("name", name)
-        .text("peer", peer.id())
-        .text("value", value)
-        .number("expire", nanos(expire))
-        .bool("valid", expire.isAfter(clock.instant()))
-        .number("weight", name.equals("freespace") ? peer.freeBytes() : 0)
-        .bool("partitionable", name.startsWith("tag:"))
-        .number("received_at", nanos(peer.seen()));
-  }
-
-  private static long nanos(Instant time) {
-    return Math.addExact(Math.multiplyExact(time.getEpochSecond(), 1_000_000_000L), time.getNano());
-  }
-
   // ---- garbage collection
 
-  /// Collects garbage on all peers, or with `local=true` only on the server's own daemon. The
+  /// Collects garbage on all peers, or with `local=true` only on the local peer. The
   /// response is one JSON object, streamed as each peer finishes, which can take hours.
   void collectGarbage(Exchange exchange) {
-    boolean local = exchange.query().first("local", "").equals("true");
+    boolean isLocal = LocalPeer.isRequested(exchange);
+    Peer peer = isLocal ? local.require() : null;
     exchange.waits();
     exchange.stream(
         JSON,
         WhenEmpty.EMPTY_BODY,
         sink -> {
           CollectedPeers answer = new CollectedPeers(sink);
-          if (local) {
+          if (peer != null) {
+            collecting.on(peer, answer);
+          } else if (isLocal) {
             answer.ended(collecting.here());
           } else {
             collecting.everywhere(answer);

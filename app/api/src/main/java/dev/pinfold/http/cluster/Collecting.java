@@ -86,7 +86,15 @@ public final class Collecting {
       listener.ended(here());
       return;
     }
-    CompletableFuture<Freed> own = beginHere(all);
+    collect(beginHere(all), all, listener);
+  }
+
+  /// Collects garbage on one peer and waits for it.
+  void on(Peer peer, Listener listener) {
+    collect(null, List.of(peer), listener);
+  }
+
+  private void collect(@Nullable CompletableFuture<Freed> own, List<Peer> all, Listener listener) {
     Map<Peer, String> asked = new HashMap<>();
     for (Peer peer : all) {
       if (peers.isAlive(peer)) {

@@ -38,13 +38,20 @@ final class PinInfo {
   private final Map<String, Peer> peers = new LinkedHashMap<>();
   private final Outages outages;
   private final Set<TrackerStatus> wanted;
+  private final @Nullable String only;
   private final Instant now;
 
   /// @param wanted the statuses to print; empty for all
   PinInfo(Peers known, Set<TrackerStatus> wanted, Instant now) {
+    this(known, wanted, null, now);
+  }
+
+  /// @param only the one peer to consider; null for all
+  PinInfo(Peers known, Set<TrackerStatus> wanted, @Nullable String only, Instant now) {
     for (Peer peer : known.all()) {
       peers.put(peer.id(), peer);
     }
+    this.only = only;
     this.outages = known.outages();
     this.wanted = wanted;
     this.now = now;
@@ -58,6 +65,9 @@ final class PinInfo {
       return !pin.isReleased();
     }
     Map<String, Placement> placements = pin.placements();
+    if (only != null) {
+      return wanted.contains(status(only, pin, placements.get(only)));
+    }
     for (Map.Entry<String, Placement> entry : placements.entrySet()) {
       if (wanted.contains(status(entry.getKey(), pin, entry.getValue()))) {
         return true;
@@ -152,7 +162,7 @@ final class PinInfo {
 
   private void peer(String id, @Nullable Pin pin, @Nullable Placement placement, JsonWriter json) {
     TrackerStatus status = status(id, pin, placement);
-    if (!wanted.isEmpty() && !wanted.contains(status)) {
+    if ((only != null && !only.equals(id)) || (!wanted.isEmpty() && !wanted.contains(status))) {
       return;
     }
     Peer peer = peers.get(id);
@@ -166,13 +176,24 @@ final class PinInfo {
     json.text("status", status.word())
         .text("timestamp", Rfc3339.format(placement == null ? now : placement.observed()))
         .text("error", error(id, status, placement))
-        .number("attempt_count", placement == null ? 0 : placement.attempts())
+        .number("attempt_count", attempts(placement))
         .bool("priority_pin", pin != null && placement != null && isUrgent(pin, placement, now));
     Instant due = placement == null ? null : placement.due();
     if (status == TrackerStatus.PIN_ERROR && due != null) {
       json.text("next_retry", Rfc3339.format(due));
     }
     json.endObject();
+  }
+
+  /// Counts the attempt that is in progress too, as IPFS Cluster does.
+  private static int attempts(@Nullable Placement placement) {
+    if (placement == null) {
+      return 0;
+    }
+    boolean running =
+        placement.status() == PlacementStatus.PINNING
+            || placement.status() == PlacementStatus.UNPINNING;
+    return placement.attempts() + (running ? 1 : 0);
   }
 
   private String error(String id, TrackerStatus status, @Nullable Placement placement) {

@@ -3,8 +3,10 @@ package dev.pinfold.http.pinning;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.RequestId;
+import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.RequestQuery;
@@ -14,6 +16,7 @@ import dev.pinfold.pins.service.Withdrawal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -26,11 +29,40 @@ final class OwnRequests {
     this.service = service;
   }
 
-  /// Parses a request ID.
+  /// Parses a request ID. IPFS Cluster uses CIDs as request IDs, so a CID stands for the owner's
+  /// keyed request on it, such as an imported one.
   /// @throws ProblemException `request_not_found` if it is invalid, because IDs are opaque to
   ///     clients
-  static RequestId id(String text) {
-    return RequestId.parse(text).orElseThrow(() -> Refusals.unknownRequest(text));
+  private RequestId id(Owner owner, String text) {
+    return RequestId.parse(text)
+        .or(() -> keyed(owner, text))
+        .orElseThrow(() -> Refusals.unknownRequest(text));
+  }
+
+  /// Returns the request that a CID stands for in a replacement. If the operation has already
+  /// removed that request, returns an ID that no request has, so that a retry gets the first
+  /// result.
+  RequestId replaced(Owner owner, String cid, @Nullable Operation operation) {
+    return isDone(operation)
+        ? keyed(owner, cid).orElse(RequestId.of(0, RequestId.RETENTION_OWNER, 0))
+        : id(owner, cid);
+  }
+
+  private Optional<RequestId> keyed(Owner owner, String text) {
+    Cid cid;
+    try {
+      cid = Cid.parse(text);
+    } catch (ProblemException _) {
+      return Optional.empty();
+    }
+    Pin pin = service.store().pin(cid);
+    if (pin == null) {
+      return Optional.empty();
+    }
+    return pin.requests().stream()
+        .filter(ref -> ref.keyed() && ref.owner() == owner.number())
+        .map(RequestRef::id)
+        .findAny();
   }
 
   /// Returns the request with this ID.
@@ -40,7 +72,7 @@ final class OwnRequests {
   }
 
   PinRequest find(Owner owner, String text, Function<RequestId, @Nullable PinRequest> read) {
-    RequestId id = id(text);
+    RequestId id = id(owner, text);
     PinRequest request = id.owner() == owner.number() ? read.apply(id) : null;
     if (request == null) {
       throw Refusals.unknownRequest(text);

@@ -46,6 +46,12 @@ final class PinStatusJson {
     return Json.document(json -> write(request, pins, json));
   }
 
+  /// `PinStatus`, under the ID by which the client knows the request.
+  byte[] as(String id, PinRequest request) {
+    Map<Cid, Pin> pins = pins(List.of(request));
+    return Json.document(json -> write(id, request, pins, json));
+  }
+
   /// `PinResults`
   void results(Listing page, JsonWriter json) {
     json.beginObject()
@@ -83,6 +89,10 @@ final class PinStatusJson {
   }
 
   private void write(PinRequest request, Map<Cid, Pin> pins, JsonWriter json) {
+    write(request.id().toString(), request, pins, json);
+  }
+
+  private void write(String id, PinRequest request, Map<Cid, Pin> pins, JsonWriter json) {
     Pin pin = pins.get(request.cid());
     Outages outages = service.outages();
     PinStatus status = request.status();
@@ -92,7 +102,7 @@ final class PinStatusJson {
       error = outages.reasons(pin).limit(ERRORS_MAX).collect(Collectors.joining("; "));
     }
     json.beginObject()
-        .text("requestid", request.id().toString())
+        .text("requestid", id)
         .text("status", status.word())
         .text("created", created(request))
         .beginObject("pin");

@@ -37,6 +37,7 @@ import dev.pinfold.pins.service.Wish;
 import java.net.URI;
 import java.time.Clock;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -158,17 +159,20 @@ public final class PinningApi {
   }
 
   private void get(Exchange exchange) {
-    PinRequest request =
-        requests.find(owner(exchange), exchange.path("requestid"), service.store()::cachedRequest);
+    String id = exchange.path("requestid");
+    PinRequest request = requests.find(owner(exchange), id, service.store()::cachedRequest);
     exchange.mayBeKept(ReadCache.ofPin(request.cid()));
-    exchange.json(json.one(request));
+    exchange.json(json.as(RequestId.parse(id).isPresent() ? request.id().toString() : id, request));
   }
 
   private void replace(Exchange exchange) {
     Owner owner = writer(exchange);
-    RequestId old = OwnRequests.id(exchange.path("requestid"));
+    String text = exchange.path("requestid");
+    Optional<RequestId> parsed = RequestId.parse(text);
     PinObject pin = body(exchange);
-    Operation operation = operation(exchange, owner, "/pins/" + old, pin);
+    String path = "/pins/" + parsed.map(RequestId::toString).orElse(text);
+    Operation operation = operation(exchange, owner, path, pin);
+    RequestId old = parsed.orElseGet(() -> requests.replaced(owner, text, operation));
     if (exchange.header(IdempotencyKey.HEADER) == null && !requests.isDone(operation)) {
       requests.find(owner, old.toString());
     }

@@ -199,7 +199,6 @@ class ClusterLineTest {
           "allocations":["a|b"] ; invalid_peer
           "user_allocations":[1] ; unexpected_json_value
           "metadata":{"k":1} ; unexpected_json_value
-          "metadata":{"":"v"} ; invalid_metadata
           "origins":["nowhere"] ; invalid_multiaddr
           "expire_at":"soon" ; invalid_time
           "pin_update":"x" ; invalid_cid
@@ -210,6 +209,17 @@ class ClusterLineTest {
     ProblemException e = assertThrows(ProblemException.class, () -> with(members));
     assertEquals(code, e.problem().code());
     assertEquals(Problem.Kind.INVALID, e.problem().kind());
+  }
+
+  @Test
+  void acceptsValuesBeyondTheLimitsOfNewRequestsUpToTheHardLimits() {
+    with("\"metadata\":{\"\":\"v\"},\"name\":\"" + "n".repeat(256 << 10) + "\"");
+    String name = "\"name\":\"" + "é".repeat((128 << 10) + 1) + "\"";
+    assertEquals(
+        "invalid_name", assertThrows(ProblemException.class, () -> with(name)).problem().code());
+    String key = "\"metadata\":{\"" + "k".repeat(1_025) + "\":\"v\"}";
+    assertEquals(
+        "invalid_metadata", assertThrows(ProblemException.class, () -> with(key)).problem().code());
   }
 
   @Test

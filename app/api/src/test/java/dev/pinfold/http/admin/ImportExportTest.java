@@ -426,6 +426,28 @@ class ImportExportTest {
   }
 
   @Test
+  void mirrorsAPinThatTheSourceHasMovedOrCreatedAgainInAnotherMode() {
+    String cid = TestServer.cid("moved");
+    String line = "{\"cid\":\"" + cid + "\",\"max_depth\":%d,\"allocations\":[%s]}";
+    String before = "null";
+    for (String after :
+        List.of(
+            line.formatted(-1, "\"a\""),
+            line.formatted(-1, "\"b\""),
+            line.formatted(-1, "\"b\",\"c\""),
+            line.formatted(0, "\"d\""))) {
+      checkEnd(server.post(IMPORT, change(before, after)), 1, 1, 0);
+      JsonNode pin = exported().get(cid);
+      assertEquals(
+          after,
+          line.formatted(
+              pin.path("max_depth").asInt(),
+              pin.path("allocations").toString().replaceAll("[\\[\\]]", "")));
+      before = after;
+    }
+  }
+
+  @Test
   void makesAChangeOnlyWhereThePinIsAsItWas() {
     server.post(
         IMPORT,

@@ -108,7 +108,7 @@ public final class ClusterCtlCommands {
   /// `pinfold id`.
   @Command(
       name = "id",
-      description = "Shows the server's identity as a cluster peer.",
+      description = "Shows the server's local peer, or else the server, as a cluster peer.",
       footer = {"", "Example:", "  pinfold id --enc json"})
   static final class Id implements Callable<Integer> {
     @Mixin CommonOptions common = new CommonOptions();

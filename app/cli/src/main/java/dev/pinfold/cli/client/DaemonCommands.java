@@ -47,7 +47,7 @@ final class DaemonCommands {
 
     @Option(
         names = "--local",
-        description = "Run only on the daemon set in the server's ipfs.add-api.")
+        description = "Run only on the server's local peer, by default that of ipfs.add-api.")
     boolean local;
 
     @Override

@@ -40,6 +40,9 @@ import picocli.CommandLine.Parameters;
           + " information and leave existing pins unchanged. It is therefore safe to repeat an"
           + " import. To resume an interrupted import, use the --skip value from its last message.",
       "",
+      "With --from, the command ends by comparing Pinfold with the cluster's complete pinset. It"
+          + " exits with 0 only if every pin of the cluster is identical in Pinfold.",
+      "",
       "To put millions of pins into a new server, \"pinfold load\" is faster."
     })
 public final class ImportCommand implements Callable<Integer> {
@@ -80,15 +83,15 @@ public final class ImportCommand implements Callable<Integer> {
     }
     try (OutputFile written = lines.openRefused()) {
       ImportReport report = new ImportReport(common.output(), written);
-      boolean isWhole = from == null ? importAll(report) : takeOver(from, report);
+      ExitCode code = from == null ? importAll(report) : takeOver(from, report);
       if (written != null) {
         written.commit();
       }
-      return (isWhole ? ExitCode.DONE : ExitCode.INVALID).number();
+      return code.number();
     }
   }
 
-  private boolean takeOver(TakeoverOptions from, ImportReport report)
+  private ExitCode takeOver(TakeoverOptions from, ImportReport report)
       throws IOException, InterruptedException {
     if (skip > 0 || lines.nameFrom != null) {
       throw common.usage("--skip and --name-from cannot be combined with --from");
@@ -96,7 +99,7 @@ public final class ImportCommand implements Callable<Integer> {
     return from.run(common, server, parameters(), report);
   }
 
-  private boolean importAll(ImportReport report) throws IOException {
+  private ExitCode importAll(ImportReport report) throws IOException {
     common.interruption().watch();
     boolean isWhole = true;
     long skipped = skip;
@@ -105,7 +108,7 @@ public final class ImportCommand implements Callable<Integer> {
       report.end();
       skipped = 0;
     }
-    return isWhole;
+    return isWhole ? ExitCode.DONE : ExitCode.INVALID;
   }
 
   private Map<String, @Nullable Object> parameters() {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Interruption;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.NextStep;
@@ -73,61 +74,60 @@ final class Takeover {
     return parameters.get("dry-run") != null;
   }
 
-  /// Runs one round and reports the remaining differences.
+  /// Runs one round and compares the result with the source's listing.
   ///
-  /// @return whether no pin was rejected
-  boolean once() throws IOException {
-    boolean isWhole = round();
-    if (!isDryRun()) {
-      compare();
+  /// @return [ExitCode#DONE] only if every pin of the source is identical in Pinfold
+  ExitCode once() throws IOException {
+    long count = list();
+    Set<String> refused = sync(count);
+    boolean matches = isDryRun() || compare(count, refused);
+    advance(refused);
+    if (!refused.isEmpty()) {
+      return ExitCode.INVALID;
     }
-    return isWhole;
+    return matches ? ExitCode.DONE : ExitCode.NOT_FOUND;
   }
 
-  /// Runs rounds until interrupted, then runs a final round and reports the remaining differences.
-  ///
-  /// @return whether the final round completed and rejected no pin
-  boolean follow(Duration pause) throws IOException, InterruptedException {
+  /// Runs rounds until interrupted, then [a final one][#once] that starts after the interruption.
+  ExitCode follow(Duration pause) throws IOException, InterruptedException {
     Interruption interruption = common.interruption();
-    interruption.watch(PATIENCE);
+    interruption.watchAsEnd(PATIENCE);
     common.output().note("press Ctrl-C to run a final round, report the differences and exit");
     // Invalid options fail the first round. Later failures may be transient.
-    boolean isWhole = round();
-    while (!interruption.isRequested()) {
-      interruption.await(pause);
-      isWhole = tried();
+    advance(sync(list()));
+    while (!interruption.await(pause)) {
+      try {
+        advance(sync(list()));
+      } catch (ProblemException e) {
+        Problem problem = e.problem();
+        common
+            .output()
+            .note(
+                Json.object("reason", problem.code(), "message", problem.message()),
+                "a round failed: " + problem.message());
+      }
     }
-    compare();
-    return isWhole;
+    return once();
   }
 
-  private boolean tried() throws IOException {
-    try {
-      return round();
-    } catch (ProblemException e) {
-      Problem problem = e.problem();
-      common
-          .output()
-          .note(
-              Json.object("reason", problem.code(), "message", problem.message()),
-              "a round failed: " + problem.message());
-      return false;
-    }
-  }
-
-  /// Lists the source cluster and applies its changes.
-  private boolean round() throws IOException {
-    long count = list();
+  /// Applies the changes between the previous listing and the current one.
+  ///
+  /// @return the CIDs of the rejected changes
+  private Set<String> sync(long count) {
     Set<String> refused = new LinkedHashSet<>();
     ImportResponse answer =
         new ImportResponse(source, 0, report, entry -> refused.add(entry.path("cid").asText()));
-    send(parameters, state::changes, answer);
+    send(parameters, state::changes, answer, Set.of());
     print(count, answer);
+    common.output().flush();
     report.end();
+    return refused;
+  }
+
+  private void advance(Set<String> refused) throws IOException {
     if (!isDryRun()) {
       state.advance(refused);
     }
-    return answer.count("refused") == 0;
   }
 
   private long list() throws IOException {
@@ -149,15 +149,19 @@ final class Takeover {
     return count;
   }
 
-  /// Reports how the pins in Pinfold differ from the source's listing in the last round.
-  private void compare() {
+  /// Reports how the pins in Pinfold differ from the source's complete current listing.
+  ///
+  /// @param count the number of pins in that listing
+  /// @param reported the CIDs whose rejection has already been reported
+  /// @return whether all of those pins are identical in Pinfold
+  private boolean compare(long count, Set<String> reported) {
     Map<String, @Nullable Object> dry = new LinkedHashMap<>(parameters);
     dry.put("dry-run", true);
     ImportResponse answer = new ImportResponse(source, 0, report, _ -> {});
-    send(dry, state::all, answer);
+    send(dry, state::all, answer, reported);
     long same = answer.count("unchanged");
     long different = answer.count("different");
-    long missing = answer.count("missing");
+    long missing = count - same - different;
     long more = Math.max(0, answer.count("requests") - same - different);
     Output output = common.output();
     if (output.isJson()) {
@@ -180,6 +184,7 @@ final class Takeover {
               same, different, missing, more));
     }
     report.end();
+    return same == count;
   }
 
   private void print(long count, ImportResponse answer) {
@@ -223,7 +228,12 @@ final class Takeover {
     String of(int part) throws IOException;
   }
 
-  private void send(Map<String, @Nullable Object> with, Lines lines, ImportResponse answer) {
+  /// @param reported the CIDs whose entries in the response are skipped
+  private void send(
+      Map<String, @Nullable Object> with,
+      Lines lines,
+      ImportResponse answer,
+      Set<String> reported) {
     // Each part is generated only after the previous one has been sent.
     List<InputStream> parts =
         new AbstractList<>() {
@@ -249,7 +259,10 @@ final class Takeover {
         line -> {
           // Line numbers refer to generated input and would mean nothing to the user.
           line.forEach(told -> withoutLine(told));
-          answer.take(line);
+          JsonNode cid = line.findValue("cid");
+          if (cid == null || line.has("done") || !reported.contains(cid.asText())) {
+            answer.take(line);
+          }
         });
     answer.requireDone();
   }

@@ -3,6 +3,7 @@ package dev.pinfold.cli.client;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.TokenFile;
 import java.io.IOException;
 import java.net.URI;
@@ -30,7 +31,7 @@ final class TakeoverOptions {
 
   @Option(
       names = "--follow",
-      description = "Keep syncing changes until interrupted, then report the differences.")
+      description = "Keep syncing changes until interrupted, then compare all pins.")
   boolean follow;
 
   @Option(
@@ -51,8 +52,7 @@ final class TakeoverOptions {
   /// Runs the import.
   ///
   /// @param parameters the query parameters of the import
-  /// @return whether no pin was rejected
-  boolean run(
+  ExitCode run(
       CommonOptions common,
       ServerOptions server,
       Map<String, @Nullable Object> parameters,

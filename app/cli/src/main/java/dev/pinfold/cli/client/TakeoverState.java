@@ -117,10 +117,10 @@ final class TakeoverState implements AutoCloseable {
     return lines.toString();
   }
 
-  /// Returns all pins of one part as no-op changes.
+  /// Returns all pins in one part of the current listing as no-op changes.
   String all(int part) throws IOException {
     StringBuilder lines = new StringBuilder();
-    seen.read(part).values().forEach(pin -> line(pin, pin, lines));
+    now.read(part).values().forEach(pin -> line(pin, pin, lines));
     return lines.toString();
   }
 

@@ -30,6 +30,7 @@ public final class Interruption implements AutoCloseable {
   private final CountDownLatch requested = new CountDownLatch(1);
   private final CountDownLatch ended = new CountDownLatch(1);
   private @Nullable Thread hook;
+  private volatile boolean isEnd;
 
   /// Turns signals into shutdown requests. After a signal, the process exits when this object is
   /// closed.
@@ -44,6 +45,18 @@ public final class Interruption implements AutoCloseable {
       Runtime.getRuntime().addShutdownHook(added);
       hook = added;
     }
+  }
+
+  /// Like [#watch(Duration)], for a command whose regular end is a signal. The process then exits
+  /// with the command's exit code instead of the signal's.
+  public void watchAsEnd(Duration patience) {
+    isEnd = true;
+    watch(patience);
+  }
+
+  /// Whether a signal has ended a command that called [#watchAsEnd].
+  public boolean isRegularEnd() {
+    return isEnd && isRequested();
   }
 
   private void onShutdown(Duration patience) {

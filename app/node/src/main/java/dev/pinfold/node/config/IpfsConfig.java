@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 /// @param addApi the RPC API for adding content, resolving paths and garbage collection; null if
 ///     not configured
 /// @param addAuthorization the `Authorization` header for that API; null if it needs no credentials
-public record IpfsConfig(@Nullable URI addApi, @Nullable Secret addAuthorization) {
+/// @param localPeer the ID or name of the peer that `local=true` refers to; null for the peer of
+///     that daemon
+public record IpfsConfig(
+    @Nullable URI addApi, @Nullable Secret addAuthorization, @Nullable String localPeer) {
 
   /// Returns the value of the `Authorization` header for the daemon, or null if none is needed.
   public @Nullable String authorizationHeader() {
@@ -20,7 +23,8 @@ public record IpfsConfig(@Nullable URI addApi, @Nullable Secret addAuthorization
   static IpfsConfig read(ConfigReader reader) {
     return new IpfsConfig(
         reader.get(Settings.IPFS_ADD_API),
-        reader.load(Settings.IPFS_ADD_AUTHORIZATION_FILE, IpfsConfig::authorization));
+        reader.load(Settings.IPFS_ADD_AUTHORIZATION_FILE, IpfsConfig::authorization),
+        reader.get(Settings.IPFS_LOCAL_PEER));
   }
 
   private static Secret authorization(Path file) {

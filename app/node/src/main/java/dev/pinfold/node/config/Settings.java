@@ -373,6 +373,13 @@ final class Settings {
           "RPC API of an IPFS daemon, such as http://127.0.0.1:5001 or /unix/run/ipfs.sock."
               + " The cluster API uses it to add content, resolve paths and collect garbage. With null, those calls"
               + " are rejected.");
+  static final Setting<@Nullable String> IPFS_LOCAL_PEER =
+      KEYS.define(
+          "ipfs.local-peer",
+          ValueTypes.optional(ValueTypes.peer()),
+          "null",
+          "ID or name of the peer that GET /id and local=true refer to in the cluster API. With"
+              + " null, they refer to the peer whose daemon is ipfs.add-api.");
   static final Setting<@Nullable Path> IPFS_ADD_AUTHORIZATION_FILE =
       KEYS.define(
           "ipfs.add-authorization-file",

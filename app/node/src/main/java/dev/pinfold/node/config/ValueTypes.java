@@ -97,6 +97,10 @@ final class ValueTypes {
   }
 
   /// A host name, converted to lower case.
+  static ValueType<String> peer() {
+    return matching(Pattern.compile("\\P{Cntrl}{1,255}"), "a peer", "a peer's ID or name");
+  }
+
   static ValueType<String> hostName() {
     return scalar(
         "a host name",

@@ -62,7 +62,9 @@ public record RoleApis(Apis policies, Map<String, Api> byName) {
     NodeConfig config = process.config();
     Apis.Budgets budgets = process.budgets();
     Services services = store.services();
-    ServerIdentity identity = Identity.of(services.registry(), new SecureRandom());
+    ServerIdentity identity =
+        Identity.of(services.registry(), new SecureRandom())
+            .withLocalPeer(config.ipfs().localPeer());
     Apis apis =
         new Apis(
             config,
