@@ -22,6 +22,11 @@ final class Folders {
     return Files.createDirectories(module().resolve("target").resolve(name));
   }
 
+  /// The root of the repository.
+  static Path repository() {
+    return module().resolve("../..").normalize();
+  }
+
   private static Path module() {
     Path here = Path.of("").toAbsolutePath();
     for (Path at = here; at != null; at = at.getParent()) {

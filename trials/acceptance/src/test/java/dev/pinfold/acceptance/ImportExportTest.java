@@ -490,7 +490,7 @@ class ImportExportTest {
                     cid("made here"), "b"));
         Await.until("both are alike", () -> names(server), expected::equals);
         process.destroy();
-        process.waitFor();
+        assertEquals(1, process.waitFor());
       } finally {
         process.destroyForcibly();
       }
@@ -501,6 +501,27 @@ class ImportExportTest {
       String told = Files.readString(errors);
       assertTrue(told.contains(cid("renamed here") + ": was changed in Pinfold"), () -> told);
       assertTrue(told.contains(cid("removed here") + ": was removed in Pinfold"), () -> told);
+    }
+  }
+
+  @Test
+  @Tag("imports")
+  void theFinalComparisonCountsRejectedPins() throws Exception {
+    try (ServerProcess old = server("complete");
+        ServerProcess server = server("limited")) {
+      pin(old, "one", "a");
+      pin(old, "two", "b");
+      server.admin().post("/v1/owners", "{\"name\":\"small\",\"pins_max\":1}").expect(201);
+      String from = old.cluster().base().toString();
+      String state = directory.resolve("state").toString();
+      for (int run = 0; run < 2; run++) {
+        Programs.Ended ended =
+            importing(server, "--from", from, "--state", state, "--owner", "small").expect(3);
+        assertTrue(
+            ended.output().contains("1 pins identical, 0 different, 1 only in the source"),
+            ended::toString);
+        assertEquals(1, ended.errors().lines().count(), ended::toString);
+      }
     }
   }
 
