@@ -25,6 +25,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -123,8 +124,8 @@ class DocumentsOnShardsTest {
     assertEquals(code, assertThrows(MongoException.class, work).getCode());
   }
 
-  @Test
-  void documentsOutgrowOneServer() throws Exception {
+  @BeforeEach
+  void certify() throws Exception {
     PinfoldCommand.run(
             "cluster",
             "certify",
@@ -132,6 +133,10 @@ class DocumentsOnShardsTest {
             directory.resolve("tls").toString(),
             IntStream.range(0, 5).mapToObj(this::node).collect(Collectors.joining(",")))
         .orFail();
+  }
+
+  @Test
+  void documentsOutgrowOneServer() throws Exception {
     ServerProcess single = serve(5, "");
     fill(driver("", 5));
     assertEquals(0, single.stop());
