@@ -74,5 +74,10 @@
       <groupId>dev.pinfold</groupId>
       <artifactId>pinfold-feeds</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.code-intelligence</groupId>
+      <artifactId>jazzer-junit</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

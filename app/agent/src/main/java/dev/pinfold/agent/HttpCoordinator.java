@@ -6,6 +6,7 @@ import dev.pinfold.agent.http.Deadline;
 import dev.pinfold.agent.http.HttpEndpoint;
 import dev.pinfold.agent.http.Request;
 import dev.pinfold.agent.http.Response;
+import dev.pinfold.base.PathSegment;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
@@ -196,9 +197,7 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
   }
 
   private Request request(String method, String peer, String rest) {
-    // URLEncoder encodes a space as "+", which is not a space in a path.
-    String name = URLEncoder.encode(peer, StandardCharsets.UTF_8).replace("+", "%20");
-    return new Request(method, "/v1/peers/" + name + rest)
+    return new Request(method, "/v1/peers/" + PathSegment.of(peer) + rest)
         .with("Authorization", token == null ? null : "Bearer " + token);
   }
 

@@ -3970,6 +3970,10 @@ components:
             without_metadata:
               type: integer
               description: The number of pins whose metadata the list omits.
+            unused_columns:
+              type: array
+              description: Present only for a table in which no name column was recognized. Lists the values for name-from.
+              items: {type: string}
             reason: {type: string}
             message: {type: string}
             details: {type: object}

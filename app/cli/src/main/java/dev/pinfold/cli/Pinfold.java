@@ -29,6 +29,7 @@ import dev.pinfold.cli.command.NextStep;
 import dev.pinfold.cli.command.RootCommand;
 import dev.pinfold.cli.command.StandardOutput;
 import dev.pinfold.cli.command.Subcommands;
+import dev.pinfold.cli.command.TerminalStream;
 import dev.pinfold.cli.command.Version;
 import dev.pinfold.cli.db.DatabaseCommand;
 import dev.pinfold.cli.feed.FeedCommand;
@@ -42,8 +43,6 @@ import dev.pinfold.cli.server.PlanCommand;
 import dev.pinfold.cli.server.ServeCommand;
 import dev.pinfold.cli.setup.InitCommand;
 import dev.pinfold.cli.volume.ZfsGroup;
-import java.io.FileDescriptor;
-import java.io.FileOutputStream;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -92,6 +91,9 @@ public final class Pinfold implements RootCommand, Runnable {
     // uses.
     System.setProperty("picocli.disable.closures", "true");
     System.setProperty("picocli.converters.excludes", "java.sql.*,java.time.*");
+    // Colors would be escaped like any other control sequence.
+    System.setProperty("picocli.ansi", "false");
+    OutputStream out = TerminalStream.install();
     int code;
     boolean isEnding;
     try (Interruption interruption = new Interruption()) {
@@ -100,7 +102,7 @@ public final class Pinfold implements RootCommand, Runnable {
               List.of(arguments),
               System.getenv(),
               System.in,
-              new FileOutputStream(FileDescriptor.out),
+              out,
               new PrintWriter(System.err, true, StandardCharsets.UTF_8),
               interruption);
       if (interruption.isRegularEnd()) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -31,11 +32,18 @@ import org.jspecify.annotations.Nullable;
 /// Safe for use by many threads.
 public final class ExtendedJson {
 
+  /// Deeper than any valid document. A deeper one is returned unchanged, and the database rejects
+  /// it.
+  private static final int DEPTH_MAX = 500;
+
+  /// The most values inside a wrapper such as `$date`, which are read into memory.
+  private static final int WRAPPED_VALUES_MAX = 100_000;
+
   private static final JsonFactory FACTORY =
       JsonFactory.builder()
           .streamReadConstraints(
               StreamReadConstraints.builder()
-                  .maxNestingDepth(Integer.MAX_VALUE)
+                  .maxNestingDepth(DEPTH_MAX)
                   .maxStringLength(Integer.MAX_VALUE)
                   .maxNumberLength(Integer.MAX_VALUE)
                   .maxNameLength(Integer.MAX_VALUE)
@@ -72,6 +80,7 @@ public final class ExtendedJson {
       KNOWN.stream().filter(name -> !name.startsWith("$reg")).collect(Collectors.toSet());
 
   private final Set<String> known;
+  private int wrappedValues;
 
   private ExtendedJson(Set<String> known) {
     this.known = known;
@@ -139,6 +148,7 @@ public final class ExtendedJson {
   private void object(JsonParser in, JsonGenerator out) throws IOException {
     String name = in.nextFieldName();
     if (name != null && known.contains(name)) {
+      wrappedValues = 0;
       Map<String, @Nullable Object> members = new LinkedHashMap<>();
       while (name != null) {
         in.nextToken();
@@ -160,6 +170,9 @@ public final class ExtendedJson {
 
   /// Reads a small value whole.
   private @Nullable Object tree(JsonParser in) throws IOException {
+    if (++wrappedValues > WRAPPED_VALUES_MAX) {
+      throw new StreamConstraintsException("too many values in a wrapper");
+    }
     return switch (in.currentToken()) {
       case START_OBJECT -> {
         Map<String, @Nullable Object> members = new LinkedHashMap<>();

@@ -1,5 +1,6 @@
 package dev.pinfold.files;
 
+import dev.pinfold.base.Cancellation;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.ByteArrayOutputStream;
@@ -68,7 +69,7 @@ public final class JsonDocuments {
   private long begin = 1;
 
   /// The current document so far: these bytes, and those from `start` to `at`.
-  private final ByteArrayOutputStream held = new ByteArrayOutputStream();
+  private ByteArrayOutputStream held = new ByteArrayOutputStream();
 
   private int start;
   private boolean tooLong;
@@ -93,7 +94,7 @@ public final class JsonDocuments {
   ///
   /// @param documentBytesMax the most bytes of a document
   public JsonDocuments(InputStream in, int documentBytesMax, Wrapping wrapping) {
-    this.in = in;
+    this.in = new LineEnds(in);
     this.documentBytesMax = documentBytesMax;
     this.wrapping = wrapping;
   }
@@ -300,7 +301,7 @@ public final class JsonDocuments {
       case '"' -> {
         Scan scan = string();
         String member = new String(kept(), StandardCharsets.UTF_8);
-        boolean isNamed = scan == Scan.WHOLE && skipSpace() && buffer[at] == ':';
+        boolean isNamed = scan == Scan.WHOLE && !tooLong && skipSpace() && buffer[at] == ':';
         if (isNamed) {
           step((byte) ':');
         }
@@ -348,7 +349,8 @@ public final class JsonDocuments {
 
   /// Enters the value that begins here if its name says that it is a list.
   private boolean entersList(int depth, byte bracket) {
-    if (!(bracket == '[' ? wrapping.arrays() : wrapping.maps()).contains(name())) {
+    if (around.size() > DEPTH_KNOWN
+        || !(bracket == '[' ? wrapping.arrays() : wrapping.maps()).contains(name())) {
       return false;
     }
     step(bracket);
@@ -371,7 +373,7 @@ public final class JsonDocuments {
       if (b != ' ' && b != '\n' && b != '\r' && b != '\t') {
         return true;
       }
-      tabs = b == '\t' && (atLineStart || tabs > 0) ? tabs + 1 : 0;
+      tabs = b == '\t' && (atLineStart || tabs > 0) ? Math.min(tabs, documentBytesMax) + 1 : 0;
       step(b);
     }
     return false;
@@ -467,7 +469,7 @@ public final class JsonDocuments {
           if (depth < DEPTH_KNOWN) {
             isArray[depth] = b == '[';
           }
-          depth++;
+          depth = Math.min(depth + 1, Integer.MAX_VALUE - 1);
         }
         case '}', ']' -> depth--;
         default -> {}
@@ -508,6 +510,7 @@ public final class JsonDocuments {
   }
 
   private boolean fill() {
+    Cancellation.check();
     hold();
     int count;
     try {
@@ -542,7 +545,12 @@ public final class JsonDocuments {
       return Arrays.copyOfRange(buffer, start, at);
     }
     hold();
-    return held.toByteArray();
+    byte[] bytes = held.toByteArray();
+    if (bytes.length > BUFFER_BYTES) {
+      // The buffer can be twice as large as the document, and would stay while that is stored.
+      held = new ByteArrayOutputStream();
+    }
+    return bytes;
   }
 
   private static ProblemException problem(

@@ -2,6 +2,7 @@ package dev.pinfold.files;
 
 import com.github.luben.zstd.ZstdIOException;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
+import dev.pinfold.base.Cancellation;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.BufferedInputStream;
@@ -14,14 +15,18 @@ import java.nio.charset.Charset;
 import java.nio.charset.CharsetEncoder;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipInputStream;
+import org.jspecify.annotations.Nullable;
+import org.tukaani.xz.BasicArrayCache;
 import org.tukaani.xz.MemoryLimitException;
 import org.tukaani.xz.XZIOException;
 import org.tukaani.xz.XZInputStream;
@@ -33,11 +38,17 @@ import org.tukaani.xz.XZInputStream;
 /// The format is detected on the first read, so errors in the header surface there. Detection reads
 /// as few bytes as possible, because the input may be interactive.
 ///
+/// Time and memory are linear in the size of the file: the number of compression layers, the memory
+/// of their decoders and the decompressed size are limited.
+///
 /// Not thread-safe.
 public final class PlainInput extends InputStream {
 
   /// Problem of a file that is compressed in a way that is not read.
   public static final String COMPRESSED = "unknown_compression";
+
+  /// Problem of a file that exceeds the limits on compression.
+  public static final String TOO_COMPRESSED = "too_compressed";
 
   private static final int BUFFER_BYTES = 64 << 10;
   private static final int HEAD_BYTES = 8;
@@ -59,15 +70,42 @@ public final class PlainInput extends InputStream {
   /// What a file of xz may ask for: its own most is 64 MiB, with room.
   private static final int XZ_KIB_MAX = 80 << 10;
 
+  /// The window of an xz or zstd layer inside another one, as a power of two.
+  private static final int INNER_WINDOW_LOG = 23;
+
+  private static final int LAYERS_MAX = 8;
+
+  /// All layers together may produce this much, plus [#RATIO_MAX] times the bytes read.
+  private static final long EXPANSION_BYTES = 1L << 30;
+
+  /// About twice the highest ratio that gzip can reach.
+  private static final int RATIO_MAX = 2_000;
+
   private final InputStream raw;
   private final String reader;
   private InputStream plain = InputStream.nullInputStream();
+  private final LongConsumer reserve;
   private boolean opened;
+  private int layers;
+  private boolean hasWindow;
+
+  /// The decoders that hold native memory until they are closed.
+  private final List<InputStream> decoders = new ArrayList<>();
+
+  /// The bytes that the layers may still produce.
+  private long allowance = EXPANSION_BYTES;
 
   /// Reads `raw`; the caller closes it.
   ///
   /// @param reader the command that can read the file from standard input, once it is unpacked
   public PlainInput(InputStream raw, String reader) {
+    this(raw, reader, _ -> {});
+  }
+
+  /// @param reserve is called with the size of a decoder's large buffers before they are allocated,
+  ///     and throws to reject the file
+  public PlainInput(InputStream raw, String reader, LongConsumer reserve) {
+    this.reserve = reserve;
     this.raw = raw;
     this.reader = reader;
   }
@@ -83,9 +121,12 @@ public final class PlainInput extends InputStream {
     try {
       if (!opened) {
         opened = true;
-        plain = decoded(unpacked(new BufferedInputStream(raw, BUFFER_BYTES)));
+        plain =
+            decoded(unpacked(new BufferedInputStream(new Metered(raw, RATIO_MAX), BUFFER_BYTES)));
       }
       return plain.read(into, offset, length);
+    } catch (MemoryLimitException e) {
+      throw new ProblemException(compressed("xz -dc").problem(), e);
     } catch (XZIOException | ZstdIOException e) {
       // However it was packed, broken data is one failure.
       ZipException broken = new ZipException(e.getMessage());
@@ -115,20 +156,32 @@ public final class PlainInput extends InputStream {
   private BufferedInputStream unpacked(BufferedInputStream in) throws IOException {
     String head = head(in);
     if (head.startsWith(GZIP)) {
-      return again(new GZIPInputStream(new Members(in), BUFFER_BYTES));
+      return again(new Gunzip(new Members(in)));
     }
     if (head.startsWith(ZSTD)) {
-      return again(new ZstdInputStreamNoFinalizer(in));
+      ZstdInputStreamNoFinalizer zstd = new ZstdInputStreamNoFinalizer(in);
+      decoders.add(zstd);
+      if (hasWindow) {
+        zstd.setLongMax(INNER_WINDOW_LOG);
+      }
+      hasWindow = true;
+      return again(zstd);
     }
     if (head.startsWith(XZ)) {
-      try {
-        return again(new XZInputStream(in, XZ_KIB_MAX));
-      } catch (MemoryLimitException e) {
-        throw new ProblemException(compressed("xz -dc").problem(), e);
-      }
+      int kib = hasWindow ? (1 << INNER_WINDOW_LOG) / 1024 + 1024 : XZ_KIB_MAX;
+      hasWindow = true;
+      return again(new XZInputStream(in, kib, new ReservedArrays()));
     }
     if (head.startsWith(ZIP)) {
-      return new BufferedInputStream(new OnlyFile(new ZipInputStream(in)), BUFFER_BYTES);
+      ZipInputStream zip =
+          new ZipInputStream(in, StandardCharsets.ISO_8859_1) {
+            // Skipped entries are also read through this method.
+            @Override
+            public int read(byte[] into, int offset, int length) throws IOException {
+              return account(super.read(into, offset, length), -1);
+            }
+          };
+      return new BufferedInputStream(new OnlyFile(zip), BUFFER_BYTES);
     }
     for (Map.Entry<String, String> known : UNPACKED_BY.entrySet()) {
       if (head.startsWith(known.getKey())) {
@@ -140,7 +193,103 @@ public final class PlainInput extends InputStream {
 
   /// What was packed may be packed once more.
   private BufferedInputStream again(InputStream unpacked) throws IOException {
-    return unpacked(new BufferedInputStream(unpacked, BUFFER_BYTES));
+    if (++layers > LAYERS_MAX) {
+      throw new ProblemException(tooCompressed().with("layers_max", LAYERS_MAX));
+    }
+    return unpacked(new BufferedInputStream(new Metered(unpacked, -1), BUFFER_BYTES));
+  }
+
+  private static Problem tooCompressed() {
+    return Problem.of(
+            Problem.Kind.LIMIT,
+            TOO_COMPRESSED,
+            "The file is compressed too many times or expands too much.")
+        .with("next", "decompress the file first");
+  }
+
+  /// Frees the decoders' native memory. The underlying stream stays open.
+  @Override
+  public void close() throws IOException {
+    for (InputStream decoder : decoders) {
+      decoder.close();
+    }
+  }
+
+  /// Accounts for bytes that were read, and checks for cancellation.
+  ///
+  /// @param credit what each byte adds to the allowance
+  private int account(int count, int credit) {
+    Cancellation.check();
+    allowance += (long) credit * Math.max(0, count);
+    if (allowance < 0) {
+      throw new ProblemException(tooCompressed().with("ratio_max", RATIO_MAX));
+    }
+    return count;
+  }
+
+  /// Passes the bytes of one layer to [#account]. Closing it does not close its source.
+  private final class Metered extends InputStream {
+
+    private final InputStream in;
+    private final int credit;
+
+    Metered(InputStream in, int credit) {
+      this.in = in;
+      this.credit = credit;
+    }
+
+    @Override
+    public int read() throws IOException {
+      byte[] one = new byte[1];
+      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
+    }
+
+    @Override
+    public int read(byte[] into, int offset, int length) throws IOException {
+      return account(in.read(into, offset, length), credit);
+    }
+  }
+
+  /// Reserves the largest array that the xz decoder needs, and reuses it for each block.
+  private final class ReservedArrays extends BasicArrayCache {
+
+    private int largest;
+
+    @Override
+    public byte[] getByteArray(int size, boolean fillWithZeros) {
+      if (size > largest) {
+        reserve.accept(size - largest);
+        largest = size;
+      }
+      return super.getByteArray(size, fillWithZeros);
+    }
+  }
+
+  /// Reads gzip without recursion. The JDK calls `read` again for each empty member.
+  private static final class Gunzip extends GZIPInputStream {
+
+    private boolean reading;
+
+    Gunzip(InputStream in) throws IOException {
+      super(in, BUFFER_BYTES);
+    }
+
+    @Override
+    public int read(byte[] into, int offset, int length) throws IOException {
+      if (reading || length == 0) {
+        return 0;
+      }
+      reading = true;
+      try {
+        int count;
+        do {
+          count = super.read(into, offset, length);
+        } while (count == 0);
+        return count;
+      } finally {
+        reading = false;
+      }
+    }
   }
 
   private ProblemException compressed(String command) {
@@ -228,7 +377,7 @@ public final class PlainInput extends InputStream {
     }
 
     private boolean nextFile() throws IOException {
-      for (ZipEntry entry = archive.getNextEntry(); entry != null; entry = archive.getNextEntry()) {
+      for (ZipEntry entry = nextEntry(); entry != null; entry = nextEntry()) {
         String name = entry.getName();
         if (name.equals("[Content_Types].xml") || name.equals("mimetype")) {
           throw refused(
@@ -239,6 +388,16 @@ public final class PlainInput extends InputStream {
         }
       }
       return false;
+    }
+
+    private @Nullable ZipEntry nextEntry() throws IOException {
+      try {
+        return archive.getNextEntry();
+      } catch (IllegalArgumentException e) {
+        ZipException broken = new ZipException("invalid entry header");
+        broken.initCause(e);
+        throw broken;
+      }
     }
 
     private static ProblemException refused(String message, String next) {

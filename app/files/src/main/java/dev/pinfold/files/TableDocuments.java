@@ -13,10 +13,11 @@ import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Converts the rows of a CSV table to JSON documents. The header row provides the field names; a
@@ -25,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// An unquoted cell that is a JSON number, `true` or `false` keeps that type. Every other cell
 /// becomes a string, which preserves values such as `007` and `+49 30`. In a semicolon-separated
-/// table, `1,5` is a number, because spreadsheets use semicolons in locales with a decimal comma.
+/// table, `1.234,5` is a number too, because spreadsheets use semicolons in locales with a decimal
+/// comma; see [ColumnNumbers].
 /// An empty cell produces no field.
 ///
 /// One thread reads the rows; any thread may convert them to documents.
@@ -33,25 +35,28 @@ public final class TableDocuments {
 
   private static final JsonFactory FACTORY = new JsonFactory();
 
-  private static final Pattern NUMBER =
-      Pattern.compile("-?(?:0|[1-9]\\d{0,17})(?:\\.\\d{1,30})?(?:[eE][+-]?\\d{1,3})?");
+  /// The number and the size of the rows from which decimal marks are inferred.
+  private static final int SAMPLE_ROWS = 10_000;
+  private static final int SAMPLE_CHARS = 1 << 20;
 
-  private static final Pattern NUMBER_WITH_COMMA =
-      Pattern.compile("-?(?:0|[1-9]\\d{0,17}),\\d{1,30}");
-
+  private static final int DEPTH_MAX = 100;
   private static final int TITLES_MAX = 20;
 
   private final TableRows rows;
   private final boolean allText;
+  private final @Nullable DecimalMark mark;
   private List<List<String>> header = List.of();
+  private ColumnNumbers numbers = new ColumnNumbers(',', List.of(), null);
 
-  /// Rows that were read in search of the header.
+  /// Rows that were read in search of the header, or as a sample.
   private final Deque<Row> ahead = new ArrayDeque<>();
 
   /// Reads text in UTF-8; the caller closes it.
   ///
   /// @param allText whether no cell is a number or a boolean
-  public TableDocuments(InputStream in, boolean allText) {
+  /// @param mark the decimal mark, or null to infer it for each column
+  public TableDocuments(InputStream in, boolean allText, @Nullable DecimalMark mark) {
+    this.mark = mark;
     this.rows = new TableRows(in);
     this.allText = allText;
   }
@@ -62,7 +67,10 @@ public final class TableDocuments {
   public @Nullable Row next() throws IOException {
     if (header.isEmpty()) {
       Row row = rows.next();
-      while (row != null && filled(row) == 1 && ahead.size() < TITLES_MAX) {
+      while (row != null
+          && filled(row) == 1
+          && ahead.size() < TITLES_MAX
+          && row.text().length() < SAMPLE_CHARS) {
         ahead.add(row);
         row = rows.next();
       }
@@ -76,8 +84,22 @@ public final class TableDocuments {
         return null;
       }
       header = header(ahead.remove());
+      sample();
     }
     return ahead.isEmpty() ? rows.next() : ahead.remove();
+  }
+
+  private void sample() throws IOException {
+    long chars = 0;
+    while (!allText && mark == null && ahead.size() < SAMPLE_ROWS && chars < SAMPLE_CHARS) {
+      Row row = rows.next();
+      if (row == null) {
+        break;
+      }
+      ahead.add(row);
+      chars += row.text().length();
+    }
+    numbers = new ColumnNumbers(rows.separator(), ahead, mark);
   }
 
   private static long filled(Row row) {
@@ -86,11 +108,20 @@ public final class TableDocuments {
 
   private static List<List<String>> header(Row row) {
     List<List<String>> names = new ArrayList<>();
+    Set<String> seen = new HashSet<>();
     for (Cell cell : row.cells()) {
       String name = cell.text().strip();
       name = name.equalsIgnoreCase("_id") ? "_id" : name;
-      List<String> path = name.isEmpty() ? List.of() : List.of(name.split("\\.", -1));
-      if (!path.isEmpty() && names.contains(path)) {
+      List<String> path = name.isEmpty() ? List.of() : List.of(name.split("\\.", DEPTH_MAX + 1));
+      if (path.size() > DEPTH_MAX) {
+        throw invalid(
+            "invalid_header", row.line(), "a column name has more than " + DEPTH_MAX + " levels");
+      }
+      if (names.size() == TableRows.CELLS_MAX) {
+        throw invalid(
+            "invalid_header", row.line(), "more than " + TableRows.CELLS_MAX + " columns");
+      }
+      if (!path.isEmpty() && !seen.add(name)) {
         throw invalid("invalid_header", row.line(), "duplicate column name " + name);
       }
       names.add(path.contains("") ? List.of(name) : path);
@@ -105,16 +136,19 @@ public final class TableDocuments {
 
   /// The document that a row is.
   ///
-  /// @throws ProblemException `invalid_row`
+  /// @throws ProblemException `invalid_row`, `ambiguous_number`
   public byte[] json(Row row) {
+    if (row.text().length() > TableRows.LINE_CHARS_MAX) {
+      throw invalidRow("the row is longer than " + TableRows.LINE_CHARS_MAX + " characters");
+    }
+    List<Cell> cells = row.cells();
     if (row.text().indexOf('\uFFFD') >= 0) {
       throw invalidRow("the text is not UTF-8");
     }
-    boolean allQuoted =
-        row.cells().stream().allMatch(cell -> cell.quoted() || cell.text().isBlank());
+    boolean allQuoted = cells.stream().allMatch(cell -> cell.quoted() || cell.text().isBlank());
     Map<String, Object> document = new LinkedHashMap<>();
-    for (int i = 0; i < row.cells().size(); i++) {
-      Cell cell = row.cells().get(i);
+    for (int i = 0; i < cells.size(); i++) {
+      Cell cell = cells.get(i);
       cell = allQuoted ? new Cell(cell.text(), false) : cell;
       if (cell.text().isBlank()) {
         continue;
@@ -123,7 +157,7 @@ public final class TableDocuments {
       if (path.isEmpty()) {
         throw invalidRow("cell " + (i + 1) + " has a value but no column name in the header");
       }
-      put(document, path, cell);
+      put(document, path, new Value(i, cell));
     }
     try (ByteArrayBuilder out = new ByteArrayBuilder(row.text().length() * 2)) {
       try (JsonGenerator generator = FACTORY.createGenerator(out)) {
@@ -135,12 +169,14 @@ public final class TableDocuments {
     }
   }
 
+  private record Value(int column, Cell cell) {}
+
   private static ProblemException invalidRow(String what) {
     return new ProblemException(Problem.of(Problem.Kind.INVALID, "invalid_row", what));
   }
 
   @SuppressWarnings("unchecked")
-  private static void put(Map<String, Object> document, List<String> path, Cell cell) {
+  private static void put(Map<String, Object> document, List<String> path, Value value) {
     Map<String, Object> at = document;
     for (String name : path.subList(0, path.size() - 1)) {
       Object below = at.computeIfAbsent(name, _ -> new LinkedHashMap<String, Object>());
@@ -154,7 +190,7 @@ public final class TableDocuments {
       }
       at = (Map<String, Object>) object;
     }
-    if (at.putIfAbsent(path.getLast(), cell) != null) {
+    if (at.putIfAbsent(path.getLast(), value) != null) {
       throw invalidRow(
           "column " + String.join(".", path) + " has a value, but other columns are nested in it");
     }
@@ -164,8 +200,8 @@ public final class TableDocuments {
     out.writeStartObject();
     for (Map.Entry<?, ?> member : members.entrySet()) {
       out.writeFieldName(String.valueOf(member.getKey()));
-      if (member.getValue() instanceof Cell(String text, boolean quoted)) {
-        write(text, quoted, out);
+      if (member.getValue() instanceof Value(int column, Cell(String text, boolean quoted))) {
+        write(column, text, quoted, out);
       } else if (member.getValue() instanceof Map<?, ?> below) {
         write(below, out);
       }
@@ -173,14 +209,14 @@ public final class TableDocuments {
     out.writeEndObject();
   }
 
-  private void write(String text, boolean quoted, JsonGenerator out) throws IOException {
+  private void write(int column, String text, boolean quoted, JsonGenerator out)
+      throws IOException {
     String value = quoted ? text : text.strip();
+    String number = quoted || allText ? null : numbers.number(column, value);
     if (quoted || allText) {
       out.writeString(value);
-    } else if (NUMBER.matcher(value).matches()) {
-      out.writeNumber(value);
-    } else if (rows.separator() == ';' && NUMBER_WITH_COMMA.matcher(value).matches()) {
-      out.writeNumber(value.replace(',', '.'));
+    } else if (number != null) {
+      out.writeNumber(number);
     } else if (value.equalsIgnoreCase("true") || value.equalsIgnoreCase("false")) {
       out.writeBoolean(value.equalsIgnoreCase("true"));
     } else {

@@ -1,11 +1,13 @@
 package dev.pinfold.files;
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.io.Reader;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -27,7 +29,24 @@ public final class TableRows {
   /// The most lines of one row: a quote that never ends must not swallow the file.
   private static final int ROW_LINES_MAX = 1_000;
 
-  private final BufferedReader in;
+  /// The size of a row with several lines.
+  private static final int ROW_CHARS_MAX = 1 << 19;
+
+  /// The size of a line, which is that of the largest document.
+  static final int LINE_CHARS_MAX = 16 << 20;
+
+  /// More columns than a spreadsheet can have. The last cell of a wider row contains the rest.
+  static final int CELLS_MAX = 20_000;
+
+  private final Reader in;
+  private final char[] buffer = new char[1 << 16];
+  private int at;
+  private int end;
+  private boolean afterCr;
+
+  /// Lines that were read in search of a closing quote.
+  private final Deque<String> ahead = new ArrayDeque<>();
+
   private long line;
   private char separator;
 
@@ -39,18 +58,24 @@ public final class TableRows {
   /// A row.
   ///
   /// @param line where it begins, counted from 1
-  /// @param text as it came
-  public record Row(long line, String text, List<Cell> cells) {}
+  /// @param text as it came; cut off after one character more than the limit of a line
+  public record Row(long line, String text, char separator) {
+
+    /// Splits the row. Cells take many times the memory of the text, so they are not kept.
+    public List<Cell> cells() {
+      return TableRows.cells(text, separator);
+    }
+  }
 
   /// Reads text in UTF-8; the caller closes it.
   public TableRows(InputStream in) {
-    this.in = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8), 1 << 16);
+    this.in = new InputStreamReader(in, StandardCharsets.UTF_8);
   }
 
   /// The next row, or null at the end.
   public @Nullable Row next() throws IOException {
     while (true) {
-      String text = in.readLine();
+      String text = nextLine();
       if (text == null) {
         return null;
       }
@@ -64,10 +89,10 @@ public final class TableRows {
       if (separator == 0) {
         separator = separatorOf(text);
       }
-      List<Cell> cells = cells(text, separator == 0 ? ',' : separator);
+      Row row = new Row(begin, text, separator == 0 ? ',' : separator);
       // Around a table that was copied from a page of text stand three backticks.
-      if (!text.startsWith("```") && cells.stream().anyMatch(cell -> !cell.text().isBlank())) {
-        return new Row(begin, text, cells);
+      if (!text.startsWith("```") && !isBlank(row)) {
+        return row;
       }
     }
   }
@@ -77,31 +102,68 @@ public final class TableRows {
     return separator;
   }
 
+  private static boolean isBlank(Row row) {
+    return row.text().chars().noneMatch(c -> c != row.separator() && Character.isLetterOrDigit(c))
+        && row.cells().stream().allMatch(cell -> cell.text().isBlank());
+  }
+
   /// The row with the lines on which a quoted cell goes on.
   private String whole(String first) throws IOException {
-    if (!isOpen(first)) {
+    if (!hasOddQuotes(first)) {
       return first;
     }
-    StringBuilder whole = new StringBuilder(first);
-    in.mark(1 << 20);
-    for (int lines = 1; lines < ROW_LINES_MAX && whole.length() < 1 << 19; lines++) {
-      String more = in.readLine();
+    List<String> lines = new ArrayList<>(List.of(first));
+    long chars = first.length();
+    while (lines.size() < ROW_LINES_MAX && chars < ROW_CHARS_MAX) {
+      String more = nextLine();
       if (more == null) {
         break;
       }
-      whole.append('\n').append(more);
-      if (more.indexOf('"') >= 0 && !isOpen(whole)) {
-        line += lines;
-        return whole.toString();
+      lines.add(more);
+      chars += more.length() + 1;
+      if (hasOddQuotes(more)) {
+        line += lines.size() - 1;
+        return String.join("\n", lines);
       }
     }
     // The quote is a mistake of its line only.
-    in.reset();
+    lines.subList(1, lines.size()).reversed().forEach(ahead::addFirst);
     return first;
   }
 
-  private static boolean isOpen(CharSequence text) {
-    return text.chars().filter(c -> c == '"').count() % 2 == 1;
+  /// Returns whether a line opens or closes a quoted cell that spans lines.
+  public static boolean hasOddQuotes(String text) {
+    return text.indexOf('"') >= 0 && text.chars().filter(c -> c == '"').count() % 2 == 1;
+  }
+
+  /// Reads a line that ends with LF, CRLF or CR. Returns null at the end.
+  private @Nullable String nextLine() throws IOException {
+    if (!ahead.isEmpty()) {
+      return ahead.remove();
+    }
+    StringBuilder text = new StringBuilder();
+    while (at < end || fill()) {
+      if (afterCr) {
+        afterCr = false;
+        at += buffer[at] == '\n' ? 1 : 0;
+      }
+      int from = at;
+      while (at < end && buffer[at] != '\n' && buffer[at] != '\r') {
+        at++;
+      }
+      text.append(buffer, from, Math.min(at - from, LINE_CHARS_MAX + 1 - text.length()));
+      if (at < end) {
+        afterCr = buffer[at++] == '\r';
+        return text.toString();
+      }
+    }
+    return text.isEmpty() ? null : text.toString();
+  }
+
+  private boolean fill() throws IOException {
+    at = 0;
+    end = Math.max(0, in.read(buffer));
+    return end > 0;
   }
 
   /// The separator of a row, or 0 if it has none.
@@ -120,20 +182,24 @@ public final class TableRows {
     StringBuilder cell = new StringBuilder();
     boolean inQuotes = false;
     boolean quoted = false;
+    boolean blank = true;
     for (int i = 0; i < row.length(); i++) {
       char c = row.charAt(i);
       if (inQuotes && c == '"' && i + 1 < row.length() && row.charAt(i + 1) == '"') {
         cell.append('"');
+        blank = false;
         i++;
-      } else if (c == '"' && (inQuotes || cell.toString().isBlank())) {
+      } else if (c == '"' && (inQuotes || blank)) {
         inQuotes = !inQuotes;
         quoted = true;
-      } else if (c == separator && !inQuotes) {
+      } else if (c == separator && !inQuotes && cells.size() < CELLS_MAX) {
         cells.add(new Cell(cell.toString(), quoted));
         cell.setLength(0);
         quoted = false;
+        blank = true;
       } else {
         cell.append(c);
+        blank &= Character.isWhitespace(c);
       }
     }
     cells.add(new Cell(cell.toString(), quoted));

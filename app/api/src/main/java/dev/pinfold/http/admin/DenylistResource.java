@@ -16,6 +16,7 @@ import dev.pinfold.model.Pin;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.service.Services;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,7 +96,7 @@ public record DenylistResource(Denylist denylist, Services services, Audit audit
     int matches = 0;
     Cid last = after;
     do {
-      List<Pin> page = services.store().page(last, PAGE);
+      List<Pin> page = PinBatches.page(services.store(), last, PAGE);
       for (Pin pin : page) {
         Denylist.Denial denial = pin.isReleased() ? null : denylist.find(pin.cid());
         if (denial != null) {

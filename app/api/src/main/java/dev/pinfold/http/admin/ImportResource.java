@@ -4,6 +4,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Exchange;
 import dev.pinfold.http.Failure;
+import dev.pinfold.http.FairShareLimiter;
 import dev.pinfold.http.ItemSource;
 import dev.pinfold.http.WhenEmpty;
 import dev.pinfold.http.exchange.ClusterLine;
@@ -15,7 +16,6 @@ import java.io.InputStream;
 import java.time.Clock;
 import java.util.Locale;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /// Serves `POST /v1/import`, which imports pin lists.
@@ -31,7 +31,8 @@ final class ImportResource {
   private final @Nullable String defaultOwner;
   private final Clock clock;
   private final Audit audit;
-  private final Semaphore running = new Semaphore(AT_ONCE_MAX);
+  /// Leaves room for another caller, whom stalled imports must not block.
+  private final FairShareLimiter running = new FairShareLimiter(2L * AT_ONCE_MAX - 1);
 
   /// @param defaultOwner the owner to use if the query names no owner; null to require one
   ImportResource(
@@ -69,7 +70,8 @@ final class ImportResource {
     long skip = parameters.number("skip", 0, 0, Long.MAX_VALUE);
     String nameFrom = parameters.text("name-from");
     checkEncoding(exchange);
-    if (!running.tryAcquire()) {
+    String caller = exchange.principal().owner();
+    if (!running.take(caller, 1)) {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.BUSY,
@@ -78,22 +80,48 @@ final class ImportResource {
               .with("allowed", AT_ONCE_MAX));
     }
     try {
+      exchange.cancelOnDisconnect();
       InputStream body = exchange.body();
-      PinLists lists = new PinLists(body, new ClusterLine(overrides, clock), nameFrom);
+      PinLists lists =
+          new PinLists(body, new ClusterLine(overrides, clock), nameFrom, exchange::hold);
       ImportStep step =
           new ImportStep(
               service, () -> owner == null ? null : owners.require(owner.name()), dryRun, clock);
       ItemSource lines =
           sink ->
-              new ImportRun(step, skip, sink, told(exchange, owner, dryRun), exchange::principalNow)
+              new ImportRun(
+                      step,
+                      skip,
+                      sink,
+                      told(exchange, owner, dryRun),
+                      exchange::principalNow,
+                      memory(exchange))
                   .run(lists);
       exchange.stream(
           Ndjson.CONTENT_TYPE,
           WhenEmpty.EMPTY_BODY,
           summary ? new ImportSummary(lines, body) : lines);
     } finally {
-      running.release();
+      running.give(caller, 1);
     }
+  }
+
+  private static ImportRun.Memory memory(Exchange exchange) {
+    return new ImportRun.Memory() {
+      @Override
+      public boolean reserve(long bytes, boolean mayWait) {
+        if (!mayWait) {
+          return exchange.tryHold(bytes);
+        }
+        exchange.hold(bytes);
+        return true;
+      }
+
+      @Override
+      public void release(long bytes) {
+        exchange.release(bytes);
+      }
+    };
   }
 
   /// Returns the listener that records the start and result of an import in the audit log.

@@ -1,5 +1,6 @@
 package dev.pinfold.http.admin;
 
+import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Failure;
@@ -59,6 +60,7 @@ final class ImportRun {
 
   private static final int BATCH_MAX = 256;
   private static final long BATCH_AGE_NANOS_MAX = 1_000_000_000L;
+  private static final int PARSED_COPIES = 4;
   private static final int THREADS = 4;
   private static final int IN_FLIGHT_MAX = 2 * THREADS;
   private static final long PROGRESS_LINES = 5_000;
@@ -69,6 +71,8 @@ final class ImportRun {
   private final ItemSink sink;
   private final Witness witness;
   private final Runnable permission;
+  private final Memory memory;
+  private List<String> unusedColumns = List.of();
   private boolean begun;
 
   private final Deque<Running> inFlight = new ArrayDeque<>();
@@ -90,9 +94,36 @@ final class ImportRun {
     void told(AuditEvent.Kind kind, String details);
   }
 
+  /// The memory budget from which batches in flight reserve.
+  interface Memory {
+    /// For a process that runs nothing but this import.
+    Memory UNLIMITED =
+        new Memory() {
+          @Override
+          public boolean reserve(long bytes, boolean mayWait) {
+            return true;
+          }
+
+          @Override
+          public void release(long bytes) {}
+        };
+
+    /// Returns whether the bytes were reserved. If it may wait, it succeeds or throws.
+    boolean reserve(long bytes, boolean mayWait);
+
+    void release(long bytes);
+  }
+
   /// @param skip the number of lines to skip because they were already imported
   /// @param permission runs before each batch and throws if the caller is no longer authorized
-  ImportRun(ImportStep step, long skip, ItemSink sink, Witness witness, Runnable permission) {
+  ImportRun(
+      ImportStep step,
+      long skip,
+      ItemSink sink,
+      Witness witness,
+      Runnable permission,
+      Memory memory) {
+    this.memory = memory;
     this.step = step;
     this.skip = skip;
     this.sink = sink;
@@ -149,15 +180,18 @@ final class ImportRun {
 
   /// A batch in flight.
   /// @param through the line reached once this batch and all earlier ones are done
-  private record Running(Future<Batch> batch, long through, Future<List<Result>> results) {}
+  private record Running(
+      Future<Batch> batch, long through, Future<List<Result>> results, long reserved) {}
 
   void run(PinLists lists) {
     try (ExecutorService executor =
         Executors.newFixedThreadPool(
             THREADS, Thread.ofPlatform().name("import-", 0).daemon().factory())) {
       RuntimeException stopped = null;
-      try {
+      try (lists) {
+        lists.onProgress(this::keepAlive);
         readAll(lists, executor);
+        unusedColumns = lists.unusedColumns();
       } catch (RuntimeException e) {
         stopped = e;
       }
@@ -198,6 +232,11 @@ final class ImportRun {
 
   private void submit(ExecutorService executor, long through) {
     permission.run();
+    // A batch needs its parsed entries, and the stored pins that it reads and writes.
+    long bytes = PARSED_COPIES * gathering.length + 3 * MemoryPool.batchBytes();
+    while (!memory.reserve(bytes, inFlight.isEmpty())) {
+      finishFirst();
+    }
     FutureTask<Batch> batch = new FutureTask<>(gathering::read);
     gathering = new Gathering();
     if (!begun) {
@@ -208,7 +247,7 @@ final class ImportRun {
       }
     }
     List<Running> earlier = List.copyOf(inFlight);
-    inFlight.add(new Running(batch, through, executor.submit(() -> apply(batch, earlier))));
+    inFlight.add(new Running(batch, through, executor.submit(() -> apply(batch, earlier)), bytes));
     while (!inFlight.isEmpty()
         && (inFlight.size() > IN_FLIGHT_MAX || inFlight.getFirst().results().isDone())) {
       finishFirst();
@@ -242,6 +281,7 @@ final class ImportRun {
     Running first = inFlight.removeFirst();
     try {
       finish(first);
+      memory.release(first.reserved());
     } catch (RuntimeException e) {
       inFlight.clear();
       throw e;
@@ -365,16 +405,28 @@ final class ImportRun {
     long now = System.nanoTime();
     if (lines - linesTold >= PROGRESS_LINES
         || (lines > linesTold && now - toldNanos >= PROGRESS_NANOS)) {
-      linesTold = lines;
-      toldNanos = now;
-      sink.item(
-          Json.document(
-              json -> {
-                json.beginObject();
-                counts(json);
-                json.endObject();
-              }));
+      sendProgress();
     }
+  }
+
+  /// Sends a line if none was sent recently. Only a write reveals that a client has disconnected
+  /// while part of its body is unread.
+  private void keepAlive() {
+    if (System.nanoTime() - toldNanos >= PROGRESS_NANOS / 5) {
+      sendProgress();
+    }
+  }
+
+  private void sendProgress() {
+    linesTold = lines;
+    toldNanos = System.nanoTime();
+    sink.item(
+        Json.document(
+            json -> {
+              json.beginObject();
+              counts(json);
+              json.endObject();
+            }));
   }
 
   /// Sends the final line. After a failure it has the reason, and `lines` says where to resume.
@@ -403,6 +455,9 @@ final class ImportRun {
               json.endObject().beginObject("left_out");
               leftOut.forEach(json::number);
               json.endObject().number("without_metadata", withoutMetadata);
+              if (!unusedColumns.isEmpty()) {
+                json.texts("unused_columns", unusedColumns);
+              }
               if (failure != null) {
                 json.text("reason", failure.code()).text("message", failure.message());
                 details(failure, json);

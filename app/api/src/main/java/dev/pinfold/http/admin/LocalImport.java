@@ -23,7 +23,8 @@ public record LocalImport(
             skip,
             answer,
             (kind, details) -> services.audit().add(kind, "command", "load", owner.name(), details),
-            permission)
+            permission,
+            ImportRun.Memory.UNLIMITED)
         .run(new PinLists(in, new ClusterLine(overrides, services.clock()), nameFrom));
   }
 }

@@ -1,5 +1,6 @@
 package dev.pinfold.http.admin;
 
+import dev.pinfold.base.PathSegment;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Exchange;
@@ -55,7 +56,7 @@ final class OwnersResource {
     Owner owner = owners.create(name, quota(body, Quota.UNLIMITED));
     audit.note(
         exchange, AuditEvent.Kind.OWNER_CREATED, name, changes(Quota.UNLIMITED, false, owner));
-    exchange.setHeader("Location", "/v1/owners/" + owner.name());
+    exchange.setHeader("Location", "/v1/owners/" + PathSegment.of(owner.name()));
     exchange.answer(201, "application/json", Json.document(json -> whole(owner, json)));
   }
 

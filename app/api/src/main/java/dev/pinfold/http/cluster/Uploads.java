@@ -10,6 +10,7 @@ import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Peer;
@@ -302,7 +303,7 @@ public final class Uploads implements AutoCloseable {
     void process(SortedMap<String, byte[]> page) {
       names.addAll(subjects(page, NAME_KEY));
       List<Cid> roots = subjects(page, ROOT_KEY).stream().map(Cid::parse).toList();
-      List<@Nullable Pin> pins = service.store().pins(roots);
+      List<@Nullable Pin> pins = PinBatches.abridged(service.store(), roots);
       for (int i = 0; i < roots.size(); i++) {
         Cid root = roots.get(i);
         Pin pin = pins.get(i);

@@ -6,10 +6,12 @@ public enum Form {
   CLUSTER_TEXT("ipfs-cluster-ctl pin ls, text"),
   IPFS("ipfs pin ls"),
   REMOTE("ipfs pin remote ls"),
+  ADDED("ipfs add"),
   PINNING_SERVICE("Pinning Service API"),
   PINATA("Pinata"),
   STORACHA("Storacha and web3.storage"),
   TABLE("table"),
+  NAMED_CIDS("list of CIDs and names"),
   CIDS("list of CIDs");
 
   private final String words;

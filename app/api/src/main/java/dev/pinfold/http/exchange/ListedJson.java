@@ -34,6 +34,7 @@ record ListedJson(ClusterLine cluster) {
       List.of(
           new Shape(Form.IPFS, "Type", "Cid", "Name", ""),
           new Shape(Form.REMOTE, "Status", "Cid", "Name", ""),
+          new Shape(Form.ADDED, "Hash", "Hash", "Name", ""),
           new Shape(Form.PINNING_SERVICE, "requestid", "pin.cid", "pin.name", "pin.meta"),
           new Shape(
               Form.PINATA, "ipfs_pin_hash", "ipfs_pin_hash", "metadata.name", "metadata.keyvalues"),
@@ -156,6 +157,7 @@ record ListedJson(ClusterLine cluster) {
   /// Reads metadata, converting numbers and booleans to strings.
   private static Map<String, String> texts(@Nullable JsonValue object) {
     Map<String, String> texts = new LinkedHashMap<>();
+    int[] digits = {0};
     if (object != null) {
       object
           .asObject()
@@ -164,7 +166,15 @@ record ListedJson(ClusterLine cluster) {
               (name, value) -> {
                 switch (value) {
                   case JsonText text -> texts.put(name, text.text());
-                  case JsonNumber number -> texts.put(name, number.number().toPlainString());
+                  case JsonNumber number -> {
+                    // An exponent can expand a number a hundredfold, so stop once the metadata is
+                    // invalid anyway.
+                    if (digits[0] <= PinLists.PIN_BYTES_MAX) {
+                      String plain = number.number().toPlainString();
+                      digits[0] += plain.length();
+                      texts.put(name, plain);
+                    }
+                  }
                   case JsonBool bool -> texts.put(name, Boolean.toString(bool.value()));
                   case JsonValue.JsonNull _ -> {}
                   default -> value.asText();

@@ -1,5 +1,6 @@
 package dev.pinfold.http.exchange;
 
+import dev.pinfold.base.Cancellation;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.files.JsonDocuments;
@@ -10,19 +11,25 @@ import dev.pinfold.http.json.Json;
 import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.http.json.JsonValue.JsonObject;
 import dev.pinfold.http.json.JsonValue.JsonText;
+import java.io.FilterInputStream;
+import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Reads a pin list in any [Form], JSON or text, one entry at a time.
 /// Not thread-safe. It only splits JSON, so that other threads can parse each [Entry].
-public final class PinLists {
+public final class PinLists implements AutoCloseable {
 
   private static final int FOUND_CHARS_MAX = 200;
+  private static final int PROGRESS_BYTES = 16 << 20;
 
   /// Replacements for parser messages that refer to HTTP requests.
   private static final Map<String, String> MESSAGES =
@@ -42,7 +49,9 @@ public final class PinLists {
           Set.of("data", "value"),
           "cid");
 
+  private final PlainInput plain;
   private final JsonDocuments documents;
+  private Runnable progress = () -> {};
   private final ListedJson json;
   private final TextLines text;
   private final boolean needsTable;
@@ -58,7 +67,29 @@ public final class PinLists {
   /// @param cluster parses IPFS Cluster pins and applies the overrides to all pins
   /// @param nameFrom the table column with the pin names; null to detect it from the header
   public PinLists(InputStream in, ClusterLine cluster, @Nullable String nameFrom) {
-    this.documents = documents(new PlainInput(in, "pinfold import -"));
+    this(in, cluster, nameFrom, _ -> {});
+  }
+
+  /// @param reserve reserves the memory of a decompressor
+  public PinLists(
+      InputStream in, ClusterLine cluster, @Nullable String nameFrom, LongConsumer reserve) {
+    this.plain = new PlainInput(in, "pinfold import -", reserve);
+    this.documents =
+        documents(
+            new FilterInputStream(plain) {
+              private long bytes;
+
+              @Override
+              public int read(byte[] into, int offset, int length) throws IOException {
+                if (bytes >= PROGRESS_BYTES) {
+                  bytes = 0;
+                  progress.run();
+                }
+                int count = super.read(into, offset, length);
+                bytes += count;
+                return count;
+              }
+            });
     this.json = new ListedJson(cluster);
     this.text = new TextLines(documents, json, nameFrom);
     this.needsTable = nameFrom != null;
@@ -67,6 +98,26 @@ public final class PinLists {
   /// Splits a plain stream into pins.
   public static JsonDocuments documents(InputStream in) {
     return new JsonDocuments(in, PIN_BYTES_MAX, ANSWERS);
+  }
+
+  /// Sets an action that runs after every 16 MiB of text, even if the text has no entries.
+  public void onProgress(Runnable action) {
+    progress = action;
+  }
+
+  /// Returns the other columns of a table in which no name column was recognized.
+  public List<String> unusedColumns() {
+    return text.unusedColumns();
+  }
+
+  /// Frees the memory of decompressors.
+  @Override
+  public void close() {
+    try {
+      plain.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /// Number of lines read, with the current one.
@@ -84,7 +135,14 @@ public final class PinLists {
   /// @param length its approximate size in bytes
   public record Entry(long line, int length, Supplier<Listed> reading) {
     private static Entry of(Listed read) {
-      int length = read instanceof Listed.Wish wish ? wish.pin().spec().textLength() : 0;
+      int length =
+          switch (read) {
+            case Listed.Wish wish ->
+                wish.pin().spec().textLength()
+                    + wish.pin().allocations().stream().mapToInt(String::length).sum();
+            case Unusable unusable -> unusable.problem().details().toString().length();
+            default -> 0;
+          };
       return new Entry(read.line(), length, () -> read);
     }
   }
@@ -110,6 +168,7 @@ public final class PinLists {
 
   private @Nullable Entry find() {
     while (ready.isEmpty() && unread == null && !ended) {
+      Cancellation.check();
       advance();
     }
     if (!ready.isEmpty()) {
@@ -130,6 +189,7 @@ public final class PinLists {
       if (!e.problem().code().equals(JsonDocuments.TOO_LONG)) {
         throw e;
       }
+      text.settleTable(ready);
       ready.add(new Unusable(documents.documentLine(), "", e.problem()));
       return;
     }

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// Parses pins from text: command output, plain CIDs and tables.
@@ -34,6 +35,28 @@ final class TextLines {
   /// The maximum number of lines in a quoted cell.
   private static final int CELL_LINES_MAX = 50;
 
+  /// More allocations are invalid, so they are not split further.
+  private static final int PEERS_MAX = 1_000;
+
+  /// The maximum number of column names in a message.
+  private static final int COLUMNS_SHOWN = 50;
+
+  /// The maximum number of rows that are buffered to find out whether a column has names.
+  private static final int UNDECIDED_MAX = 1_000;
+
+  /// `ipfs add` and `ipfs-cluster-ctl add`, possibly after a progress bar.
+  private static final Pattern ADDED =
+      Pattern.compile(
+          "(?:[^\r]*+\r){0,1000}+(?:\u001b\\[2K)?added (\\S+)(?: (.*))?", Pattern.DOTALL);
+
+  /// The progress bar of `ipfs add`.
+  private static final Pattern PROGRESS =
+      Pattern.compile("(?:\u001b\\[2K|[\\d.]++ \\w?i?B / .*)", Pattern.DOTALL);
+
+  /// A CID and a name. A separator after the space would make it a table row.
+  private static final Pattern NAMED =
+      Pattern.compile("(\\S+) ++(([^\\s,;|:]\\S*+).*)", Pattern.DOTALL);
+
   /// `ipfs pin ls`
   private static final Pattern DAEMON =
       Pattern.compile(
@@ -43,12 +66,15 @@ final class TextLines {
   private static final Pattern REMOTE =
       Pattern.compile("(\\S+)\t(?:queued|pinning|pinned|failed)\t(.*)", Pattern.DOTALL);
 
-  /// `ipfs-cluster-ctl pin ls`; versions before 1 end earlier.
+  /// `ipfs-cluster-ctl pin ls`; versions before 1 end earlier. A name may contain anything, so only
+  /// the
+  /// last "Repl. Factor" is tried, which also keeps the time linear.
   private static final Pattern CLUSTER =
       Pattern.compile(
           "(\\S+) \\| (.*?) \\|(?: (PIN|META-PIN|CLUSTERDAG-PIN|SHARD-PIN)(-DIRECT)? \\|)?"
-              + " Repl\\. Factor: (-?\\d+)(?:--(\\d+))? \\| Allocations: \\[(.*?)]"
-              + "(?: \\| (Direct|Recursive)(?:-(\\d+))?)?(?: \\| Metadata: ?(yes|no))?"
+              + " Repl\\. Factor: (?!.*? Repl\\. Factor: )(-?\\d{1,9})(?:--(\\d{1,9}))?"
+              + " \\| Allocations: \\[([^\\]]*+)]"
+              + "(?: \\| (Direct|Recursive)(?:-(\\d{1,9}))?)?(?: \\| Metadata: ?(yes|no))?"
               + "(?: \\| Exp: (.*?))?(?: \\| Added: (.*))?",
           Pattern.DOTALL);
 
@@ -76,7 +102,7 @@ final class TextLines {
           "hash");
 
   private static final List<String> NAME_NAMES =
-      List.of("name", "pinname", "filename", "title", "label", "key");
+      List.of("name", "pinname", "filename", "title", "label", "key", "description");
 
   private final JsonDocuments documents;
   private final ListedJson pins;
@@ -89,6 +115,15 @@ final class TextLines {
   private final List<Row> above = new ArrayList<>();
 
   private @Nullable Table table;
+
+  /// The first rows of a two-column table without a header, while the second column has only
+  /// numbers and dates. It holds names if any other value follows.
+  private final List<Row> undecided = new ArrayList<>();
+
+  private List<String> unusedColumns = List.of();
+
+  /// The format of the latest line that needs no header.
+  private @Nullable Form lineForm;
 
   TextLines(JsonDocuments documents, ListedJson pins, @Nullable String nameFrom) {
     this.documents = documents;
@@ -107,14 +142,32 @@ final class TextLines {
 
   /// Returns the first buffered line that is not classified yet, or 0.
   long openLine() {
+    if (!undecided.isEmpty()) {
+      return undecided.getFirst().line();
+    }
     if (!above.isEmpty()) {
       return above.getFirst().line();
     }
     return again.isEmpty() ? 0 : again.getFirst().line();
   }
 
-  /// Rejects the buffered lines, because no CID follows them.
+  /// Returns the other columns of a table in which no name column was recognized.
+  List<String> unusedColumns() {
+    return unusedColumns;
+  }
+
+  /// Parses the buffered rows of a table without their second column.
+  void settleTable(Deque<Listed> to) {
+    Table known = table;
+    if (known != null && !undecided.isEmpty()) {
+      unusedColumns = List.of(Integer.toString(known.name() + 1));
+      decide(new Table(known.separator(), known.cid(), -1), to);
+    }
+  }
+
+  /// Resolves the buffered lines, because no more text follows them.
   void settle(Deque<Listed> to) {
+    settleTable(to);
     above.forEach(row -> to.add(noCid(row)));
     above.clear();
   }
@@ -137,17 +190,25 @@ final class TextLines {
     }
     Table known = table;
     if (known != null) {
-      to.add(cells(row, known));
+      if (undecided.isEmpty()) {
+        to.add(cells(row, known));
+      } else {
+        defer(row, known, to);
+      }
       return;
     }
     Listed pin = line(row);
+    if (pin == null && PROGRESS.matcher(row.text().strip()).matches()) {
+      return;
+    }
     if (pin != null) {
+      lineForm = pin instanceof Wish wish ? wish.form() : lineForm;
       belowTitles(to);
       to.add(pin);
       return;
     }
     if (amongJson) {
-      to.add(noCid(row));
+      to.add(unusable(row, Problem.of(Problem.Kind.INVALID, "malformed_json", "")));
       return;
     }
     above.add(row);
@@ -161,12 +222,56 @@ final class TextLines {
       rows.subList(0, rows.size() - 1).stream()
           .filter(TextLines::isMeantAsPin)
           .forEach(title -> to.add(cells(title, found)));
+      List<String> cells = split(row.text(), found.separator());
+      if (found.name() < 0 && cells.size() == 2 && !isHeader) {
+        Table named = new Table(found.separator(), found.cid(), 1 - found.cid());
+        table = named;
+        defer(row, named, to);
+        return;
+      }
+      if (found.name() < 0) {
+        List<String> header =
+            isHeader
+                ? cells
+                : rows.size() < 2
+                    ? List.of()
+                    : split(rows.get(rows.size() - 2).text(), found.separator());
+        unusedColumns =
+            IntStream.range(0, cells.size())
+                .filter(i -> i != found.cid() && !cells.get(i).isEmpty())
+                .mapToObj(
+                    i ->
+                        header.size() == cells.size()
+                            ? shortened(header.get(i))
+                            : Integer.toString(i + 1))
+                .limit(COLUMNS_SHOWN)
+                .toList();
+      }
       if (!isHeader) {
         to.add(cells(row, found));
       }
-    } else if (above.size() > TITLES_MAX) {
+    } else if (above.size() > TITLES_MAX
+        || row.text().length() > PinLists.PIN_BYTES_MAX / TITLES_MAX) {
       settle(to);
     }
+  }
+
+  /// Buffers a row until it is clear whether the table's name column has names.
+  private void defer(Row row, Table named, Deque<Listed> to) {
+    undecided.add(row);
+    List<String> cells = split(row.text(), named.separator());
+    if (named.name() < cells.size() && !NUMBER.matcher(cells.get(named.name())).matches()) {
+      decide(named, to);
+    } else if (undecided.size() == UNDECIDED_MAX
+        || row.text().length() > PinLists.PIN_BYTES_MAX / UNDECIDED_MAX) {
+      settle(to);
+    }
+  }
+
+  private void decide(Table decided, Deque<Listed> to) {
+    table = decided;
+    undecided.forEach(row -> to.add(cells(row, decided)));
+    undecided.clear();
   }
 
   // ---- lines
@@ -180,7 +285,7 @@ final class TextLines {
     List<Document> further = new ArrayList<>();
     StringBuilder whole = new StringBuilder(text);
     boolean hasCid = HAS_CID.matcher(text).find();
-    while (further.size() < CELL_LINES_MAX) {
+    while (further.size() < CELL_LINES_MAX && whole.length() < PinLists.PIN_BYTES_MAX) {
       Document next = again.isEmpty() ? documents.nextLine() : again.remove();
       if (next == null) {
         break;
@@ -195,7 +300,7 @@ final class TextLines {
         hasCid = true;
       }
       whole.append('\n').append(more);
-      if (!isOpen(whole.toString())) {
+      if (TableRows.hasOddQuotes(more)) {
         return new Row(document.line(), whole.toString());
       }
     }
@@ -211,9 +316,7 @@ final class TextLines {
   }
 
   private static boolean isOpen(String text) {
-    return text.indexOf('"') >= 0
-        && text.chars().filter(c -> c == '"').count() % 2 == 1
-        && OPEN_CELL.matcher(text).find();
+    return TableRows.hasOddQuotes(text) && OPEN_CELL.matcher(text).find();
   }
 
   /// Parses a line in a format that needs no header. Returns null if it matches no such format.
@@ -222,8 +325,15 @@ final class TextLines {
     if (LIKE_CID.matcher(text).matches()) {
       return tried(row, text, () -> pins.plain(row.line(), Form.CIDS, text, ""));
     }
+    Matcher added = ADDED.matcher(text);
+    if (added.matches() && LIKE_CID.matcher(added.group(1)).matches()) {
+      String name = added.group(2) == null ? "" : added.group(2);
+      return tried(
+          row, added.group(1), () -> pins.plain(row.line(), Form.ADDED, added.group(1), name));
+    }
     Matcher daemon = DAEMON.matcher(text);
-    if (daemon.matches()) {
+    // In a list of CIDs and names, "direct mail" is a name.
+    if (daemon.matches() && !(lineForm == Form.NAMED_CIDS && daemon.group(3) != null)) {
       String name = daemon.group(3) == null ? "" : daemon.group(3);
       return tried(
           row,
@@ -241,6 +351,16 @@ final class TextLines {
     Matcher cluster = CLUSTER.matcher(text);
     if (cluster.matches()) {
       return tried(row, cluster.group(1), () -> cluster(row.line(), cluster));
+    }
+    Matcher named = NAMED.matcher(text);
+    if (lineForm != Form.IPFS
+        && named.matches()
+        && isCid(named.group(1))
+        && !isCid(named.group(3))) {
+      return tried(
+          row,
+          named.group(1),
+          () -> pins.plain(row.line(), Form.NAMED_CIDS, named.group(1), named.group(2)));
     }
     return null;
   }
@@ -269,7 +389,7 @@ final class TextLines {
                 time(pin.group(12)),
                 min,
                 max,
-                peers.isEmpty() ? List.of() : List.of(peers.split("[ ,]+"))),
+                peers.isEmpty() ? List.of() : List.of(peers.split("[ ,]+", PEERS_MAX + 1))),
         "yes".equals(pin.group(10)));
   }
 
@@ -293,16 +413,31 @@ final class TextLines {
   }
 
   private static Listed noCid(Row row) {
-    return PinLists.unusable(
-        row.line(),
-        "",
-        Problem.of(Problem.Kind.INVALID, "malformed_json", "")
-            .with("found", row.text().length() > 80 ? row.text().substring(0, 80) : row.text()));
+    return unusable(
+        row,
+        Problem.of(
+            Problem.Kind.INVALID,
+            "unknown_line_format",
+            "The line is not a CID, a CID and a name, a table row, or the output of a known command."));
+  }
+
+  private static Listed unusable(Row row, Problem problem) {
+    return PinLists.unusable(row.line(), "", problem.with("found", shortened(row.text())));
+  }
+
+  private static String shortened(String text) {
+    return text.length() > 80
+        ? text.substring(0, Character.isLowSurrogate(text.charAt(80)) ? 79 : 80)
+        : text;
   }
 
   /// Drops a heading and comments before the first CID, and rejects any other lines there.
   private void belowTitles(Deque<Listed> to) {
-    above.removeIf(row -> row.text().startsWith("#") || isNamed(row.text(), CID_NAMES));
+    above.removeIf(
+        row ->
+            row.text().startsWith("#")
+                || isNamed(row.text(), CID_NAMES)
+                || plain(row.text()).equals("cidname"));
     settle(to);
   }
 
@@ -397,21 +532,16 @@ final class TextLines {
     throw new ProblemException(
         Problem.of(Problem.Kind.INVALID, "unknown_column", "Column not found in the table.")
             .with("column", wanted)
-            .with("columns", header));
+            .with(
+                "columns",
+                header.stream().limit(COLUMNS_SHOWN).map(TextLines::shortened).toList()));
   }
 
   private int nameColumn(List<String> header, List<String> first, int cid) {
     if (nameFrom != null) {
       return nameColumn(header.isEmpty() ? first : header, cid);
     }
-    int named = column(header, NAME_NAMES);
-    if (named >= 0 || first.size() != 2) {
-      return named;
-    }
-    // In a two-column table the other column is the name, unless it is a size or a date.
-    return NUMBER.matcher(first.get(1 - cid)).matches() && !first.get(1 - cid).isEmpty()
-        ? -1
-        : 1 - cid;
+    return column(header, NAME_NAMES);
   }
 
   private static boolean isNamed(String cell, List<String> names) {

@@ -9,6 +9,7 @@ import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.PinType;
 import dev.pinfold.model.RequestRef;
+import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -83,9 +84,9 @@ final class PagedListing implements AutoCloseable {
 
   private void fill(Publication publication, PinStore store)
       throws IOException, InterruptedException {
-    for (List<Pin> batch = store.page(null, BATCH);
+    for (List<Pin> batch = PinBatches.page(store, null, BATCH);
         !batch.isEmpty();
-        batch = store.page(batch.getLast().cid(), BATCH)) {
+        batch = PinBatches.page(store, batch.getLast().cid(), BATCH)) {
       if (Thread.interrupted()) {
         throw new InterruptedException();
       }

@@ -23,6 +23,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
@@ -243,5 +245,48 @@ class PinListsTest {
     byte[] list = MUSIC.getBytes(StandardCharsets.UTF_8);
     ProblemException noTable = assertThrows(ProblemException.class, () -> read(list, "album"));
     assertEquals("no_columns", noTable.problem().code());
+  }
+
+  @Test
+  void readsNamesAsPeopleSaveThem() {
+    for (String list :
+        List.of(
+            "%s,2024\n%s,direct mail\n",
+            "CID,Description\n%s,2024\n%s,direct mail",
+            "cid,name\r%s,2024\r%s,direct mail\r",
+            "%s 2024\n%s direct mail\n",
+            "CID name\r%s  2024\r%s  direct mail",
+            "added %s 2024\nadded %s direct mail\n",
+            " 12 B / 24 B [==>--]  50.00%%\u001b[2K\radded %s 2024\n 24 B / 24 B [=====] 100.00%%\u001b[2K\radded %s direct mail\n",
+            "{\"Name\":\"2024\",\"Hash\":\"%s\",\"Size\":\"1\"}\n{\"Name\":\"direct mail\",\"Hash\":\"%s\"}")) {
+      List<Listed> entries = read(list.formatted(HOLIDAY, MUSIC));
+      assertEquals(List.of(), unusable(entries), list);
+      assertEquals(List.of(HOLIDAY, MUSIC), cids(entries), list);
+      assertEquals(List.of("2024", "direct mail"), names(entries), list);
+    }
+  }
+
+  @Test
+  void reportsColumnsThatMayBeNames() {
+    assertEquals(List.of("2"), unusedColumns("%s,2024\n%s,2025\n"));
+    assertEquals(List.of("Nr", "Bezeichnung"), unusedColumns("Nr;CID;Bezeichnung\n1;%s;a\n2;%s;b"));
+    assertEquals(List.of("2", "3"), unusedColumns("%s,a,1\n%s,b,2"));
+    assertEquals(List.of(), unusedColumns("cid,name,size\n%s,a,1\n%s,b,2"));
+  }
+
+  private static List<String> unusedColumns(String table) {
+    byte[] file = table.formatted(HOLIDAY, MUSIC).getBytes(StandardCharsets.UTF_8);
+    try (PinLists lists =
+        new PinLists(
+            new ByteArrayInputStream(file), new ClusterLine(Overrides.NONE, () -> UNDATED), null)) {
+      assertEquals(2, Stream.generate(lists::next).takeWhile(Objects::nonNull).count());
+      return lists.unusedColumns();
+    }
+  }
+
+  @Test
+  void aSecondCidIsNotAName() {
+    assertEquals(
+        "unknown_line_format", unusable(read(HOLIDAY + " " + MUSIC)).getFirst().problem().code());
   }
 }

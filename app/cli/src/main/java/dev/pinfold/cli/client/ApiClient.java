@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.agent.http.HttpEndpoint;
 import dev.pinfold.agent.http.Request;
 import dev.pinfold.agent.http.Response;
+import dev.pinfold.base.PathSegment;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.Interruption;
 import dev.pinfold.cli.command.Json;
@@ -40,10 +41,9 @@ public final class ApiClient {
     return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
 
-  /// Encodes a name as one path segment. `.` and `..` get a `~` prefix, which the server removes,
-  /// because a proxy would otherwise resolve them to another route.
+  /// Encodes a name as one path segment.
   public static String segment(String name) {
-    return name.equals(".") || name.equals("..") ? "~" + name : encode(name);
+    return PathSegment.of(name);
   }
 
   /// Sends a request and returns its JSON response, or null if the response is empty.

@@ -13,6 +13,7 @@ import dev.pinfold.cli.command.NextStep;
 import dev.pinfold.cli.command.Output;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /// Consumes the streamed response of one import and reports its result.
 ///
@@ -21,7 +22,12 @@ final class ImportResponse {
 
   /// Failure codes that are caused by the file or the options, not by the server.
   private static final Set<String> MISTAKES =
-      Set.of("unknown_compression", "unusable_archive", "unknown_column", "no_columns");
+      Set.of(
+          "unknown_compression",
+          "too_compressed",
+          "unusable_archive",
+          "unknown_column",
+          "no_columns");
 
   private final String source;
   private final ImportReport report;
@@ -131,6 +137,18 @@ final class ImportResponse {
       String message =
           source + " contains no pins; check whether the export that created it failed";
       output.note(Json.object("file", source, "reason", "no_pins", "message", message), message);
+    }
+    if (counts.has("unused_columns")) {
+      String message =
+          source
+              + ": no name column was recognized, so the pins have no names. To choose one, use --name-from with one of: "
+              + counts
+                  .path("unused_columns")
+                  .valueStream()
+                  .map(JsonNode::asText)
+                  .collect(Collectors.joining(", "));
+      output.note(
+          Json.object("file", source, "reason", "no_name_column", "message", message), message);
     }
     printCounts(output, dryRun);
     return count("refused") == 0 && !isEmpty;

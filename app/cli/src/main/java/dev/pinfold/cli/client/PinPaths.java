@@ -1,5 +1,7 @@
 package dev.pinfold.cli.client;
 
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +17,14 @@ final class PinPaths {
   static String of(String cidOrPath) {
     StringBuilder path = new StringBuilder("/pins");
     for (String segment : cidOrPath.split("/", -1)) {
+      if (segment.equals(".") || segment.equals("..")) {
+        // A proxy would resolve the segment, and so send the request to another route.
+        throw new ProblemException(
+            Problem.of(
+                Problem.Kind.INVALID,
+                "invalid_cid",
+                "invalid IPFS path " + cidOrPath + ": it has a . or .. segment"));
+      }
       if (!segment.isEmpty()) {
         path.append('/').append(ApiClient.encode(segment));
       }

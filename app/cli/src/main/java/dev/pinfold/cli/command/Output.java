@@ -70,7 +70,7 @@ public final class Output {
   /// Clears the screen if the output is a terminal.
   void clear() {
     if (!isJson() && Terminal.columns() > 0) {
-      out.print("\u001b[H\u001b[2J");
+      TerminalStream.control(out, "\u001b[H\u001b[2J");
     }
   }
 
@@ -78,7 +78,7 @@ public final class Output {
   ///
   /// @throws ProblemException `output_failed`, `output_closed`
   public void line(String line) {
-    print(isJson() ? line : PlainText.of(line));
+    print(isJson() ? PlainText.ofJson(line) : PlainText.of(line));
   }
 
   private void print(String line) {
@@ -89,7 +89,8 @@ public final class Output {
     }
   }
 
-  /// Prints a UTF-8 result line, such as a document, without escaping.
+  /// Prints a UTF-8 result line, such as a document. It is escaped only on a
+  /// [terminal][TerminalStream].
   ///
   /// @throws ProblemException `output_failed`, `output_closed`
   public void line(byte[] utf8) {

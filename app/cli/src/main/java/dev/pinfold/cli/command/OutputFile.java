@@ -30,6 +30,9 @@ public final class OutputFile implements AutoCloseable {
     try {
       OutputStream raw =
           new BufferedOutputStream(Files.newOutputStream(part == null ? file : part), BUFFER_BYTES);
+      if (Terminal.isTerminal(file)) {
+        raw = new TerminalStream(raw);
+      }
       this.out = file.toString().endsWith(".gz") ? new GZIPOutputStream(raw, BUFFER_BYTES) : raw;
     } catch (IOException e) {
       throw problem(e);

@@ -12,6 +12,8 @@ public final class Progress implements AutoCloseable {
   /// Set by the launcher if standard error is a terminal, which Java cannot detect.
   static final String TERMINAL = "pinfold.stderr.terminal";
 
+  private static final String CLEAR_LINE = "\r\u001b[K";
+
   private final PrintWriter err;
   private final String what;
   private final long total;
@@ -52,12 +54,13 @@ public final class Progress implements AutoCloseable {
     }
     shown = now;
     double seconds = Math.max(1e-3, (now - start) / 1e9);
-    StringBuilder line = new StringBuilder("\r\u001b[K");
+    StringBuilder line = new StringBuilder();
     line.append(String.format("%,d %s, %,.0f/s", done, what, done / seconds));
     if (whole > 0 && part > 0 && part <= whole) {
       long left = (long) (seconds * (whole - part) / part);
       line.append(String.format(", %d %%, %d:%02d left", 100 * part / whole, left / 60, left % 60));
     }
+    TerminalStream.control(err, CLEAR_LINE);
     err.print(line);
     err.flush();
   }
@@ -65,8 +68,7 @@ public final class Progress implements AutoCloseable {
   @Override
   public void close() {
     if (visible) {
-      err.print("\r\u001b[K");
-      err.flush();
+      TerminalStream.control(err, CLEAR_LINE);
     }
   }
 }

@@ -1,7 +1,6 @@
 package dev.pinfold.cli.command;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// Detects whether standard output is a terminal, without `System.console()`, which takes longer
@@ -19,12 +18,12 @@ final class Terminal {
   /// Returns the terminal width, or 0 if standard output is not a terminal.
   static int columns() {
     int told = Integer.getInteger(COLUMNS, 0);
-    return told > 0 ? told : isTerminal() ? COLUMNS_USUAL : 0;
+    return told > 0 ? told : isTerminal(OUTPUT) ? COLUMNS_USUAL : 0;
   }
 
-  private static boolean isTerminal() {
+  static boolean isTerminal(Path file) {
     try {
-      String device = Files.readSymbolicLink(OUTPUT).toString();
+      String device = file.toRealPath().toString();
       return device.startsWith("/dev/pts/") || device.startsWith("/dev/tty");
     } catch (IOException | UnsupportedOperationException _) {
       // Not Linux: rely on the property that the launcher sets.

@@ -4,6 +4,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.Input;
 import dev.pinfold.documents.Importer;
+import dev.pinfold.files.DecimalMark;
 import dev.pinfold.files.ExtendedJson;
 import dev.pinfold.files.JsonDocuments;
 import dev.pinfold.files.PlainInput;
@@ -37,6 +38,7 @@ final class FileDocuments implements Importer.Source {
   private final InputStream in;
   private final long skip;
   private final boolean allText;
+  private final @Nullable DecimalMark mark;
   private final boolean isCalledTable;
   private @Nullable JsonDocuments json;
   private @Nullable TableDocuments table;
@@ -45,7 +47,10 @@ final class FileDocuments implements Importer.Source {
   /// @param charset its encoding, or null for UTF-8
   /// @param skip documents that start within this many leading lines are skipped
   /// @param allText whether all CSV cells are imported as strings
-  FileDocuments(Input in, @Nullable Charset charset, long skip, boolean allText) {
+  /// @param mark the decimal mark of CSV cells, or null to infer it
+  FileDocuments(
+      Input in, @Nullable Charset charset, long skip, boolean allText, @Nullable DecimalMark mark) {
+    this.mark = mark;
     this.in = new BufferedInputStream(charset == null ? in : PlainInput.recoded(in, charset));
     this.skip = skip;
     this.allText = allText;
@@ -56,7 +61,7 @@ final class FileDocuments implements Importer.Source {
   public Importer.@Nullable Text next() throws IOException {
     if (json == null && table == null) {
       if (isTable()) {
-        table = new TableDocuments(in, allText);
+        table = new TableDocuments(in, allText, mark);
       } else {
         json = new JsonDocuments(in, DOCUMENT_BYTES_MAX, JsonDocuments.Wrapping.NONE);
       }

@@ -10,13 +10,16 @@ import dev.pinfold.documents.Collection;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.Importer;
 import dev.pinfold.documents.value.Path;
+import dev.pinfold.files.DecimalMark;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
 
 /// `pinfold db import`.
 @Command(
@@ -79,6 +82,25 @@ final class ImportCommand extends DatabaseAction {
       description = "Import all CSV and TSV cells as strings, including numbers.")
   boolean allText;
 
+  @Option(
+      names = "--decimal-mark",
+      paramLabel = "MARK",
+      converter = MarkConverter.class,
+      description =
+          "The decimal mark in CSV and TSV cells: point or comma. By default it is inferred for each column.")
+  @Nullable DecimalMark decimalMark;
+
+  static final class MarkConverter implements ITypeConverter<DecimalMark> {
+    @Override
+    public DecimalMark convert(String text) {
+      return switch (text) {
+        case "point", "." -> DecimalMark.POINT;
+        case "comma", "," -> DecimalMark.COMMA;
+        default -> throw new TypeConversionException("expected point or comma");
+      };
+    }
+  }
+
   private @Nullable Input first;
   private long documents;
   private long refused;
@@ -113,7 +135,7 @@ final class ImportCommand extends DatabaseAction {
       for (String name : names()) {
         Input in = first == null ? common.open(name) : first;
         first = null;
-        FileDocuments documentsOf = new FileDocuments(in, encoding, skip, allText);
+        FileDocuments documentsOf = new FileDocuments(in, encoding, skip, allText, decimalMark);
         run(importer, new FileImport(in, documentsOf, skip, bad, common.interruption()));
         skip = 0;
       }

@@ -181,6 +181,7 @@ export default {
   'import.unchanged': 'Already present',
   'import.refused': 'Rejected',
   'import.left': 'Skipped',
+  'import.unnamed': 'The pins have no names, because no column is headed “name”. These columns were not used: {columns}.',
   'import.form': 'Detected format',
   'import.line': 'Line',
   'import.commands': 'Import large files or a running cluster from the command line',

@@ -181,6 +181,7 @@ export default {
   'import.unchanged': 'Уже существуют',
   'import.refused': 'Отклонено',
   'import.left': 'Пропущено',
+  'import.unnamed': 'У пинов нет имён: в таблице нет столбца «name». Не использованы столбцы: {columns}.',
   'import.form': 'Формат',
   'import.line': 'Строка',
   'import.commands': 'Импорт больших файлов и работающего кластера из командной строки',

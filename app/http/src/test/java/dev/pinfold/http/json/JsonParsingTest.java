@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -144,5 +145,16 @@ class JsonParsingTest {
         refusal(("\"" + "a".repeat(101) + "\"").getBytes(UTF_8), limits).code());
     assertEquals("json_limit_exceeded", refusal(" ".repeat(201).getBytes(UTF_8), limits).code());
     assertEquals("json_limit_exceeded", refusal("1".repeat(65).getBytes(UTF_8), limits).code());
+  }
+
+  @Test
+  void theNumberOfValuesAndTheLengthOfPathsAreLimited() {
+    byte[] many = ("[" + "0,".repeat(40_000) + "0]").getBytes(StandardCharsets.UTF_8);
+    assertEquals(
+        "json_limit_exceeded",
+        assertThrows(ProblemException.class, () -> Json.parse(many)).problem().code());
+    String name = "a".repeat(100_000);
+    JsonValue parsed = Json.parse(("{\"" + name + "\":[0]}").getBytes(StandardCharsets.UTF_8));
+    assertEquals(131, parsed.asObject().required(name).asElements().getFirst().place().length());
   }
 }

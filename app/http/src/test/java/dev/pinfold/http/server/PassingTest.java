@@ -4,10 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.base.Cancellation;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Exchange;
+import dev.pinfold.http.Handler;
 import dev.pinfold.http.Header;
 import dev.pinfold.http.PassedAnswer;
 import java.io.IOException;
@@ -15,6 +18,8 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 
 /// Answers of other servers, as the bytes that arrive, and clients that leave while they wait.
@@ -137,6 +142,31 @@ class PassingTest {
         waiting.await();
       }
       missed.await();
+    }
+  }
+
+  @Test
+  void aReadIsCancelledWhenItsClientDisconnects() throws Exception {
+    CountDownLatch working = new CountDownLatch(1);
+    CountDownLatch stopped = new CountDownLatch(1);
+    Handler endless =
+        _ -> {
+          working.countDown();
+          try {
+            while (true) {
+              Cancellation.check();
+              LockSupport.parkNanos(1_000_000);
+            }
+          } finally {
+            stopped.countDown();
+          }
+        };
+    try (Served served = Served.routes(routes -> routes.get("/", endless))) {
+      try (RawClient client = served.connect()) {
+        client.send("GET / HTTP/1.1\r\nHost: test\r\n\r\n");
+        working.await();
+      }
+      assertTrue(stopped.await(1, TimeUnit.MINUTES));
     }
   }
 

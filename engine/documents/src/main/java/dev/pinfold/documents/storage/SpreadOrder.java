@@ -5,6 +5,7 @@ import dev.pinfold.documents.value.PackedBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 
 /// The element order of a spread array, as ranges of consecutive ids. An array that was only
 /// appended to has one range; each insertion or removal in the middle adds one or two. Not safe for
@@ -52,6 +53,12 @@ final class SpreadOrder {
     return runs.isEmpty()
         ? nextId == 0
         : runs.size() == 1 && runs.getFirst().start() == 0 && runs.getFirst().count() == nextId;
+  }
+
+  /// Returns whether the ids are in ascending order.
+  boolean isAscending() {
+    return IntStream.range(1, runs.size())
+        .allMatch(i -> runs.get(i - 1).start() < runs.get(i).start());
   }
 
   void append(int id) {

@@ -12,7 +12,8 @@ import dev.pinfold.documents.value.Step;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.PrimitiveIterator;
+import java.util.stream.LongStream;
 
 /// Writes values that are too large for one record. Each call returns what replaces the value in
 /// its container's record, and adds the remaining records to [#puts].
@@ -100,29 +101,38 @@ final class SpreadWriter {
 
   private byte[] array(byte[] b, int pos, int node, byte[] prefix) {
     Packed.Elements elements = new Packed.Elements(b, pos);
-    TreeMap<Integer, byte[]> byId = new TreeMap<>();
     SpreadOrder order = new SpreadOrder();
     int nextId = elements.nextId();
-    int element = names.findElement(node);
     while (elements.next()) {
-      int id = elements.id();
-      byte[] below = Keys.below(prefix, new Step.Element(element, id));
-      byId.put(id, inRun(b, elements.value(), element, below));
-      order.append(id);
+      order.append(elements.id());
     }
+    int element = names.findElement(node);
     int run = -1;
     PackedBuffer out = new PackedBuffer(1024);
-    for (var laid : byId.entrySet()) {
-      int id = laid.getKey();
+    for (PrimitiveIterator.OfLong places = byId(b, pos, order.isAscending()); places.hasNext(); ) {
+      long place = places.nextLong();
+      int id = (int) (place >>> 32);
       if (id >>> Keys.RUN_SHIFT != run) {
         putRun(prefix, run, out);
         run = id >>> Keys.RUN_SHIFT;
         out = new PackedBuffer(1024);
       }
-      out.putVarint(id).putBytes(laid.getValue());
+      byte[] below = Keys.below(prefix, new Step.Element(element, id));
+      out.putVarint(id).putBytes(inRun(b, (int) place, element, below));
     }
     putRun(prefix, run, out);
     return order.toValue(nextId);
+  }
+
+  /// Returns the elements in the order of their ids. An array can have millions, so each is one
+  /// number (its id, then its position), and they are collected only if they need sorting.
+  private static PrimitiveIterator.OfLong byId(byte[] b, int pos, boolean isAscending) {
+    Packed.Elements elements = new Packed.Elements(b, pos);
+    LongStream places =
+        LongStream.generate(
+                () -> elements.next() ? (long) elements.id() << 32 | elements.value() : -1)
+            .takeWhile(place -> place >= 0);
+    return (isAscending ? places : places.sorted()).iterator();
   }
 
   private void putRun(byte[] prefix, int run, PackedBuffer out) {

@@ -26,6 +26,12 @@ import org.jspecify.annotations.Nullable;
 /// Adds, updates and removes the requests of a pin, then updates its placements to match.
 final class RequestRules {
 
+  /// Feeds, exports and migrations read all requests of a CID together, so an owner may have only
+  /// this many requests for one CID before further ones must be small.
+  private static final int LARGE_REQUESTS_MAX = 64;
+
+  private static final int SMALL_BYTES = 8 << 10;
+
   private RequestRules() {}
 
   /// Makes a request, or changes one that the owner has.
@@ -56,6 +62,17 @@ final class RequestRules {
     Pin found = pin == null ? Pin.bare(want.cid(), spec, want.created()) : pin;
     RequestId id = before == null ? want.id() : before.id();
     List<RequestRef> refs = with(found.requests(), id, want);
+    if (refs.size() > LARGE_REQUESTS_MAX
+        && isLarge(spec)
+        && (before == null || !isLarge(before.spec()))
+        && refs.stream().filter(ref -> ref.owner() == id.owner()).count() > LARGE_REQUESTS_MAX) {
+      throw new ProblemException(
+          Problem.of(
+                  Problem.Kind.LIMIT,
+                  "too_many_large_requests_on_cid",
+                  "the owner has too many pin requests for this CID to add a large one; use less metadata")
+              .with("allowed", LARGE_REQUESTS_MAX));
+    }
     Pin wanted =
         id.equals(RequestRef.leading(refs))
             ? found.withRequests(refs, spec, want.created())
@@ -99,6 +116,10 @@ final class RequestRules {
                   + ". Was: "
                   + was.word()));
     }
+  }
+
+  private static boolean isLarge(PinSpec spec) {
+    return spec.heapBytes() > SMALL_BYTES;
   }
 
   /// The peers that the leading request prefers, then those of this one.

@@ -11,6 +11,7 @@ import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.RequestQuery.NameMatch;
@@ -67,7 +68,8 @@ final class ShardedContent {
   ///
   /// @return an outcome for each withdrawal, in order
   List<Outcome> release(Owner owner, List<Withdrawal> withdrawals) {
-    List<@Nullable Pin> pins = store.pins(withdrawals.stream().map(Withdrawal::cid).toList());
+    List<@Nullable Pin> pins =
+        PinBatches.abridged(store, withdrawals.stream().map(Withdrawal::cid).toList());
     Map<Integer, Outcome> rejected = new HashMap<>();
     Set<Cid> dags = new HashSet<>();
     List<Withdrawal> accepted = new ArrayList<>(withdrawals.size());

@@ -329,6 +329,27 @@ class PinRulesTest {
     made(RequestId.of(0, 2, 0), onA);
   }
 
+  @Test
+  void anOwnerWithManyRequestsForACidMayAddOnlySmallOnes() {
+    Allocator onA = Samples.firstOf("a");
+    PinSpec large = Samples.some(1, 1).toBuilder().metadata(Map.of("k", "v".repeat(9_000))).build();
+    for (int i = 0; i < 64; i++) {
+      assertInstanceOf(
+          Outcome.Done.class,
+          apply(new Command.Want(CID, RequestId.of(i, 1, 0), false, large, now, onA, null))
+              .outcome());
+    }
+    Change more = apply(new Command.Want(CID, RequestId.of(0, 1, 1), false, large, now, onA, null));
+    assertEquals(
+        "too_many_large_requests_on_cid",
+        assertInstanceOf(Outcome.Refused.class, more.outcome()).problem().code());
+    made(RequestId.of(0, 1, 1), onA);
+    assertInstanceOf(
+        Outcome.Done.class,
+        apply(new Command.Want(CID, RequestId.of(0, 2, 0), false, large, now, onA, null))
+            .outcome());
+  }
+
   private void made(RequestId id, Allocator allocator) {
     Change change =
         apply(new Command.Want(CID, id, false, Samples.some(1, 1), now, allocator, null));

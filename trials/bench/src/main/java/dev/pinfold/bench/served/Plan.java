@@ -47,7 +47,7 @@ record Plan(
       """
       Usage: ./dev bench-pins [OPTIONS] [PART...]
 
-      Parts: import load post post-loaded waking lists export start disk memory backup cluster (needs etcd)
+      Parts: import load post post-loaded waking growth lists export start disk memory backup cluster (needs etcd)
       shards console (needs chromedriver) search feeds sinks caches drivers pinning (the last four need micromamba)
       ipfs-cluster ipfs-cluster-large (need IPFS Cluster and a loopback-only network namespace).
       The default is all parts.
@@ -85,6 +85,7 @@ record Plan(
     CACHES,
     DRIVERS,
     WAKING,
+    GROWTH,
     PINNING,
     IPFS_CLUSTER,
     IPFS_CLUSTER_LARGE,

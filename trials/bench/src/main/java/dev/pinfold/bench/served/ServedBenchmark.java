@@ -78,6 +78,7 @@ public final class ServedBenchmark {
       case DRIVERS -> new DriversPart(plan, sets, report).run();
       case PINNING -> PinningPart.run(plan, sets, report);
       case IPFS_CLUSTER, IPFS_CLUSTER_LARGE -> new IpfsClusterPart(plan, sets, report).run(part);
+      case GROWTH -> GrowthPart.run(plan, sets.empty("growth"), report);
       case WAKING -> {
         for (int peers : List.of(20, 200)) {
           new WakingPart(plan, report).run(sets.empty("waking"), peers);
