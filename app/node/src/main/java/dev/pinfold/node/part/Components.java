@@ -27,9 +27,6 @@ public final class Components implements MultiCollector {
 
   private static final Logger LOG = LoggerFactory.getLogger(Components.class);
 
-  /// How long all first attempts together may delay the start of the server or of a leader.
-  private static final Duration GRACE = Duration.ofMillis(300);
-
   private static final Duration RETRY_MIN = Duration.ofSeconds(1);
   private static final Duration RETRY_MAX = Duration.ofSeconds(30);
 
@@ -52,9 +49,9 @@ public final class Components implements MultiCollector {
     return component;
   }
 
-  /// Waits briefly for the first attempts, so that healthy components serve the first request.
-  public void awaitFirstAttempts() {
-    long deadline = System.nanoTime() + GRACE.toNanos();
+  /// Waits for the first attempts, so that healthy components serve the first request.
+  public void awaitFirstAttempts(Duration timeout) {
+    long deadline = System.nanoTime() + timeout.toNanos();
     try {
       for (Component<?> component : all) {
         boolean _ = component.attempted.await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);

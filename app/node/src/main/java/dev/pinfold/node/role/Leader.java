@@ -24,6 +24,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import java.time.Duration;
 import org.slf4j.LoggerFactory;
 
 /// The role that writes. A standalone server has it for the life of the process, and a cluster
@@ -39,6 +40,11 @@ public record Leader(
 
   private static final Logger LOG = LoggerFactory.getLogger(Leader.class);
   private static final String SELF = "node";
+
+  /// How long optional components may delay the start of a standalone server, and a failover.
+  private static final Duration STARTUP_GRACE = Duration.ofSeconds(5);
+
+  private static final Duration FAILOVER_GRACE = Duration.ofMillis(300);
 
   /// Starts the components from the store upwards. `closing` stops them in reverse order.
   /// @param scratch see [Part.Context]
@@ -91,7 +97,7 @@ public record Leader(
 
     // 5. The APIs. The caller connects them to listeners or to the relay.
     RoleApis apis = RoleApis.build(process, store, readiness, jobs, uploads, running, closing);
-    components.awaitFirstAttempts();
+    components.awaitFirstAttempts(config.member() == null ? STARTUP_GRACE : FAILOVER_GRACE);
     return new Leader(store, jobs, readiness, running, apis, startNanos);
   }
 
