@@ -33,6 +33,10 @@ final class Session implements JournalMachine.Observer, AutoCloseable {
   /// A lagging member fetches a checkpoint if it receives no entry for this long.
   private static final Duration STUCK = Duration.ofSeconds(30);
 
+  /// The same limit for a member that is not yet a voter. If leadership moves to another new member
+  /// while it joins, it may receive no entry until it has a checkpoint from that leader.
+  private static final Duration STUCK_JOINING = Duration.ofSeconds(10);
+
   private final Context context;
   private final MemberDirectory.Membership self;
   private final Replica replica;
@@ -185,14 +189,15 @@ final class Session implements JournalMachine.Observer, AutoCloseable {
       throw ReplicationErrors.conflict(
           ReplicationErrors.DIFFERS, "the member's database differs from the majority's");
     }
-    if (!behind || index != lastIndex) {
+    // Elections and failed admissions only interrupt the count: neither shows any progress.
+    if (index != lastIndex || (leader != null && !behind)) {
       choresStuck = 0;
-    } else if (group.leader() != null) {
-      // A joining member forgets the leader between the leader's attempts to admit it.
+    } else if (behind && group.leader() != null) {
       choresStuck++;
     }
     lastIndex = index;
-    if (choresStuck > STUCK.dividedBy(CHORES)) {
+    Duration limit = state() == Report.State.JOINING ? STUCK_JOINING : STUCK;
+    if (choresStuck > limit.dividedBy(CHORES)) {
       throw JournalMachine.behind();
     }
   }

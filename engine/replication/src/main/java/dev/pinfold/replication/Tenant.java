@@ -18,7 +18,7 @@ public interface Tenant {
 
   /// Runs before this member bootstraps a cluster with an empty database. If it throws a
   /// `ProblemException`, for example because a backup shows that the cluster already exists, the
-  /// member reports the message and tries again later.
+  /// member reports the message and retries later.
   default void verifyNewCluster() {}
 
   /// Returns a problem that does not stop this member but needs an operator, or an empty string.

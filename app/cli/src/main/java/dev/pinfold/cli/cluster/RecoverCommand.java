@@ -102,7 +102,7 @@ final class RecoverCommand implements Callable<Integer> {
     Timeline.Stretch newest = windows.getLast();
     String has = "The backup has all changes up to commit " + newest.commit();
     boolean ahead = newest.commit() > found.commit();
-    // Commit numbers of different timelines do not tell whether one contains the other.
+    // Commit numbers of different timelines do not show whether one contains the other.
     if (!ahead
         && HexFormat.fromHexDigitsToLong(newest.branch())
             == HexFormat.fromHexDigitsToLong(databaseAndTimeline[1])) {

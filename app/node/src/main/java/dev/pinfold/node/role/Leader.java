@@ -17,6 +17,7 @@ import dev.pinfold.pins.service.Housekeeping;
 import dev.pinfold.pins.service.Services;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -24,7 +25,6 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import java.time.Duration;
 import org.slf4j.LoggerFactory;
 
 /// The role that writes. A standalone server has it for the life of the process, and a cluster
