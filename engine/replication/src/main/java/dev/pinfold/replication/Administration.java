@@ -11,7 +11,9 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -24,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class Administration {
 
   private static final Duration TRANSFER = Duration.ofSeconds(3);
+  private static final long APPEND_SECONDS = 3;
 
   /// A request from a member that is not yet a voter.
   ///
@@ -191,8 +194,24 @@ public final class Administration {
             voters.put(application.voter(), application.address());
           }
           leadership.confirm(System.nanoTime());
-          group.elect(voters);
+          electWhileAppending(voters);
         });
+  }
+
+  /// Changes the voters, and appends an entry that changes nothing whenever that takes long. Ratis
+  /// waits without a time limit until a new voter has acknowledged a recent entry. In an idle
+  /// cluster, a voter that restarts while it joins would never be sent one.
+  private void electWhileAppending(Map<String, String> voters) {
+    CompletableFuture<Boolean> elected =
+        CompletableFuture.supplyAsync(
+            () -> {
+              group.elect(voters);
+              return true;
+            },
+            Thread::startVirtualThread);
+    while (!elected.copy().completeOnTimeout(false, APPEND_SECONDS, TimeUnit.SECONDS).join()) {
+      amend(UnaryOperator.identity());
+    }
   }
 
   private Stream<Report> followers() {

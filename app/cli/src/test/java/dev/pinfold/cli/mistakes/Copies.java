@@ -52,16 +52,26 @@ record Copies(Path location, byte[] key, Path scratch) {
     return new Archive(new DirectoryTarget(location), key);
   }
 
-  /// Returns the backup's timelines, the latest last.
-  List<String> timelines() {
+  private List<Timeline.Stretch> windows() {
     try (Archive archive = archive()) {
-      return archive.timeline().stretches().stream().map(Timeline.Stretch::branch).toList();
+      return archive.timeline().stretches();
     }
   }
 
-  Content inBackup(Moment moment) throws IOException {
+  /// Returns the timeline of the backup's latest recovery window.
+  String timeline() {
+    return windows().getLast().branch();
+  }
+
+  /// Reads the latest restorable state. A new timeline has none until its first base backup.
+  Content newestInBackup() throws IOException {
+    return atEndOf(windows().getLast());
+  }
+
+  private Content atEndOf(Timeline.Stretch window) throws IOException {
     try (Archive archive = archive()) {
-      new Restoration(archive).run(moment, scratch, (_, _) -> {});
+      new Restoration(archive)
+          .run(Moment.at(window.to()).in(window.branch()), scratch, (_, _) -> {});
       try (Database database = Database.open(scratch)) {
         return of(database);
       }
@@ -73,13 +83,9 @@ record Copies(Path location, byte[] key, Path scratch) {
   /// Returns those of `owners` that are in no recovery window of the backup.
   Set<String> notInBackup(Set<String> owners) throws IOException {
     Set<String> missing = new TreeSet<>(owners);
-    List<Timeline.Stretch> windows;
-    try (Archive archive = archive()) {
-      windows = archive.timeline().stretches();
-    }
-    for (Timeline.Stretch window : windows.reversed()) {
+    for (Timeline.Stretch window : windows().reversed()) {
       if (!missing.isEmpty()) {
-        missing.removeAll(inBackup(Moment.at(window.to()).in(window.branch())).owners());
+        missing.removeAll(atEndOf(window).owners());
       }
     }
     return missing;

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.pinfold.backup.Moment;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Replica;
 import dev.pinfold.node.Server;
@@ -223,7 +222,7 @@ final class MemberOperator {
       }
       return;
     }
-    Copies.Content backup = backedUp && possible ? copies.inBackup(Moment.NEWEST) : null;
+    Copies.Content backup = backedUp && possible ? copies.newestInBackup() : null;
     if (!command("cluster", "recover", "--config", site.file(name), "--yes")) {
       if (backup != null && site.oneIn(2)) {
         command("cluster", "recover", "--config", site.file(name), "--yes", "--ignore-backup");
@@ -266,12 +265,12 @@ final class MemberOperator {
     if (!backedUp) {
       return;
     }
-    String timeline = copies.timelines().getLast();
-    Set<String> newest = copies.inBackup(Moment.NEWEST).owners();
+    String timeline = copies.timeline();
+    Set<String> newest = copies.newestInBackup().owners();
     String retention = "--set=backup.keep-moments=1s";
     if (command("backup", "prune", "--config", site.file(name), retention, "--yes")) {
       // A running server may have started another timeline in the meantime.
-      archived.retainAll(timeline.equals(copies.timelines().getLast()) ? newest : Set.of());
+      archived.retainAll(timeline.equals(copies.timeline()) ? newest : Set.of());
     }
   }
 

@@ -16,6 +16,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("members")
 class OperatorMistakesTest {
 
-  private static final int FIRST = Integer.getInteger("pinfold.mistakes.first", 0);
+  /// The seeds to repeat, separated by commas. If empty, the first [#SEQUENCES] seeds run.
+  private static final String SEEDS = System.getProperty("pinfold.mistakes.seeds", "");
+
   private static final int SEQUENCES = Integer.getInteger("pinfold.mistakes", 8);
 
   /// A sequence spends most of its time waiting for elections and timers.
@@ -43,15 +46,18 @@ class OperatorMistakesTest {
   @Test
   void noSequenceSplitsAClusterOrDestroysACopy() throws Exception {
     try (ExecutorService threads = Executors.newFixedThreadPool(CONCURRENT)) {
-      for (Future<?> done :
-          IntStream.range(FIRST, FIRST + SEQUENCES)
-              .mapToObj(seed -> threads.submit(() -> run(seed)))
-              .toList()) {
+      for (Future<?> done : seeds().mapToObj(seed -> threads.submit(() -> run(seed))).toList()) {
         done.get();
       }
     }
-    System.out.println("outcomes of " + SEQUENCES + " sequences: " + outcomes);
+    System.out.println("outcomes: " + outcomes);
     assertEquals(List.of(), List.copyOf(failures));
+  }
+
+  private static IntStream seeds() {
+    return SEEDS.isEmpty()
+        ? IntStream.range(0, SEQUENCES)
+        : Stream.of(SEEDS.split(",", -1)).mapToInt(Integer::parseInt);
   }
 
   private boolean run(int seed) throws IOException {
