@@ -17,6 +17,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -95,6 +96,17 @@ public final class KuboClient implements AutoCloseable {
 
   /// @param command `pin/add` with any further options
   void pinAdd(RpcCall command, String cid, boolean recursive, Consumer<Long> progress) {
+    pinAdd(command, cid, recursive, progress, _ -> {});
+  }
+
+  /// @param fetched receives the bytes fetched so far, if the daemon reports them; it may throw to
+  ///     cancel the pin
+  void pinAdd(
+      RpcCall command,
+      String cid,
+      boolean recursive,
+      Consumer<Long> progress,
+      LongConsumer fetched) {
     RpcCall call =
         command
             .arg(cid)
@@ -109,6 +121,9 @@ public final class KuboClient implements AutoCloseable {
         deadline,
         line -> {
           pinned[0] |= line.has("Pins");
+          if (!pinned[0]) {
+            fetched.accept(number(line.path("Bytes")));
+          }
           long now = number(line.path("Progress"));
           // Kubo repeats the same count while the transfer is stalled.
           if (now > nodes[0]) {

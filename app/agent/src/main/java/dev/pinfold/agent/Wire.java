@@ -101,7 +101,8 @@ final class Wire {
         texts(node.path("origins")),
         optionalText(node, "update_from"),
         node.path("owner").asInt(),
-        Priority.of(node.path("priority").asText()).orElse(Priority.NORMAL));
+        Priority.of(node.path("priority").asText()).orElse(Priority.NORMAL),
+        node.path("bytes_max").asLong(WorkItem.UNLIMITED));
   }
 
   static ObjectNode encode(Acknowledgement acknowledgement) {

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// @param origins addresses of IPFS peers that have the content
 /// @param updateFrom a CID that the peer has pinned and that shares content with this one
 /// @param owner identifies the owner, for fair scheduling
+/// @param bytesMax the size above which the fetch must stop, or [#UNLIMITED]
 public record WorkItem(
     String cid,
     Action action,
@@ -22,7 +23,24 @@ public record WorkItem(
     List<String> origins,
     @Nullable String updateFrom,
     int owner,
-    Priority priority) {
+    Priority priority,
+    long bytesMax) {
+
+  public static final long UNLIMITED = Long.MAX_VALUE;
+
+  /// An item without a size limit.
+  public WorkItem(
+      String cid,
+      Action action,
+      boolean recursive,
+      long epoch,
+      int attempts,
+      List<String> origins,
+      @Nullable String updateFrom,
+      int owner,
+      Priority priority) {
+    this(cid, action, recursive, epoch, attempts, origins, updateFrom, owner, priority, UNLIMITED);
+  }
 
   /// An item of normal priority whose owner is unknown.
   public WorkItem(

@@ -6,6 +6,7 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Executes a [Run] on the daemon and reports its result. Thread-safe.
@@ -15,6 +16,20 @@ final class Worker {
 
   /// An item during which the daemon goes down more often than this is assumed to be the cause.
   private static final int OUTAGES_MAX = 3;
+
+  /// The error with which the protocol reports a fetch that stopped at its limit.
+  private static final String OVER_QUOTA = "byte quota exceeded";
+
+  /// Cancels a fetch that has exceeded the limit of its item.
+  private static final class TooLargeException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private final long bytes;
+
+    TooLargeException(long bytes) {
+      this.bytes = bytes;
+    }
+  }
 
   private final boolean mayUnpin;
   private final KuboClient daemon;
@@ -57,6 +72,10 @@ final class Worker {
       if (next == null) {
         succeeded(run.item);
       }
+    } catch (TooLargeException e) {
+      WorkItem item = run.item;
+      report(new Acknowledgement(item.cid(), item.epoch(), State.FAILED, OVER_QUOTA, e.bytes));
+      counters.count(Counter.FAILED);
     } catch (ProblemException e) {
       next = recover(run, e);
     } catch (RuntimeException e) {
@@ -94,7 +113,17 @@ final class Worker {
       case TRANSFER -> {
         dialer.begin(run);
         if (!daemon.holds(item.cid(), item.recursive()) && !updated(item)) {
-          daemon.pinAdd(item.cid(), item.recursive(), run::progress);
+          daemon.pinAdd(
+              RpcCall.once("pin/add"),
+              item.cid(),
+              item.recursive(),
+              run::progress,
+              bytes -> {
+                // The limit rises if an owner with more quota requests the CID meanwhile.
+                if (bytes > item.bytesMax() && bytes > table.current(run).bytesMax()) {
+                  throw new TooLargeException(bytes);
+                }
+              });
         }
         yield null;
       }
@@ -114,10 +143,13 @@ final class Worker {
   }
 
   /// Tries `pin update`, which skips the blocks shared with an existing pin. It reports no progress
-  /// and so looks stalled, which is why retries use `pin add`.
+  /// and so looks stalled, which is why retries and items with a size limit use `pin add`.
   private boolean updated(WorkItem item) {
     String from = item.updateFrom();
-    if (from == null || !item.recursive() || item.attempts() > 0) {
+    if (from == null
+        || !item.recursive()
+        || item.attempts() > 0
+        || item.bytesMax() != WorkItem.UNLIMITED) {
       return false;
     }
     try {
@@ -162,10 +194,26 @@ final class Worker {
       counters.count(Counter.UNPINNED);
       return;
     }
-    report(Acknowledgement.of(item, State.PINNED, null));
+    Long size = item.bytesMax() == WorkItem.UNLIMITED ? null : measure(item);
+    report(new Acknowledgement(item.cid(), item.epoch(), State.PINNED, null, size));
     counters.count(Counter.PINNED);
     canaries.add(item.cid(), item.recursive());
-    sizes.add(item.cid(), item.epoch(), item.recursive());
+    if (size == null) {
+      sizes.add(item.cid(), item.epoch(), item.recursive());
+    }
+  }
+
+  /// Measures a pin before it is reported, so that the server can check the quota before the owner
+  /// sees the pin as complete. Returns null if that fails.
+  private @Nullable Long measure(WorkItem item) {
+    try {
+      return item.recursive()
+          ? daemon.dagSizes(List.of(item.cid())).getFirst()
+          : daemon.blockSize(item.cid());
+    } catch (ProblemException e) {
+      LOG.log(Level.DEBUG, "cannot measure a pin now; retrying later: cid=" + item.cid(), e);
+      return null;
+    }
   }
 
   private void failed(Run run, String reason) {

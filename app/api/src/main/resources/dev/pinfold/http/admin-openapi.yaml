@@ -186,6 +186,8 @@ paths:
                   $ref: "#/components/schemas/OwnerName"
                 pins_max:
                   $ref: "#/components/schemas/PinsMax"
+                bytes_max:
+                  $ref: "#/components/schemas/BytesMax"
                 requests_per_second:
                   $ref: "#/components/schemas/RequestsPerSecond"
       responses:
@@ -238,6 +240,8 @@ paths:
               properties:
                 pins_max:
                   $ref: "#/components/schemas/PinsMax"
+                bytes_max:
+                  $ref: "#/components/schemas/BytesMax"
                 requests_per_second:
                   $ref: "#/components/schemas/RequestsPerSecond"
                 suspended:
@@ -2513,6 +2517,166 @@ paths:
                 $ref: "#/components/schemas/Job"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/usage:
+    get:
+      operationId: listUsage
+      tags: [owners]
+      summary: Get byte-hours and pin-hours per owner from the usage ledger
+      description: |-
+        Days are in UTC. Removed owners are included, and owners without usage are omitted, so a page may be
+        short or empty without being the last. An owner's token sees only that owner.
+      parameters:
+        - name: from
+          in: query
+          description: The first day. The default is the first day of the month of `to`.
+          schema: {type: string, format: date}
+        - name: to
+          in: query
+          description: The last day, at most ten years after `from`. The default and the maximum is today.
+          schema: {type: string, format: date}
+        - name: owner
+          in: query
+          description: Only the current owner with this name.
+          schema: {type: string}
+        - name: daily
+          in: query
+          description: Include each owner's days with usage.
+          schema: {type: boolean, default: false}
+        - name: after
+          in: query
+          description: The `next` value of the previous page.
+          schema: {type: integer, minimum: 0}
+        - $ref: "#/components/parameters/limit"
+      responses:
+        "200":
+          description: A page of owners, by id.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [from, to, ledger_since, closed_through, complete, owners, next]
+                properties:
+                  from: {type: string, format: date}
+                  to: {type: string, format: date}
+                  ledger_since: {type: string, format: date, description: The first day of the ledger.}
+                  closed_through:
+                    type: [string, "null"]
+                    format: date
+                    description: The last day whose amounts are final, or null if no day is closed.
+                  complete:
+                    type: boolean
+                    description: False until an upgraded store has counted its existing pins.
+                  owners:
+                    type: array
+                    items:
+                      allOf:
+                        - $ref: "#/components/schemas/UsageAmounts"
+                        - type: object
+                          required: [owner, owner_id, removed, peak_bytes, mean_bytes, pin_days]
+                          properties:
+                            owner: {type: string}
+                            owner_id: {type: integer}
+                            removed: {type: boolean}
+                            peak_bytes: {type: integer, description: The maximum of the bytes at the end of each day.}
+                            mean_bytes: {type: integer, description: The mean of the bytes at the end of each day.}
+                            pin_days: {type: integer, description: The sum of the pins at the end of each day.}
+                            days:
+                              type: array
+                              items:
+                                allOf:
+                                  - $ref: "#/components/schemas/UsageAmounts"
+                                  - type: object
+                                    required: [day]
+                                    properties:
+                                      day: {type: string, format: date}
+                  next:
+                    type: [integer, "null"]
+                    description: The `after` value for the next page, or null on the last page.
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/uploads:
+    get:
+      operationId: describeUploads
+      tags: [pins]
+      summary: Get the upload settings
+      responses:
+        "200":
+          description: The settings.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [enabled, gateway_url]
+                properties:
+                  enabled: {type: boolean, description: Whether `ipfs.add-api` is configured.}
+                  gateway_url:
+                    type: [string, "null"]
+                    description: The base URL for links, to which `/ipfs/CID` is appended.
+        default:
+          $ref: "#/components/responses/Problem"
+    post:
+      operationId: upload
+      tags: [pins]
+      summary: Upload files or CAR files, and pin them
+      description: |-
+        An upload whose length exceeds the owner's remaining byte quota is rejected with `quota_exceeded` before
+        the daemon receives anything. An upload of unknown length is aborted when it exceeds the quota. Without
+        `ipfs.add-api`, the status is 501.
+      parameters:
+        - name: owner
+          in: query
+          description: The owner of the pins. The default is the token's owner, or `cluster.owner` for an operator.
+          schema: {type: string}
+        - name: name
+          in: query
+          description: The name of the pins.
+          schema: {type: string}
+        - name: format
+          in: query
+          description: With `car`, each part is a CAR file whose roots are pinned.
+          schema: {enum: [unixfs, car], default: unixfs}
+        - name: wrap
+          in: query
+          description: Wrap the files in one directory.
+          schema: {type: boolean, default: false}
+        - name: cid-version
+          in: query
+          description: The CID version of files.
+          schema: {type: integer, minimum: 0, maximum: 1, default: 1}
+        - name: length
+          in: query
+          description: The expected length of a chunked body, so that the quota can be checked in advance.
+          schema: {type: integer, minimum: 0}
+      requestBody:
+        required: true
+        content:
+          multipart/form-data:
+            schema:
+              type: object
+              description: One part per file or directory, as for Kubo's `add`.
+      responses:
+        "201":
+          description: The pins were requested.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [roots]
+                properties:
+                  roots:
+                    type: array
+                    items:
+                      type: object
+                      required: [cid, file, url]
+                      properties:
+                        cid:
+                          $ref: "#/components/schemas/Cid"
+                        file: {type: string, description: The name of the part. Empty for a wrapping directory.}
+                        url:
+                          type: [string, "null"]
+                          description: A link to the content, or null without `ipfs.gateway-url`.
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/overview:
     get:
       operationId: overview
@@ -2527,6 +2691,7 @@ paths:
                 type: object
                 properties:
                   pins: {type: integer}
+                  bytes: {type: integer, description: The size of all requested content. Each CID counts once.}
                   requests:
                     $ref: "#/components/schemas/RequestCounts"
                   placements:
@@ -3337,6 +3502,20 @@ components:
       maximum: 1000000000000
       default: 0
       description: The maximum number of pin requests that the owner may have. 0 means unlimited.
+    BytesMax:
+      type: integer
+      minimum: 0
+      maximum: 1152921504606846976
+      default: 0
+      description: The maximum total size of the owner's distinct CIDs, in bytes. 0 means unlimited.
+    UsageAmounts:
+      type: object
+      required: [pins, bytes, byte_hours, pin_hours]
+      properties:
+        pins: {type: integer, description: The number of distinct CIDs at the end of the period.}
+        bytes: {type: integer, description: Their total size.}
+        byte_hours: {type: integer, description: "Stored bytes integrated over time, rounded."}
+        pin_hours: {type: number, description: "Distinct CIDs integrated over time, with three decimals."}
     RequestsPerSecond:
       type: integer
       minimum: 0
@@ -3347,10 +3526,15 @@ components:
       type: object
       required: [name, pins_max, requests_per_second, suspended, created]
       properties:
+        id:
+          type: integer
+          description: The owner's number. It is never reused, unlike the name.
         name:
           $ref: "#/components/schemas/OwnerName"
         pins_max:
           $ref: "#/components/schemas/PinsMax"
+        bytes_max:
+          $ref: "#/components/schemas/BytesMax"
         requests_per_second:
           $ref: "#/components/schemas/RequestsPerSecond"
         suspended:
@@ -3368,6 +3552,9 @@ components:
           properties:
             requests:
               $ref: "#/components/schemas/RequestCounts"
+            bytes:
+              type: integer
+              description: The total size of the distinct CIDs that the owner requests.
             departure:
               type: object
               description: |-
@@ -3563,6 +3750,9 @@ components:
         update_from:
           type: string
           description: A CID that shares blocks with this one.
+        bytes_max:
+          type: integer
+          description: The size above which the fetch must stop. Omitted if no byte quota applies.
     Epoch:
       type: integer
       description: The number of the assignment. A higher epoch supersedes a lower one. 0 means no assignment.

@@ -829,6 +829,9 @@ components:
       type: object
       description: Additional information. Omitted if empty.
       properties:
+        dag_size:
+          type: string
+          description: The size of the content in bytes, as a decimal number. Omitted until a peer has measured it.
         status_details:
           type: string
           description: |-

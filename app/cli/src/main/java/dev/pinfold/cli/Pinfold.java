@@ -4,6 +4,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.backup.BackupCommand;
 import dev.pinfold.cli.backup.RestoreCommand;
+import dev.pinfold.cli.client.AddCommand;
 import dev.pinfold.cli.client.ClusterCtlCommands;
 import dev.pinfold.cli.client.DenylistCommand;
 import dev.pinfold.cli.client.EventsCommand;
@@ -183,6 +184,7 @@ public final class Pinfold implements RootCommand, Runnable {
             .with("version", VersionCommand::new)
             .heading("Manage pins")
             .withGroup(PinCommand.NAME, PinCommand::commandLine)
+            .with("add", AddCommand::new)
             .with("search", SearchCommand::new)
             .with("import", ImportCommand::new)
             .with("load", LoadCommand::new)

@@ -83,6 +83,8 @@ class RouteRulesTest {
         admin GET /v1/pins/{cid}/events
         admin GET /v1/search
         admin GET /v1/session
+        admin GET /v1/uploads
+        admin GET /v1/usage
         admin GET /v1/webhooks
         admin PATCH /v1/owners/{name}/webhooks/{id}
         admin PATCH /v1/requests/{id}
@@ -95,6 +97,7 @@ class RouteRulesTest {
         admin POST /v1/pins/{cid}/recover
         admin POST /v1/requests
         admin POST /v1/session
+        admin POST /v1/uploads
         """,
         route -> route.access().admitsOwners());
   }
@@ -137,6 +140,7 @@ class RouteRulesTest {
         admin POST /v1/peers/{peer}/enrollment WHOLE 4096 0
         admin POST /v1/requests WHOLE 262144 0
         admin POST /v1/tokens WHOLE 16384 0
+        admin POST /v1/uploads STREAMED 0 0
         admin PUT /v1/cluster/members/{name} WHOLE 4096 0
         admin PUT /v1/owners/{owner}/pins/{cid} WHOLE 262144 0
         admin PUT /v1/peers/{peer} WHOLE 262144 0

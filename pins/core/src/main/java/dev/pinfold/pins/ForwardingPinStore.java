@@ -7,6 +7,7 @@ import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
+import dev.pinfold.pins.usage.UsageCounters;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -150,6 +151,11 @@ public abstract class ForwardingPinStore implements PinStore {
   @Override
   public long pinCount() {
     return delegate().pinCount();
+  }
+
+  @Override
+  public UsageCounters usage() {
+    return delegate().usage();
   }
 
   @Override

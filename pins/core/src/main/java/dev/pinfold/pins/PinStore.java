@@ -8,6 +8,7 @@ import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
+import dev.pinfold.pins.usage.UsageCounters;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
@@ -230,6 +231,14 @@ public interface PinStore extends AutoCloseable {
 
   /// Number of pins. Exact and maintained.
   long pinCount();
+
+  /// Returns the counters of stored bytes.
+  ///
+  /// @throws UnsupportedOperationException by default. Only byte quotas, the usage ledger and the
+  ///     APIs call this method.
+  default UsageCounters usage() {
+    throw unsupported("usage");
+  }
 
   /// Returns the storage engine's metrics.
   Map<String, Map<String, Long>> figures();

@@ -98,6 +98,9 @@ public final class AdminApi {
           .add("POST /v1/jobs", OWNER_PIN, ONCE, kib(2048), a -> a.jobs::begin)
           .add("GET /v1/jobs/{id}", OWNER_READ, RETRY, a -> a.jobs::get)
           .add("POST /v1/jobs/{id}/stop", OWNER_PIN, RETRY, NONE, a -> a.jobs::stop)
+          .add("GET /v1/usage", OWNER_READ, RETRY, a -> a.usage::list)
+          .add("GET /v1/uploads", OWNER_READ, RETRY, a -> a.uploads::describe)
+          .add("POST /v1/uploads", OWNER_PIN, ONCE, STREAM, a -> a.uploads::upload)
           .add("GET /v1/overview", READ, RETRY, a -> a.overview::counts)
           .add("GET /v1/history", READ, RETRY, a -> a.overview::history)
           .add("GET /v1/alerts", READ, RETRY, a -> a.alerts::list)
@@ -125,6 +128,8 @@ public final class AdminApi {
   private final RequestsResource requests;
   private final JobsResource jobs;
   private final OverviewResource overview;
+  private final UsageResource usage;
+  private final UploadsResource uploads;
   private final AlertsResource alerts;
   private final OwnersResource owners;
   private final TokensResource tokens;
@@ -150,6 +155,7 @@ public final class AdminApi {
       Services services,
       Jobs jobs,
       Mover mover,
+      UploadsResource uploads,
       LocalResource front,
       Supplier<List<Alert>> alerts,
       @Nullable String importOwner,
@@ -165,8 +171,11 @@ public final class AdminApi {
     this.requests = new RequestsResource(services, edits);
     this.jobs = new JobsResource(jobs, ownerList, edits, audit);
     this.overview = new OverviewResource(services);
+    this.usage = new UsageResource(services);
+    this.uploads = uploads;
     this.alerts = new AlertsResource(services, front.readiness(), mover, alerts);
-    this.owners = new OwnersResource(ownerList, services.departures(), store, audit);
+    this.owners =
+        new OwnersResource(ownerList, services.departures(), store, service.byteQuotas(), audit);
     this.tokens = new TokensResource(ownerList, clock, audit);
     this.publications =
         new PublicationsResource(new Publications(services.registry()), ownerList, audit);

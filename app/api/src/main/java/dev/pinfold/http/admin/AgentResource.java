@@ -21,6 +21,7 @@ import dev.pinfold.pins.Command.Observation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.service.Assignment;
+import dev.pinfold.pins.service.ByteQuotas;
 import dev.pinfold.pins.service.GarbageCollections;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.PeerWork;
@@ -159,12 +160,12 @@ final class AgentResource {
         sink -> {
           for (Pin pin : pins) {
             Assignment assignment = work.assignment(peer, pin);
-            sink.item(Json.document(json -> item(assignment, json)));
+            sink.item(Json.document(json -> item(assignment, work.bytesMax(pin), json)));
           }
         });
   }
 
-  private static void item(Assignment assignment, JsonWriter json) {
+  private static void item(Assignment assignment, long bytesMax, JsonWriter json) {
     Pin pin = assignment.pin();
     Placement placement = assignment.placement();
     boolean held = placement.status().intent() == PinIntent.HELD;
@@ -187,6 +188,9 @@ final class AgentResource {
           }
         }
         json.endArray();
+      }
+      if (bytesMax != ByteQuotas.UNLIMITED) {
+        json.number("bytes_max", bytesMax);
       }
       Cid from = pin.spec().pinUpdate();
       if (from != null) {

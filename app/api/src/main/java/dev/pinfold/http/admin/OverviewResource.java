@@ -22,7 +22,9 @@ record OverviewResource(Services services) {
     exchange.json(
         Json.document(
             json -> {
-              json.beginObject().number("pins", services.store().pinCount());
+              json.beginObject()
+                  .number("pins", services.store().pinCount())
+                  .number("bytes", services.store().usage().totalBytes());
               if (requests != null) {
                 OwnersResource.counts(requests, json.name("requests"));
               }

@@ -10,6 +10,7 @@ import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.service.AuditEvent;
+import dev.pinfold.pins.service.ByteQuotas;
 import dev.pinfold.pins.service.Departure;
 import dev.pinfold.pins.service.Departures;
 import dev.pinfold.pins.service.Owner;
@@ -24,6 +25,7 @@ final class OwnersResource {
 
   static final int NAME_CHARS_MAX = 64;
   private static final long PINS_MAX = 1_000_000_000_000L;
+  private static final long BYTES_MAX = 1L << 60;
   private static final int REQUESTS_MAX = 1_000_000;
   private static final int PAGE = 100;
   private static final int PAGE_MAX = 1_000;
@@ -31,9 +33,12 @@ final class OwnersResource {
   private final Owners owners;
   private final Departures departures;
   private final PinStore store;
+  private final ByteQuotas byteQuotas;
   private final Audit audit;
 
-  OwnersResource(Owners owners, Departures departures, PinStore store, Audit audit) {
+  OwnersResource(
+      Owners owners, Departures departures, PinStore store, ByteQuotas byteQuotas, Audit audit) {
+    this.byteQuotas = byteQuotas;
     this.owners = owners;
     this.departures = departures;
     this.store = store;
@@ -42,7 +47,7 @@ final class OwnersResource {
 
   void create(Exchange exchange) {
     Members body = Members.body(exchange);
-    body.only("name", "pins_max", "requests_per_second");
+    body.only("name", "pins_max", "bytes_max", "requests_per_second");
     String name = body.required("name", NAME_CHARS_MAX);
     if (name.equals(".") || name.equals("..")) {
       // Checked here and not in Owners, so that a backup with such an owner can still be restored.
@@ -53,9 +58,13 @@ final class OwnersResource {
                   "an owner cannot be named '.' or '..', because URLs treat these names specially")
               .with("owner", name));
     }
+    long bytesMax = body.number("bytes_max", 0, 0, BYTES_MAX);
     Owner owner = owners.create(name, quota(body, Quota.UNLIMITED));
+    if (bytesMax > 0) {
+      byteQuotas.set(owner, bytesMax);
+    }
     audit.note(
-        exchange, AuditEvent.Kind.OWNER_CREATED, name, changes(Quota.UNLIMITED, false, owner));
+        exchange, AuditEvent.Kind.OWNER_CREATED, name, changes(Quota.UNLIMITED, 0, false, owner));
     exchange.setHeader("Location", "/v1/owners/" + PathSegment.of(owner.name()));
     exchange.answer(201, "application/json", Json.document(json -> whole(owner, json)));
   }
@@ -98,7 +107,7 @@ final class OwnersResource {
 
   void change(Exchange exchange) {
     Members body = Members.body(exchange);
-    body.only("pins_max", "requests_per_second", "suspended");
+    body.only("pins_max", "bytes_max", "requests_per_second", "suspended");
     Owner changed = change(exchange, body);
     exchange.json(Json.document(json -> whole(changed, json)));
   }
@@ -106,22 +115,30 @@ final class OwnersResource {
   /// Synchronized because a change reads and keeps the values that it does not set.
   private synchronized Owner change(Exchange exchange, Members body) {
     Owner owner = owners.require(exchange.path("name"));
+    long hadBytes = byteQuotas.max(owner);
+    long bytesMax = body.number("bytes_max", -1, 0, BYTES_MAX);
     Owner changed =
         owners.change(
             owner.name(), quota(body, owner.quota()), body.bool("suspended", owner.suspended()));
+    if (bytesMax >= 0) {
+      byteQuotas.set(owner, bytesMax);
+    }
     audit.note(
         exchange,
         AuditEvent.Kind.OWNER_CHANGED,
         owner.name(),
-        changes(owner.quota(), owner.suspended(), changed));
+        changes(owner.quota(), hadBytes, owner.suspended(), changed));
     return changed;
   }
 
   /// Describes what changed, such as `pins_max 0 to 100`.
-  private static String changes(Quota quota, boolean suspended, Owner now) {
+  private String changes(Quota quota, long bytesMax, boolean suspended, Owner now) {
     List<String> changes = new ArrayList<>();
     if (quota.pinsMax() != now.quota().pinsMax()) {
       changes.add("pins_max " + quota.pinsMax() + " to " + now.quota().pinsMax());
+    }
+    if (bytesMax != byteQuotas.max(now)) {
+      changes.add("bytes_max " + bytesMax + " to " + byteQuotas.max(now));
     }
     if (quota.requestsPerSecond() != now.quota().requestsPerSecond()) {
       changes.add(
@@ -168,6 +185,7 @@ final class OwnersResource {
   private void whole(Owner owner, JsonWriter json) {
     print(owner, json.beginObject()).name("requests");
     counts(store, owner, json);
+    json.number("bytes", store.usage().of(owner.number()).bytes());
     Departure departure = owner.leaving() ? departures.find(owner.name()) : null;
     if (departure != null) {
       json.beginObject("departure")
@@ -179,9 +197,11 @@ final class OwnersResource {
     json.endObject();
   }
 
-  private static JsonWriter print(Owner owner, JsonWriter json) {
+  private JsonWriter print(Owner owner, JsonWriter json) {
     return json.text("name", owner.name())
+        .number("id", owner.number())
         .number("pins_max", owner.quota().pinsMax())
+        .number("bytes_max", byteQuotas.max(owner))
         .number("requests_per_second", owner.quota().requestsPerSecond())
         .bool("suspended", owner.suspended())
         .bool("leaving", owner.leaving())

@@ -50,6 +50,12 @@ record AddOptions(
         daemon(query, wrapped));
   }
 
+  /// Returns the default options for pinned content of this kind.
+  static AddOptions of(boolean car, boolean wrapped, int cidVersion) {
+    String daemon = daemon(Query.parse("cid-version=" + cidVersion), wrapped);
+    return new AddOptions(car, wrapped, true, false, false, false, daemon);
+  }
+
   private static String daemon(Query query, boolean wrapped) {
     String hash = given("hash", query, SHA2_256);
     // CID version 0 supports SHA-256 only.

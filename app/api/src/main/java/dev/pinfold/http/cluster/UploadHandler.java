@@ -17,6 +17,7 @@ import dev.pinfold.model.PinSpec;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.service.Owner;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -72,11 +73,12 @@ public final class UploadHandler {
                   options,
                   owner,
                   spec,
+                  0,
                   (added, peers) -> sink.item(Json.document(json -> added.write(peers, json)))));
       return;
     }
     List<Consumer<JsonWriter>> items = new ArrayList<>();
-    run(exchange, options, owner, spec, (added, peers) -> items.add(j -> added.write(peers, j)));
+    run(exchange, options, owner, spec, 0, (added, peers) -> items.add(j -> added.write(peers, j)));
     exchange.json(
         Json.document(
             json -> {
@@ -84,6 +86,31 @@ public final class UploadHandler {
               items.forEach(item -> item.accept(json));
               json.endArray();
             }));
+  }
+
+  /// Returns whether a daemon for uploads is configured.
+  public boolean isEnabled() {
+    return uploads != null;
+  }
+
+  /// The content of an upload through the admin API.
+  ///
+  /// @param car whether the body contains CAR files
+  /// @param wrapped whether files are wrapped in a directory
+  /// @param length the length that the client announced for a chunked body; 0 if unknown
+  public record Content(boolean car, boolean wrapped, int cidVersion, long length) {}
+
+  /// A pinned root, and the name of the file or directory that it came from.
+  public record Root(Cid cid, String file) {}
+
+  /// Runs an upload of the admin API, and returns its roots.
+  public List<Root> upload(
+      Exchange exchange, Supplier<Owner> owner, Content content, PinSpec spec) {
+    checkRequest(exchange);
+    AddOptions options = AddOptions.of(content.car(), content.wrapped(), content.cidVersion());
+    return run(exchange, options, owner, spec, content.length(), (_, _) -> {}).stream()
+        .map(root -> new Root(Objects.requireNonNull(root.cid()), root.name()))
+        .toList();
   }
 
   /// The options of an `ipfs add` that arrives through the proxy.
@@ -108,6 +135,7 @@ public final class UploadHandler {
                     false, add.wrapped(), true, false, true, add.reencoded(), add.query()),
                 owner,
                 spec,
+                0,
                 (added, _) -> {
                   if (!add.silent()) {
                     sink.item((added.line() + "\n").getBytes(StandardCharsets.UTF_8));
@@ -166,19 +194,25 @@ public final class UploadHandler {
   /// Runs an upload. Roots are reported last, after their pins have been requested.
   ///
   /// @param output receives each item, with its allocations if it is a pinned root
-  private void run(
+  /// @param announced the length of a body without `Content-Length`; 0 if unknown
+  /// @return the roots
+  private List<Added> run(
       Exchange exchange,
       AddOptions options,
       Supplier<Owner> owner,
       PinSpec spec,
+      long announced,
       BiConsumer<Added, List<String>> output) {
+    String header = Objects.requireNonNullElse(exchange.header("Content-Length"), "");
+    long length = header.matches("\\d{1,18}") ? Long.parseLong(header) : announced;
     List<Added> roots;
     Map<Cid, List<String>> allocations = Map.of();
-    try (Upload upload = uploads().begin()) {
+    try (UploadQuotas.Body body = uploads().quotas().admit(owner.get(), length, exchange.body());
+        Upload upload = uploads().begin()) {
       roots =
           options.car()
-              ? importCars(exchange, options, upload)
-              : addFiles(exchange, options, upload, added -> output.accept(added, List.of()));
+              ? importCars(exchange, body, options, upload)
+              : addFiles(exchange, body, options, upload, added -> output.accept(added, List.of()));
       if (options.pinned()) {
         allocations =
             pin(
@@ -191,6 +225,7 @@ public final class UploadHandler {
     for (Added root : roots) {
       output.accept(root, allocations.getOrDefault(root.cid(), List.of()));
     }
+    return roots;
   }
 
   /// Sends the files to the daemon and returns the roots: the wrapping directory, or else each
@@ -198,7 +233,11 @@ public final class UploadHandler {
   ///
   /// @param others receives all other items as they arrive
   private List<Added> addFiles(
-      Exchange exchange, AddOptions options, Upload upload, Consumer<Added> others) {
+      Exchange exchange,
+      InputStream body,
+      AddOptions options,
+      Upload upload,
+      Consumer<Added> others) {
     String pin = options.pinned() ? "pin=true&pin-name=" + upload.newPinName() : "pin=false";
     List<Added> roots = new ArrayList<>();
     try {
@@ -206,7 +245,7 @@ public final class UploadHandler {
           .add(
               options.daemon().isEmpty() ? pin : options.daemon() + "&" + pin,
               contentType(exchange),
-              exchange.body(),
+              body,
               line -> {
                 Added added = Added.read(line);
                 Cid cid = added.cid();
@@ -235,8 +274,9 @@ public final class UploadHandler {
   }
 
   /// Sends CAR files to the daemon and returns their roots.
-  private List<Added> importCars(Exchange exchange, AddOptions options, Upload upload) {
-    CarScanner cars = new CarScanner(exchange.body(), contentType(exchange));
+  private List<Added> importCars(
+      Exchange exchange, InputStream body, AddOptions options, Upload upload) {
+    CarScanner cars = new CarScanner(body, contentType(exchange));
     List<String> errors = new ArrayList<>();
     Set<Cid> pinned = new LinkedHashSet<>();
     try {

@@ -12,6 +12,7 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.rules.OverQuota;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Peers;
@@ -70,6 +71,7 @@ public final class Uploads implements AutoCloseable {
   private final Peers peers;
   private final Registry registry;
   private final IpfsDaemon daemon;
+  private final UploadQuotas quotas;
   private final Clock clock;
 
   /// The number of running uploads that contain each root.
@@ -97,12 +99,17 @@ public final class Uploads implements AutoCloseable {
     this.peers = peers;
     this.registry = registry;
     this.daemon = daemon;
+    this.quotas = new UploadQuotas(service);
     this.clock = clock;
   }
 
   /// Returns the daemon that receives uploads.
   public IpfsDaemon daemon() {
     return daemon;
+  }
+
+  UploadQuotas quotas() {
+    return quotas;
   }
 
   // ---- running uploads
@@ -331,7 +338,7 @@ public final class Uploads implements AutoCloseable {
       if (record == null || inFlight.containsKey(root)) {
         return false;
       }
-      if (pin == null || pin.isReleased()) {
+      if (pin == null || pin.isReleased() || OverQuota.hasFailed(pin)) {
         return decided.contains(root) || !isRecent(record);
       }
       // Peers that are down or have failed can fetch the content from the others later.
@@ -387,6 +394,7 @@ public final class Uploads implements AutoCloseable {
 
     private boolean isAllocatedHere(@Nullable Pin pin) {
       return pin != null
+          && !OverQuota.hasFailed(pin)
           && local.stream()
               .map(peer -> pin.placements().get(peer))
               .anyMatch(place -> place != null && place.status().intent() == PinIntent.HELD);

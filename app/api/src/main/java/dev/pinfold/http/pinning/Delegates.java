@@ -68,7 +68,7 @@ final class Delegates {
 
   /// Returns whether a request's delegates do not depend on its pin, because they are configured or
   /// because all peers store the content.
-  boolean areForAll(PinRequest request) {
+  private boolean areForAll(PinRequest request) {
     return !named.isEmpty() || request.spec().replicationMax() < 0;
   }
 

@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the calling owner's requests. Other owners' requests are treated as nonexistent.
@@ -33,7 +32,7 @@ final class OwnRequests {
   /// keyed request on it, such as an imported one.
   /// @throws ProblemException `request_not_found` if it is invalid, because IDs are opaque to
   ///     clients
-  private RequestId id(Owner owner, String text) {
+  RequestId id(Owner owner, String text) {
     return RequestId.parse(text)
         .or(() -> keyed(owner, text))
         .orElseThrow(() -> Refusals.unknownRequest(text));
@@ -68,12 +67,9 @@ final class OwnRequests {
   /// Returns the request with this ID.
   /// @throws ProblemException `request_not_found`
   PinRequest find(Owner owner, String text) {
-    return find(owner, text, service.store()::request);
-  }
 
-  PinRequest find(Owner owner, String text, Function<RequestId, @Nullable PinRequest> read) {
     RequestId id = id(owner, text);
-    PinRequest request = id.owner() == owner.number() ? read.apply(id) : null;
+    PinRequest request = id.owner() == owner.number() ? service.store().request(id) : null;
     if (request == null) {
       throw Refusals.unknownRequest(text);
     }
@@ -96,7 +92,13 @@ final class OwnRequests {
   /// @throws ProblemException `request_not_found`, `owner_suspended`
   void release(Owner owner, String text, @Nullable Operation operation) {
     if (!isDone(operation)) {
-      release(owner, List.of(find(owner, text)), operation).getFirst().orThrow();
+      RequestId id = id(owner, text);
+      PinRequest request = service.request(owner, id);
+      if (request != null) {
+        release(owner, List.of(request), operation).getFirst().orThrow();
+      } else if (!service.quotaFailures().remove(owner, id)) {
+        throw Refusals.unknownRequest(text);
+      }
     }
   }
 

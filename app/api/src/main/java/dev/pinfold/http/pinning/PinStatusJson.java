@@ -13,10 +13,12 @@ import dev.pinfold.model.Rfc3339;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.service.Outages;
 import dev.pinfold.pins.service.PinService;
+import dev.pinfold.pins.service.QuotaFailures;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -101,6 +103,29 @@ final class PinStatusJson {
       status = outages.status(pin);
       error = outages.reasons(pin).limit(ERRORS_MAX).collect(Collectors.joining("; "));
     }
+    write(id, request, pin, status, error, json);
+  }
+
+  /// `PinStatus` of a request that was removed because of its owner's byte quota.
+  byte[] one(QuotaFailures.Failed failed) {
+    return Json.document(
+        json ->
+            write(
+                failed.request().id().toString(),
+                failed.request(),
+                null,
+                PinStatus.FAILED,
+                failed.reason(),
+                json));
+  }
+
+  private void write(
+      String id,
+      PinRequest request,
+      @Nullable Pin pin,
+      PinStatus status,
+      String error,
+      JsonWriter json) {
     json.beginObject()
         .text("requestid", id)
         .text("status", status.word())
@@ -108,8 +133,15 @@ final class PinStatusJson {
         .beginObject("pin");
     PinObject.write(request.cid(), request.spec(), json);
     json.endObject().texts("delegates", delegates.of(request, pin));
+    Map<String, String> info = new TreeMap<>();
     if (!error.isEmpty()) {
-      json.texts("info", Map.of("status_details", error));
+      info.put("status_details", error);
+    }
+    if (pin != null && pin.size() > 0) {
+      info.put("dag_size", Long.toString(pin.size()));
+    }
+    if (!info.isEmpty()) {
+      json.texts("info", info);
     }
     json.endObject();
   }
@@ -123,17 +155,11 @@ final class PinStatusJson {
     return upToSecond + fraction + "0".repeat(4 - fraction.length()) + "Z";
   }
 
-  /// Loads the pins of those requests whose response needs peers or errors.
+  /// Loads the pins of requests, for their sizes, peers and errors.
   private Map<Cid, Pin> pins(List<PinRequest> requests) {
-    boolean outage = !service.outages().isEmpty();
-    List<Cid> cids =
-        requests.stream()
-            .filter(
-                request ->
-                    request.status() != PinStatus.PINNED || outage || !delegates.areForAll(request))
-            .map(PinRequest::cid)
-            .distinct()
-            .toList();
+
+    List<Cid> cids = requests.stream().map(PinRequest::cid).distinct().toList();
+
     if (cids.isEmpty()) {
       return Map.of();
     }

@@ -33,6 +33,7 @@ import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.Peers;
 import dev.pinfold.pins.service.PinService;
+import dev.pinfold.pins.service.QuotaFailures;
 import dev.pinfold.pins.service.Wish;
 import java.net.URI;
 import java.time.Clock;
@@ -159,10 +160,21 @@ public final class PinningApi {
   }
 
   private void get(Exchange exchange) {
-    String id = exchange.path("requestid");
-    PinRequest request = requests.find(owner(exchange), id, service.store()::cachedRequest);
+    Owner owner = owner(exchange);
+    String text = exchange.path("requestid");
+    RequestId id = requests.id(owner, text);
+    PinRequest request = id.owner() == owner.number() ? service.store().cachedRequest(id) : null;
+    if (request == null) {
+      QuotaFailures.Failed failed = service.quotaFailures().find(owner, id);
+      if (failed == null) {
+        throw Refusals.unknownRequest(text);
+      }
+      exchange.json(json.one(failed));
+      return;
+    }
     exchange.mayBeKept(ReadCache.ofPin(request.cid()));
-    exchange.json(json.as(RequestId.parse(id).isPresent() ? request.id().toString() : id, request));
+    exchange.json(
+        json.as(RequestId.parse(text).isPresent() ? request.id().toString() : text, request));
   }
 
   private void replace(Exchange exchange) {

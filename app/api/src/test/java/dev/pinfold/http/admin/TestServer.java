@@ -11,6 +11,7 @@ import dev.pinfold.http.MemoryTransport;
 import dev.pinfold.http.Router;
 import dev.pinfold.http.auth.OpenAccess;
 import dev.pinfold.http.auth.Principal;
+import dev.pinfold.http.cluster.UploadHandler;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Multihash;
 import dev.pinfold.model.Priority;
@@ -98,7 +99,16 @@ final class TestServer implements AutoCloseable {
                 new Metrics.Scrape(
                     ("accept " + accept).getBytes(StandardCharsets.UTF_8), "text/plain"),
             exchange -> exchange.empty(204));
-    this.admin = new AdminApi(services, jobs, mover, front, List::of, "cluster", Priority.NORMAL);
+    this.admin =
+        new AdminApi(
+            services,
+            jobs,
+            mover,
+            new UploadsResource(new UploadHandler(null, clock), owners, null, "cluster"),
+            front,
+            List::of,
+            "cluster",
+            Priority.NORMAL);
     askAs(new Principal("admin"));
   }
 

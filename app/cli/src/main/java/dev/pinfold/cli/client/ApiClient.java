@@ -17,6 +17,8 @@ import java.io.InterruptedIOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -153,6 +155,33 @@ public final class ApiClient {
           ? new ProblemException(Interruption.problem("interrupted"), e)
           : ConnectionErrors.of(access, e);
     }
+  }
+
+  /// Streams a request body of the given type, and returns the JSON response.
+  ///
+  /// @throws IOException if the body cannot be read
+  JsonNode upload(String path, String contentType, InputStream body, Interruption interruption)
+      throws IOException {
+    PartialBody partial = new PartialBody(body);
+    Request request = new Request("POST", path).with("Content-Type", contentType).body(partial, -1);
+    List<JsonNode> response = new ArrayList<>();
+    try (HttpEndpoint endpoint = access.endpoint();
+        Watch _ = Watch.of(interruption, endpoint)) {
+      read(call(endpoint, request), 1, response::add);
+    } catch (ProblemException e) {
+      // The server rejects a body that ends early, but the local failure is the cause.
+      partial.requireWhole();
+      throw e;
+    } catch (IOException e) {
+      throw interruption.isRequested()
+          ? new ProblemException(Interruption.problem("interrupted"), e)
+          : ConnectionErrors.of(access, e);
+    }
+    partial.requireWhole();
+    if (response.isEmpty()) {
+      throw new ProblemException(new ErrorResponses(access).otherApi());
+    }
+    return response.getFirst();
   }
 
   /// Closes the connection on a shutdown request, because a busy server may send nothing for longer

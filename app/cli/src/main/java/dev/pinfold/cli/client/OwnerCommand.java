@@ -7,6 +7,7 @@ import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
+import dev.pinfold.cli.command.SizeText;
 import dev.pinfold.cli.command.Subcommands;
 import dev.pinfold.cli.command.Table;
 import dev.pinfold.cli.command.Watching;
@@ -58,7 +59,9 @@ public final class OwnerCommand {
         Column.whole("STATUS"),
         Column.number("MAX PINS"),
         Column.number("MAX REQUESTS/S"),
-        Column.whole("CREATED"));
+        Column.whole("CREATED"),
+        Column.number("STORED"),
+        Column.number("MAX STORED"));
   }
 
   private static void row(Table table, JsonNode owner, Output output) {
@@ -70,7 +73,11 @@ public final class OwnerCommand {
             : owner.path("suspended").asBoolean() ? "suspended" : "active",
         limit(owner.path("pins_max").asLong()),
         limit(owner.path("requests_per_second").asLong()),
-        output.time(owner.path("created").asText()));
+        output.time(owner.path("created").asText()),
+        SizeText.of(owner.path("bytes").asLong()),
+        owner.path("bytes_max").asLong() == 0
+            ? "no limit"
+            : SizeText.of(owner.path("bytes_max").asLong()));
   }
 
   private static String limit(long max) {
@@ -96,11 +103,23 @@ public final class OwnerCommand {
   ///
   /// @param visit returns false to stop the iteration
   static void each(ApiClient admin, Predicate<JsonNode> visit) {
+    each(admin, false, visit);
+  }
+
+  private static void each(ApiClient admin, boolean counts, Predicate<JsonNode> visit) {
     String after = "";
     JsonNode page;
     do {
       page =
-          admin.ask("GET", "/v1/owners?limit=" + PAGE + "&after=" + ApiClient.encode(after), null);
+          admin.ask(
+              "GET",
+              "/v1/owners?"
+                  + (counts ? "counts=true&" : "")
+                  + "limit="
+                  + PAGE
+                  + "&after="
+                  + ApiClient.encode(after),
+              null);
       if (page == null) {
         return;
       }
@@ -122,16 +141,29 @@ public final class OwnerCommand {
     @Nullable Long pinsMax;
 
     @Option(
+        names = "--bytes-max",
+        paramLabel = "SIZE",
+        description = "Maximum stored bytes, such as 500GB or 2TiB; 0 means unlimited.")
+    @Nullable String bytesMax;
+
+    @Option(
         names = "--requests-per-second",
         paramLabel = "N",
         description = "Sustained rate limit in requests per second; 0 means unlimited.")
     @Nullable Integer requestsPerSecond;
 
-    Map<String, Object> body() {
+    Map<String, Object> body(CommonOptions common) {
       Map<String, Object> body = new LinkedHashMap<>();
       Long pins = pinsMax;
       if (pins != null) {
         body.put("pins_max", pins);
+      }
+      if (bytesMax != null) {
+        long bytes = dev.pinfold.node.config.SizeText.parse(bytesMax);
+        if (bytes < 0) {
+          throw common.usage("--bytes-max must be a size such as 1048576, 500GB or 2TiB");
+        }
+        body.put("bytes_max", bytes);
       }
       Integer requests = requestsPerSecond;
       if (requests != null) {
@@ -156,7 +188,7 @@ public final class OwnerCommand {
 
     @Override
     public Integer call() {
-      Map<String, Object> body = quota.body();
+      Map<String, Object> body = quota.body(common);
       body.put("name", owner);
       JsonNode made = server.admin().ask("POST", "/v1/owners", Json.text(body));
       if (made != null) {
@@ -187,6 +219,7 @@ public final class OwnerCommand {
       try (Table table = table(output)) {
         each(
             admin,
+            true,
             owner -> {
               row(table, owner, output);
               return true;
@@ -238,13 +271,13 @@ public final class OwnerCommand {
 
     @Override
     public Integer call() {
-      Map<String, Object> body = quota.body();
+      Map<String, Object> body = quota.body(common);
       if (suspend || resume) {
         body.put("suspended", suspend);
       }
       if (body.isEmpty() || (suspend && resume)) {
         throw common.usage(
-            "specify --pins-max, --requests-per-second, or one of --suspend and --resume");
+            "specify --pins-max, --bytes-max, --requests-per-second, or one of --suspend and --resume");
       }
       JsonNode changed =
           server.admin().ask("PATCH", "/v1/owners/" + ApiClient.segment(owner), Json.text(body));

@@ -6,10 +6,12 @@ import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.TextNode;
 import dev.pinfold.backup.targets.Target;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.cli.client.ServerOptions;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
@@ -27,14 +29,18 @@ import dev.pinfold.node.feeds.Sinks;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.YearMonth;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoUnit;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -47,17 +53,20 @@ import picocli.CommandLine.Parameters;
 /// `pinfold report`.
 @Command(
     name = "report",
-    description = "Runs usage and history reports on a Parquet feed.",
+    description = "Reports usage from the server's ledger, or history from a Parquet feed.",
     footer = {
       "",
       "Reports:",
       "  usage        pins and bytes per owner for the month, for billing",
+      "  hours        byte-hours and pin-hours per owner for the month",
       "  daily        pins and bytes per owner at the end of each day",
       "  growth       change in pins and bytes per owner",
       "  failures     failed pins by peer",
       "  shared       content currently pinned by several owners",
       "  single-copy  pins currently stored on only one peer",
       "  peer-loss    pins and bytes lost if a given peer fails",
+      "",
+      "Without a Parquet feed, usage, hours and daily are read from the server's ledger.",
       "",
       "Examples:",
       "  pinfold report usage --month 2026-11 --to november.csv",
@@ -66,6 +75,9 @@ import picocli.CommandLine.Parameters;
     })
 public final class ReportCommand implements Callable<Integer> {
   private static final int DAYS_MAX = 3_660;
+
+  /// How far the files of a running feed may lag behind the present without a warning.
+  private static final Duration LAG_MAX = Duration.ofMinutes(30);
   private static final ObjectReader ROWS =
       RowJson.MAPPER
           .reader()
@@ -74,6 +86,12 @@ public final class ReportCommand implements Callable<Integer> {
 
   @Mixin CommonOptions common = new CommonOptions();
   @Mixin NodeOptions node = new NodeOptions();
+  @Mixin ServerOptions server = new ServerOptions();
+
+  @Option(
+      names = "--ledger",
+      description = "Read the server's usage ledger, even if a Parquet feed is configured.")
+  boolean ledger;
 
   @Parameters(
       paramLabel = "REPORT",
@@ -109,6 +127,16 @@ public final class ReportCommand implements Callable<Integer> {
       throw common.usage("--to must be - or a file name ending in .csv or .parquet");
     }
     List<LocalDate> days = days();
+    String asked = Objects.requireNonNullElse(question, "usage");
+    boolean inLedger = sql == null && from == null && LedgerReport.answers(asked);
+    if (ledger && !inLedger) {
+      throw common.usage(
+          "--ledger supports the reports usage, hours and daily, without --sql and --from");
+    }
+    if (inLedger && (ledger || configuredFeeds().isEmpty())) {
+      print(LedgerReport.read(server.admin(), asked, days.getFirst(), days.getLast()));
+      return ExitCode.DONE.number();
+    }
     ParquetFiles files = Sinks.files(feed());
     try (Target _ = files.target();
         Report report = Report.over(files, days.getFirst(), days.getLast())) {
@@ -119,13 +147,12 @@ public final class ReportCommand implements Callable<Integer> {
                 Json.object("whole", false),
                 "the report may be incomplete: the feed has not finished its initial copy, or files are missing");
       }
+      noteCoverage(report, days.getLast());
       List<String> columns = report.ask(select);
-      if (to == null) {
-        table(report, columns);
-      } else if (to.equals("-")) {
-        csv(report, columns, line -> common.output().line(line.getBytes(UTF_8)));
+      if (toParquet()) {
+        write(report);
       } else {
-        write(report, columns, to);
+        print(columns, report::rows);
       }
     } catch (IOException e) {
       throw new ProblemException(
@@ -168,12 +195,15 @@ public final class ReportCommand implements Callable<Integer> {
     return List.of(first, last);
   }
 
+  private List<FeedConfig> configuredFeeds() {
+    return node.read().feeds().all().stream()
+        .filter(feed -> feed.to() == SinkKind.PARQUET && feed.collection() == null)
+        .filter(feed -> from == null || from.equals(feed.name()) || from.equals(feed.url()))
+        .toList();
+  }
+
   private FeedConfig feed() {
-    List<FeedConfig> feeds =
-        node.read().feeds().all().stream()
-            .filter(feed -> feed.to() == SinkKind.PARQUET && feed.collection() == null)
-            .filter(feed -> from == null || from.equals(feed.name()) || from.equals(feed.url()))
-            .toList();
+    List<FeedConfig> feeds = configuredFeeds();
     if (feeds.isEmpty() && from != null) {
       feeds =
           NodeConfig.read(
@@ -188,35 +218,103 @@ public final class ReportCommand implements Callable<Integer> {
     return feeds.getFirst();
   }
 
-  private void write(Report report, List<String> columns, String name) throws IOException {
-    try (OutputFile file = OutputFile.replacing(Path.of(name))) {
-      if (name.toLowerCase(Locale.ROOT).endsWith(".csv")) {
-        csv(report, columns, file::line);
-      } else {
-        file.copy(report.parquet());
+  /// States how far the files reach, and warns if they do not cover the period.
+  private void noteCoverage(Report report, LocalDate last) {
+    Instant reached = report.reached();
+    Instant end = last.plusDays(1).atStartOfDay(ZoneOffset.UTC).toInstant();
+    Instant now = Instant.now();
+    boolean covered =
+        reached != null && !reached.isBefore(end.isAfter(now) ? now.minus(LAG_MAX) : end);
+    String time = reached == null ? null : reached.truncatedTo(ChronoUnit.SECONDS).toString();
+    String extent =
+        time == null
+            ? "the files do not state how far they reach"
+            : "the files contain all changes until " + time;
+    common
+        .output()
+        .note(
+            JsonNodeFactory.instance
+                .objectNode()
+                .put("reached", time)
+                .put("covers_period", covered),
+            covered
+                ? extent
+                : "warning: "
+                    + extent
+                    + ", and the last known state is counted for the rest of the period; check \"pinfold feed status\", or use --ledger");
+    if (report.lacking() != null) {
+      common
+          .output()
+          .note(
+              Json.object("files_missing", report.lacking()),
+              "warning: files of "
+                  + report.lacking()
+                  + " were deleted, so amounts for this period may be wrong; report a later month, or use --ledger");
+    }
+  }
+
+  private void print(LedgerReport report) throws IOException {
+    if (report.warning() != null) {
+      common.output().note(Json.object("warning", report.warning()), report.warning());
+    }
+    List<String> rows = report.rows().stream().map(JsonNode::toString).toList();
+    if (toParquet()) {
+      try (Report converted = Report.of(report.types(), rows)) {
+        write(converted);
       }
+    } else {
+      print(report.columns(), rows::forEach);
+    }
+  }
+
+  /// The rows of a result, as JSON objects.
+  @FunctionalInterface
+  private interface Rows {
+    void forEach(Consumer<String> action) throws IOException;
+  }
+
+  private boolean toParquet() {
+    return to != null && to.toLowerCase(Locale.ROOT).endsWith(".parquet");
+  }
+
+  private void write(Report report) throws IOException {
+    try (OutputFile file = OutputFile.replacing(Path.of(Objects.requireNonNull(to)))) {
+      file.copy(report.parquet());
       file.commit();
     }
   }
 
-  private static void csv(Report report, List<String> columns, Consumer<String> lines)
-      throws IOException {
-    lines.accept(Csv.line(columns.stream().map(TextNode::valueOf)));
-    report.rows(row -> lines.accept(Csv.line(parse(row).valueStream())));
+  private void print(List<String> columns, Rows rows) throws IOException {
+    if (to == null) {
+      table(columns, rows);
+    } else if (to.equals("-")) {
+      csv(columns, rows, line -> common.output().line(line.getBytes(UTF_8)));
+    } else {
+      try (OutputFile file = OutputFile.replacing(Path.of(to))) {
+        csv(columns, rows, file::line);
+        file.commit();
+      }
+    }
   }
 
-  private void table(Report report, List<String> columns) throws IOException {
+  private static void csv(List<String> columns, Rows rows, Consumer<String> lines)
+      throws IOException {
+    lines.accept(Csv.line(columns.stream().map(TextNode::valueOf)));
+    rows.forEach(row -> lines.accept(Csv.line(parse(row).valueStream())));
+  }
+
+  private void table(List<String> columns, Rows rows) throws IOException {
     Column[] heads =
         columns.stream()
             .map(name -> name.toUpperCase(Locale.ROOT))
             .map(
                 name ->
-                    name.matches(".*(PINS|BYTES|SIZE|DAYS)")
+                    name.matches(".*(PINS|BYTES|SIZE|DAYS|HOURS|_ID)")
                         ? Column.number(name)
                         : Column.whole(name))
             .toArray(Column[]::new);
     try (Table table = common.output().table(heads)) {
-      report.rows(
+      rows.forEach(
           row ->
               table.row(
                   new Json.Raw(row),

@@ -12,8 +12,12 @@ import org.jspecify.annotations.Nullable;
 /// @param addAuthorization the `Authorization` header for that API; null if it needs no credentials
 /// @param localPeer the ID or name of the peer that `local=true` refers to; null for the peer of
 ///     that daemon
+/// @param gatewayUrl the base URL of links to uploaded content; null if not configured
 public record IpfsConfig(
-    @Nullable URI addApi, @Nullable Secret addAuthorization, @Nullable String localPeer) {
+    @Nullable URI addApi,
+    @Nullable Secret addAuthorization,
+    @Nullable String localPeer,
+    @Nullable URI gatewayUrl) {
 
   /// Returns the value of the `Authorization` header for the daemon, or null if none is needed.
   public @Nullable String authorizationHeader() {
@@ -24,7 +28,8 @@ public record IpfsConfig(
     return new IpfsConfig(
         reader.get(Settings.IPFS_ADD_API),
         reader.load(Settings.IPFS_ADD_AUTHORIZATION_FILE, IpfsConfig::authorization),
-        reader.get(Settings.IPFS_LOCAL_PEER));
+        reader.get(Settings.IPFS_LOCAL_PEER),
+        reader.get(Settings.IPFS_GATEWAY_URL));
   }
 
   private static Secret authorization(Path file) {

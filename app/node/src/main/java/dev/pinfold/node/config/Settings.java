@@ -380,6 +380,13 @@ final class Settings {
           "null",
           "ID or name of the peer that GET /id and local=true refer to in the cluster API. With"
               + " null, they refer to the peer whose daemon is ipfs.add-api.");
+  static final Setting<@Nullable URI> IPFS_GATEWAY_URL =
+      KEYS.define(
+          "ipfs.gateway-url",
+          ValueTypes.optional(ValueTypes.httpUri()),
+          "null",
+          "Base URL of an IPFS gateway, such as https://ipfs.example.org, for links to uploaded"
+              + " content. The server never contacts it.");
   static final Setting<@Nullable Path> IPFS_ADD_AUTHORIZATION_FILE =
       KEYS.define(
           "ipfs.add-authorization-file",

@@ -6,6 +6,7 @@ import dev.pinfold.http.Route;
 import dev.pinfold.http.Router;
 import dev.pinfold.http.Routes;
 import dev.pinfold.http.admin.AdminApi;
+import dev.pinfold.http.admin.UploadsResource;
 import dev.pinfold.http.cluster.ClusterApi;
 import dev.pinfold.http.cluster.Collecting;
 import dev.pinfold.http.cluster.ServerIdentity;
@@ -122,6 +123,11 @@ public record RoleApis(Apis policies, Map<String, Api> byName) {
                           services,
                           jobs,
                           store.mover(),
+                          new UploadsResource(
+                              new UploadHandler(uploads, services.clock()),
+                              services.owners(),
+                              config.ipfs().gatewayUrl(),
+                              config.cluster().owner()),
                           process.front(readiness),
                           () ->
                               parts.stream().flatMap(part -> part.alerts().get().stream()).toList(),

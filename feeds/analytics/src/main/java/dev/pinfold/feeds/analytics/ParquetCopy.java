@@ -15,10 +15,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.YearMonth;
 import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +34,11 @@ import org.jspecify.annotations.Nullable;
 final class ParquetCopy implements Copy {
   private static final long LINES_BYTES_MAX = 256 << 20;
 
+  /// How often an idle feed records how far its files reach.
+  private static final Duration REACH_INTERVAL = Duration.ofMinutes(10);
+
   private final ParquetFiles files;
+  private final ParquetHistory history;
   private final Row.Kind kind;
   private final Path scratch;
   private final Path lines;
@@ -39,6 +47,9 @@ final class ParquetCopy implements Copy {
   private LocalDate day = LocalDate.EPOCH;
   private long lastStamp;
   private int count;
+
+  /// When the files and the lines last had all changes; null if not since this was opened.
+  private @Nullable Instant current;
 
   /// Whether the table `known` has all rows of the files and the lines.
   private boolean knows;
@@ -50,6 +61,12 @@ final class ParquetCopy implements Copy {
     this.lines = scratch.resolve("rows.ndjson");
     this.clock = clock;
     this.count = files.names().size();
+    this.history = new ParquetHistory(files);
+    if (files.haveLostSome() && history.lacksCurrentRows()) {
+      // The lost rows are written again, but the changes that they had in this month are unknown.
+      history.count(month());
+      history.save();
+    }
     Disk.deleteTree(scratch);
     Files.createDirectories(scratch);
     this.duck = new Duck(scratch, 1);
@@ -63,7 +80,40 @@ final class ParquetCopy implements Copy {
   @Override
   public void save(String progress, long stamp) throws IOException {
     flush();
+    saveHistory();
     files.save(progress, count);
+  }
+
+  private YearMonth month() {
+    return YearMonth.from(LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC));
+  }
+
+  /// Requires that no lines are buffered.
+  private void saveHistory() throws IOException {
+    if (current != null) {
+      history.reached(current);
+    }
+    history.save();
+  }
+
+  @Override
+  public void reached(String source, long position) throws IOException {
+    Instant now = clock.instant();
+    current = now;
+    Instant recorded = history.reached();
+    boolean newDay =
+        recorded != null
+            && !recorded.truncatedTo(ChronoUnit.DAYS).equals(now.truncatedTo(ChronoUnit.DAYS));
+    boolean outdated = recorded == null || now.isAfter(recorded.plus(REACH_INTERVAL));
+    if (newDay || (outdated && !Files.exists(lines))) {
+      flush();
+      saveHistory();
+    }
+    YearMonth month = month();
+    if (kind == Row.Kind.PINS && history.needsOpening(month)) {
+      flush();
+      history.open(month, duck, scratch);
+    }
   }
 
   @Override
@@ -109,7 +159,11 @@ final class ParquetCopy implements Copy {
                 json,
                 _ -> {
                   json.writeStringField(kind.key(), removed.getKey());
-                  RowJson.time("changed", removed.getValue(), json);
+                  // A time in the future would delay all later rows of the key in reports.
+                  RowJson.time(
+                      "changed",
+                      Collections.min(List.of(removed.getValue(), clock.instant())),
+                      json);
                   json.writeBooleanField("removed", true);
                   json.writeNumberField("stamp", batch.stamp());
                   json.writeNumberField("digest", 0);
@@ -142,6 +196,7 @@ final class ParquetCopy implements Copy {
               + " (FORMAT parquet, COMPRESSION snappy, PARQUET_VERSION v1)");
       files.target().put(files.name(day, lastStamp), Files.readAllBytes(file));
       count++;
+      history.count(YearMonth.from(day));
       Files.delete(file);
       Files.delete(lines);
     }
@@ -165,6 +220,15 @@ final class ParquetCopy implements Copy {
     }
     if (Files.exists(lines)) {
       learn(rowsOf(lines));
+    }
+    // A key whose files were deleted is still in the opening, so its removal must be written too.
+    // This digest matches no row, and any row of the key supersedes it.
+    for (String name : history.latestOpening()) {
+      Path file = files.local(name, scratch);
+      learn("(SELECT cid, 0 AS stamp, 1 AS digest FROM " + Duck.rowsOf(List.of(file)) + ")");
+      if (file.startsWith(scratch)) {
+        Files.delete(file);
+      }
     }
     duck.run(
         "CREATE OR REPLACE TABLE known AS SELECT key, max(stamp) AS stamp, arg_max(digest, stamp) AS digest FROM known GROUP BY key ORDER BY key");

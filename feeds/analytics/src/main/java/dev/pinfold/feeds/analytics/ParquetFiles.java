@@ -66,6 +66,11 @@ public record ParquetFiles(Target target, String folder) {
     return saved == null || names().size() < saved.files() ? null : saved.progress();
   }
 
+  /// Returns whether files have disappeared since the progress was saved.
+  boolean haveLostSome() throws IOException {
+    return progress() == null && target.get(progressName()) != null;
+  }
+
   /// Whether their feed has copied all rows, and none of its files is missing.
   public boolean areWhole() throws IOException {
     String progress = progress();
@@ -81,6 +86,6 @@ public record ParquetFiles(Target target, String folder) {
     if (bytes == null) {
       throw new NoSuchFileException(target.location() + name);
     }
-    return Files.write(scratch.resolve(name.substring(folder.length() + 1)), bytes);
+    return Files.write(scratch.resolve(name.substring(name.lastIndexOf('/') + 1)), bytes);
   }
 }

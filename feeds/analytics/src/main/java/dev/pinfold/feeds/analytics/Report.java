@@ -10,11 +10,18 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.time.LocalDate;
+import java.time.YearMonth;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Runs a report query over the Parquet files of a pin feed. A query is one `SELECT` over the views
 /// in `views.sql`. It cannot access other files or the network.
@@ -23,10 +30,13 @@ import java.util.function.Consumer;
 public final class Report implements Closeable {
   /// The questions that come with it, each a file of SQL.
   public static final List<String> QUESTIONS =
-      List.of("usage", "daily", "growth", "failures", "shared", "single-copy", "peer-loss");
+      List.of(
+          "usage", "hours", "daily", "growth", "failures", "shared", "single-copy", "peer-loss");
 
   private final Path scratch;
   private final Duck duck;
+  private final @Nullable Instant reached;
+  private final @Nullable String lacking;
 
   /// Reads the list of files, and fetches those of an object store.
   ///
@@ -34,7 +44,9 @@ public final class Report implements Closeable {
   /// @param to the last
   /// @throws ProblemException `no_parquet_files`
   public static Report over(ParquetFiles files, LocalDate from, LocalDate to) throws IOException {
-    List<String> names = files.names();
+    ParquetHistory history = new ParquetHistory(files);
+    ParquetHistory.Selection selection = history.select(YearMonth.from(from));
+    List<String> names = selection.names();
     if (names.isEmpty()) {
       throw new ProblemException(
           Problem.of(
@@ -44,7 +56,7 @@ public final class Report implements Closeable {
               .with("place", files.target().location())
               .with("folder", files.folder()));
     }
-    Report report = new Report();
+    Report report = new Report(history.reached(), selection.lacking());
     try {
       report.define(files, names, from, to);
       return report;
@@ -54,7 +66,45 @@ public final class Report implements Closeable {
     }
   }
 
-  private Report() throws IOException {
+  /// Creates a report whose result is the given rows, to convert them to [#parquet()].
+  ///
+  /// @param types the DuckDB type of each column, in the order of the columns
+  /// @param rows JSON objects with a field for each column
+  public static Report of(Map<String, String> types, List<String> rows) throws IOException {
+    Report report = new Report(null, null);
+    try {
+      String columns =
+          types.entrySet().stream()
+              .map(column -> Duck.literal(column.getKey()) + ": " + Duck.literal(column.getValue()))
+              .collect(Collectors.joining(", ", "{", "}"));
+      Path file = Files.write(report.scratch.resolve("rows.ndjson"), rows);
+      report.duck.run(
+          "CREATE TABLE answer AS FROM read_ndjson("
+              + Duck.file(file)
+              + ", hive_partitioning = false, columns = "
+              + columns
+              + ")");
+      return report;
+    } catch (IOException | RuntimeException e) {
+      report.close();
+      throw e;
+    }
+  }
+
+  /// Returns the time before which the files contain all changes, or null if they do not state it.
+  public @Nullable Instant reached() {
+    return reached;
+  }
+
+  /// Returns the latest month whose deleted files this report needs, or null if it has all it
+  /// needs.
+  public @Nullable String lacking() {
+    return lacking;
+  }
+
+  private Report(@Nullable Instant reached, @Nullable String lacking) throws IOException {
+    this.reached = reached;
+    this.lacking = lacking;
     this.scratch = Files.createTempDirectory("pinfold-report");
     this.duck = new Duck(scratch, Runtime.getRuntime().availableProcessors());
   }
@@ -73,11 +123,12 @@ public final class Report implements Closeable {
             + to
             + "', INTERVAL 1 DAY))::DATE AS day");
     duck.run(sql("views"));
-    Path folder = Objects.requireNonNull(local.getFirst().getParent());
-    duck.run(
-        "SET allowed_directories = ["
-            + String.join(",", Duck.literal(scratch), Duck.literal(folder), Duck.file(folder))
-            + "]");
+    Set<String> allowed = new LinkedHashSet<>(List.of(Duck.literal(scratch)));
+    for (Path file : local) {
+      Path folder = Objects.requireNonNull(file.getParent());
+      allowed.addAll(List.of(Duck.literal(folder), Duck.file(folder)));
+    }
+    duck.run("SET allowed_directories = [" + String.join(",", allowed) + "]");
     duck.run("SET enable_external_access = false; SET lock_configuration = true");
   }
 

@@ -1,1 +1,1 @@
-SELECT day, owner, pins, bytes FROM daily ORDER BY day, owner
+SELECT day, owner, pins, bytes FROM daily ORDER BY day, owner, owner_id

@@ -11,31 +11,44 @@ FROM (SELECT cid, status, size, unnest(requests) AS r FROM pins);
 CREATE VIEW placements AS
 SELECT cid, size, p.* FROM (SELECT cid, size, unnest(placements) AS p FROM pins);
 
--- An owner had a CID from `since` to `until`, which is null while it still does. Before the first row of a CID, the creation times
--- of its requests apply. A row from a restored store is older than its predecessor, and replaces it from the predecessor's start.
+-- An owner had a CID from `since` to `until`, which is null while it still does. A row can arrive late, so an owner who is new in it
+-- counts from the creation of its request, unless the request is older than the previous row, as after a hand-over. A row from a
+-- restored store is older than its predecessor, and replaces it from the predecessor's start.
 CREATE VIEW holdings AS
 WITH timed AS (
-  SELECT cid, size, stamp, list_transform(requests, lambda r: {owner: r.owner, created: r.created}) AS owners,
-    max(changed) OVER history AS since, row_number() OVER history = 1 AS is_first
-  FROM changes WINDOW history AS (PARTITION BY cid ORDER BY stamp)
+  SELECT cid, size, stamp, list_transform(requests, lambda r: {owner: r.owner, id: r.owner_id, created: r.created}) AS owners,
+    max(changed) OVER (PARTITION BY cid ORDER BY stamp) AS since
+  FROM changes
 ), spans AS (
-  SELECT *, lead(since) OVER (PARTITION BY cid ORDER BY stamp) AS until FROM timed
+  SELECT *, lead(since) OVER history AS until, lag(since) OVER history AS previous,
+    lag(list_transform(owners, lambda r: r.id)) OVER history AS previous_ids
+  FROM timed WINDOW history AS (PARTITION BY cid ORDER BY stamp)
+), periods AS (
+  SELECT r.owner, r.id AS owner_id, cid, size, until,
+    min(CASE WHEN previous IS NULL
+      OR (date_trunc('milliseconds', r.created) > previous AND NOT coalesce(list_contains(previous_ids, r.id), false))
+      THEN least(r.created, since) ELSE since END) AS since
+  FROM (SELECT * EXCLUDE (owners), unnest(owners) AS r FROM spans)
+  GROUP BY r.owner, r.id, cid, size, stamp, until
+), names AS (
+  -- Rows that were written after an owner's removal call it "owner N".
+  SELECT owner_id, max(owner) AS name FROM periods WHERE owner NOT LIKE 'owner %' GROUP BY owner_id
 )
-SELECT r.owner, cid, size, min(CASE WHEN is_first THEN least(r.created, since) ELSE since END) AS since, until
-FROM (SELECT * EXCLUDE (owners), unnest(owners) AS r FROM spans)
-GROUP BY r.owner, cid, size, stamp, until;
+SELECT CASE WHEN owner LIKE 'owner %' THEN coalesce(name, owner) ELSE owner END AS owner, cid, size, since, until, owner_id
+FROM periods LEFT JOIN names USING (owner_id);
 
 -- Each owner's usage at the end of each day of the report period, and the change from the previous day.
 CREATE VIEW daily AS
 WITH steps AS (
-  SELECT owner, greatest(moment::DATE, (SELECT min(day) - 1 FROM days)) AS day, sum(sign) AS pins, sum(sign * size) AS bytes
-  FROM (SELECT owner, size, unnest([since, until]) AS moment, unnest([1, -1]) AS sign FROM holdings)
+  SELECT owner, owner_id, greatest(moment::DATE, (SELECT min(day) - 1 FROM days)) AS day, sum(sign) AS pins, sum(sign * size) AS bytes
+  FROM (SELECT owner, owner_id, size, unnest([since, until]) AS moment, unnest([1, -1]) AS sign FROM holdings)
   WHERE moment IS NOT NULL GROUP BY ALL
 ), sums AS (
   SELECT day, owner, coalesce(sum(pins) OVER so_far, 0)::BIGINT AS pins, coalesce(sum(bytes) OVER so_far, 0)::BIGINT AS bytes,
-    coalesce(steps.pins, 0)::BIGINT AS pins_change, coalesce(steps.bytes, 0)::BIGINT AS bytes_change
-  FROM (FROM days UNION SELECT min(day) - 1 FROM days) CROSS JOIN (SELECT DISTINCT owner FROM steps) LEFT JOIN steps USING (day, owner)
-  WINDOW so_far AS (PARTITION BY owner ORDER BY day)
+    coalesce(steps.pins, 0)::BIGINT AS pins_change, coalesce(steps.bytes, 0)::BIGINT AS bytes_change, owner_id
+  FROM (FROM days UNION SELECT min(day) - 1 FROM days) CROSS JOIN (SELECT DISTINCT owner, owner_id FROM steps)
+    LEFT JOIN steps USING (day, owner, owner_id)
+  WINDOW so_far AS (PARTITION BY owner, owner_id ORDER BY day)
 )
 FROM sums SEMI JOIN days USING (day) WHERE pins > 0 OR pins_change <> 0;
 

@@ -24,6 +24,9 @@ public record Backend(String name, MovablePinStore pins, Registry registry)
       List.of(
           "owners",
           "owner-numbers",
+          "former-owners",
+          "byte-quotas",
+          "quota-failures",
           "tokens",
           "enrollments",
           "publications",

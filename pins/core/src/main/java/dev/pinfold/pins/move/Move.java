@@ -12,10 +12,13 @@ import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.PinStore.OperationPage;
 import dev.pinfold.pins.Registry;
+import dev.pinfold.pins.service.LedgerRecords;
+import dev.pinfold.pins.usage.UsageChange;
 import java.lang.System.Logger;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedMap;
@@ -287,12 +290,21 @@ public final class Move implements AutoCloseable {
       follower.catchUp();
       bringOperations(leaves.pins(), comes.pins());
       bringAudit(leaves.registry(), comes.registry(), Integer.MAX_VALUE);
+      LedgerRecords ledger = new LedgerRecords(leaves.registry());
+      LedgerRecords.Progress copied = ledger.progress();
+      ledger.copyTo(comes.registry());
       serving.gate().close();
       try {
         follower.catchUp();
         bringOperations(leaves.pins(), comes.pins());
         bringRecords(leaves.registry(), comes.registry());
         bringAudit(leaves.registry(), comes.registry(), 1);
+        LocalDate today = UsageChange.dayOf(clock.instant());
+        ledger.copyClosedSince(copied, today, comes.registry());
+        ledger.forEachOpenChange(
+            leaves.pins(),
+            today,
+            (owner, day, change) -> comes.pins().usage().install(owner, day, change));
         decide(state.switched(next, comes.pins().lastChange()));
         serving.serve(comes);
       } finally {

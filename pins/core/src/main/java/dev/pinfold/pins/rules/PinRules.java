@@ -112,6 +112,11 @@ public final class PinRules {
     if (pin == null || placement == null) {
       return Change.nothing(pin, new Outcome.Stale(PinIntent.RELEASED, 0));
     }
+    if (told.epoch() == placement.epoch() && OverQuota.hasFailed(placement)) {
+      // A peer that has completed the pin must remove it again. Epoch 0 means no action.
+      boolean holds = told.observation() == Command.Observation.PINNED;
+      return Change.nothing(pin, new Outcome.Stale(PinIntent.RELEASED, holds ? told.epoch() : 0));
+    }
     PlacementStatus status = placement.status();
     boolean current =
         told.epoch() == placement.epoch()
@@ -124,6 +129,9 @@ public final class PinRules {
       return Change.nothing(pin, new Outcome.Stale(status.intent(), placement.epoch()));
     }
     String error = Texts.kept(told.error(), ERROR_CHARS_MAX);
+    if (OverQuota.isReported(told) && status.intent() == PinIntent.HELD) {
+      return failOverQuota(pin, peer, error, now, version);
+    }
     boolean known =
         switch (told.observation()) {
           case PINNING ->
@@ -169,6 +177,21 @@ public final class PinRules {
     }
     return changed(
         pin, PlacementRules.settle(after, told.allocator(), now, version, events), events);
+  }
+
+  /// Fails the pin on all peers without a retry, because its size is the same everywhere.
+  private static Change failOverQuota(
+      Pin pin, String peer, String error, Instant now, long version) {
+    SortedMap<String, Placement> placements = new TreeMap<>(pin.placements());
+    placements.replaceAll(
+        (_, placement) ->
+            placement.status().intent() == PinIntent.HELD
+                ? placement.failed(PlacementStatus.FAILED, error, now, null)
+                : placement);
+    return changed(
+        pin,
+        pin.with(placements, PlacementRules.status(pin, placements), now, version),
+        List.of(PinEvent.on(peer, PinEvent.Kind.FAILED, error, now)));
   }
 
   private Placement failed(Placement placement, String error, Instant now) {

@@ -80,9 +80,11 @@ final class RequestRules {
     List<PinEvent> events = new ArrayList<>();
     PinEvent.Kind kind = before == null ? PinEvent.Kind.REQUESTED : PinEvent.Kind.CHANGED;
     events.add(PinEvent.by(id.owner(), kind, now));
-    // A new request is a reason to retry only if it names a source that was not tried yet.
+    // A new request is a reason to retry only if it names a source that was not tried yet, or if
+    // the pin failed for lack of quota.
     boolean newOrigins = !found.spec().origins().containsAll(spec.origins());
-    Retry retry = before == null && !newOrigins ? Retry.NONE : Retry.FAILED;
+    Retry retry =
+        before == null && !newOrigins && !OverQuota.hasFailed(found) ? Retry.NONE : Retry.FAILED;
     if (pin != null && pin.mode() == PinMode.DIRECT && wanted.mode() == PinMode.RECURSIVE) {
       // Peers have only the first block.
       retry = Retry.ALL;

@@ -116,6 +116,12 @@ public final class Departures {
               .with("more", requests)
               .with("allowed", allowed));
     }
+    if (service.byteQuotas().max(heir) > 0) {
+      long bytes = service.store().usage().of(owner.number()).bytes();
+      if (bytes > service.byteQuotas().remaining(heir)) {
+        throw new ProblemException(service.byteQuotas().reject(heir, bytes));
+      }
+    }
     return begin(owner, to, requests);
   }
 

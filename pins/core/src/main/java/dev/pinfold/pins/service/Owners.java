@@ -31,6 +31,7 @@ public final class Owners {
   static final String OWNERS = "owners";
   static final String NUMBERS = "owner-numbers";
   static final String NEXT = "next";
+  private static final String FORMER = "former-owners";
 
   static final Pattern NAME = Pattern.compile("[A-Za-z0-9._@-]{1,64}");
   private static final int REMEMBERED_MAX = 20_000;
@@ -88,6 +89,14 @@ public final class Owners {
     return "owner-" + name;
   }
 
+  /// Reads the owner with this number, bypassing the cache. Returns null if there is none.
+  static @Nullable Owner stored(Registry registry, int number) {
+    byte[] numbered = registry.get(NUMBERS, Integer.toString(number));
+    String name = numbered == null ? null : read(numbered).path("name").asText();
+    byte[] json = name == null ? null : registry.get(OWNERS, name);
+    return name == null || json == null ? null : decode(name, json);
+  }
+
   private @Nullable Owner stored(String name) {
     byte[] json = registry.get(OWNERS, name);
     return json == null ? null : decode(name, json);
@@ -132,6 +141,12 @@ public final class Owners {
     return name == null ? "owner " + number : name;
   }
 
+  /// Returns the name that a removed owner had, or null if no owner with this number was removed.
+  public @Nullable String formerName(int number) {
+    byte[] json = registry.get(FORMER, Integer.toString(number));
+    return json == null ? null : read(json).path("name").asText();
+  }
+
   private @Nullable String storedName(int number) {
     byte[] json = registry.get(NUMBERS, Integer.toString(number));
     return json == null ? null : read(json).path("name").asText();
@@ -139,6 +154,10 @@ public final class Owners {
 
   /// The greatest number that an owner has had; 0 if there was none.
   public int lastNumber() {
+    return lastNumber(registry);
+  }
+
+  static int lastNumber(Registry registry) {
     byte[] json = registry.get(NUMBERS, NEXT);
     return json == null ? 0 : read(json).path("number").asInt() - 1;
   }
@@ -223,6 +242,8 @@ public final class Owners {
   synchronized void remove(String name) {
     Owner owner = require(name);
     tokens.removeAll(name);
+    registry.put(FORMER, Integer.toString(owner.number()), numbered(name));
+    registry.remove(ByteQuotas.KIND, Integer.toString(owner.number()));
     registry.remove(NUMBERS, Integer.toString(owner.number()));
     names.invalidate(owner.number());
     registry.remove(OWNERS, name);

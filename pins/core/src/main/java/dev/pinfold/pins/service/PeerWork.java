@@ -36,6 +36,7 @@ public final class PeerWork {
   private final PinService service;
   private final Peers peers;
   private final Leases leases;
+  private final FetchLimits fetchLimits;
   private final ServiceSettings settings;
   private final Sweeps sweeps;
   private final RestoreMark mark;
@@ -62,6 +63,7 @@ public final class PeerWork {
     this.service = service;
     this.peers = peers;
     this.leases = new Leases(settings.lease());
+    this.fetchLimits = new FetchLimits(service);
     this.settings = settings;
     this.sweeps = sweeps;
     this.mark = mark;
@@ -168,6 +170,11 @@ public final class PeerWork {
     return Assignment.of(pin, peer, service.store(), peers);
   }
 
+  /// Returns the most bytes that a peer may fetch for a pin, or [ByteQuotas#UNLIMITED].
+  public long bytesMax(Pin pin) {
+    return fetchLimits.of(pin);
+  }
+
   private static long deadline(Duration wait) {
     return System.nanoTime() + (wait.compareTo(WAIT_MAX) > 0 ? WAIT_MAX : wait).toNanos();
   }
@@ -216,10 +223,8 @@ public final class PeerWork {
     Instant now = clock.instant();
     Set<String> roomy = new HashSet<>();
     List<Outcome> outcomes =
-        service.apply(
-            told.stream()
-                .map(acknowledge -> Submission.of(acknowledge.with(peers.allocator())))
-                .toList());
+        fetchLimits.acknowledge(
+            told.stream().map(acknowledge -> acknowledge.with(peers.allocator())).toList());
     for (Command.Acknowledge acknowledge : told) {
       switch (acknowledge.observation()) {
         case PINNING, UNPINNING -> leases.prolong(acknowledge.peer(), acknowledge.cid(), now);

@@ -44,6 +44,8 @@ public final class PinService {
   private final RequestIds ids;
   private final SpecRules specs;
   private final Quotas quotas;
+  private final ByteQuotas byteQuotas;
+  private final QuotaFailures quotaFailures;
   private final Arrivals arrivals;
   private final Retentions retentions;
   private final ShardedContent sharded;
@@ -59,6 +61,8 @@ public final class PinService {
     this.ids = new RequestIds(clock, random);
     this.specs = new SpecRules(settings);
     this.quotas = new Quotas(store);
+    this.byteQuotas = new ByteQuotas(peers.registry(), store, quotaEvents, clock);
+    this.quotaFailures = new QuotaFailures(peers.registry(), clock);
     this.arrivals = new Arrivals();
     this.retentions = new Retentions(this, store, clock);
     this.sharded = new ShardedContent(this, store);
@@ -92,6 +96,27 @@ public final class PinService {
     Problem rejection = current == null ? null : current.rejection(path);
     if (rejection != null) {
       throw new ProblemException(rejection);
+    }
+  }
+
+  public ByteQuotas byteQuotas() {
+    return byteQuotas;
+  }
+
+  public QuotaFailures quotaFailures() {
+    return quotaFailures;
+  }
+
+  /// Checks that an owner may create at least one more request, without reserving it.
+  ///
+  /// @throws ProblemException `owner_suspended`, `owner_leaving`, `quota_exceeded`
+  public void checkMayAdd(Owner owner) {
+    owner.checkMayWrite();
+    int granted = quotas.reserve(owner, 1);
+    quotas.release(owner, granted);
+    if (granted == 0) {
+      quotaEvents.report(owner, "pins", quotas.used(owner), owner.quota().pinsMax());
+      throw new ProblemException(quotas.exceeded(owner));
     }
   }
 
@@ -214,6 +239,10 @@ public final class PinService {
   /// Applies the submissions that fit into the owner's quota. Updates of existing requests and
   /// repeated operations succeed even if the quota is used up.
   private List<Outcome> applyWithinQuota(Owner owner, List<Submission> submissions) {
+    return byteQuotas.admit(owner, submissions, 0, fitting -> applyWithinPinQuota(owner, fitting));
+  }
+
+  private List<Outcome> applyWithinPinQuota(Owner owner, List<Submission> submissions) {
     int granted = quotas.reserve(owner, submissions.size());
     try {
       if (granted == submissions.size()) {
@@ -387,7 +416,7 @@ public final class PinService {
   }
 
   /// Replaces a request. The old request is removed at once, but its root stays pinned until the
-  /// new one is pinned or removed. A replacement succeeds even if the owner's quota is used up.
+  /// new one is pinned or removed. A replacement succeeds even if the owner's pin quota is used up.
   ///
   /// The writes are ordered so that a crash loses nothing: the new request, the retention of the
   /// old root, then the removal of the old request. A retry with the same operation completes them.
@@ -410,7 +439,9 @@ public final class PinService {
       return before.orThrow();
     }
     ShardedContent.checkReplaceable(existing.spec());
-    Outcome.Done done = apply(List.of(made)).getFirst().orThrow();
+    long freed = pin != null && ByteQuotas.requestsOf(owner.number(), pin) == 1 ? pin.size() : 0;
+    Outcome.Done done =
+        byteQuotas.admit(owner, List.of(made), freed, this::apply).getFirst().orThrow();
     PinRequest request = Objects.requireNonNull(done.request());
     Outcome failure = retentions.retain(existing, request);
     if (failure != null) {

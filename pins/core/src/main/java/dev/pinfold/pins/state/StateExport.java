@@ -10,13 +10,16 @@ import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.PinStore.OperationPage;
 import dev.pinfold.pins.move.Backend;
 import dev.pinfold.pins.move.ChangedPins;
+import dev.pinfold.pins.service.LedgerRecords;
 import dev.pinfold.pins.state.StateLine.Begin;
 import dev.pinfold.pins.state.StateLine.End;
 import dev.pinfold.pins.state.StateLine.Small;
+import dev.pinfold.pins.usage.UsageChange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Clock;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -45,10 +48,11 @@ public final class StateExport {
   /// @param sink takes one line at a time, with its end
   /// @throws ProblemException `changes_gone` if pins change faster than they are written
   public static void write(Backend from, Clock clock, Consumer<byte[]> sink) {
-    new StateExport(from, sink).run(clock.instant());
+    new StateExport(from, sink).run(clock);
   }
 
-  private void run(Instant now) {
+  private void run(Clock clock) {
+    Instant now = clock.instant();
     MovablePinStore pins = from.pins();
     pins.awaitSettled();
     ChangedPins changed = new ChangedPins(pins, pins.lastChange());
@@ -67,6 +71,10 @@ public final class StateExport {
     } while (token != null);
     Backend.RECORDS.forEach(this::records);
     records(Backend.AUDIT);
+    // Open days come first: if one is closed meanwhile, the records below contain it.
+    new LedgerRecords(from.registry())
+        .forEachOpenChange(pins, UsageChange.dayOf(clock.instant()), this::openDay);
+    records(LedgerRecords.KIND);
     // Owners that came meanwhile may have pins already.
     changed.catchUp(this::again);
     line(StateLine.of(new End(lines)));
@@ -86,6 +94,13 @@ public final class StateExport {
     // One that is changing comes again with its next change.
     List<Pin> there = now.stream().filter(Objects::nonNull).toList();
     from.pins().images(there, PinImage.EVENTS_MAX).forEach(image -> line(StateLine.of(image)));
+  }
+
+  private void openDay(int owner, LocalDate day, UsageChange change) {
+    if (!change.equals(UsageChange.NONE)) {
+      JsonNode values = StateJson.MAPPER.valueToTree(change.values());
+      line(StateLine.of(new Small(StateLine.OPEN_DAY, owner + "/" + day, values)));
+    }
   }
 
   private void records(String kind) {

@@ -1,6 +1,7 @@
 package dev.pinfold.pins.state;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MappingIterator;
 import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.Problem;
@@ -14,11 +15,14 @@ import dev.pinfold.pins.service.RestoreMark;
 import dev.pinfold.pins.state.StateLine.Begin;
 import dev.pinfold.pins.state.StateLine.End;
 import dev.pinfold.pins.state.StateLine.Small;
+import dev.pinfold.pins.usage.UsageChange;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -170,11 +174,28 @@ public final class StateImport {
       }
     } else if (operation != null) {
       operations.add(operation);
+    } else if (small != null && small.kind().equals(StateLine.OPEN_DAY)) {
+      installOpenDay(small);
     } else if (small != null) {
       into.registry().put(small.kind(), small.id(), bytes(small));
     }
     if (pins.size() + operations.size() >= BATCH || batchBytes >= MemoryPool.batchBytes()) {
       flush();
+    }
+  }
+
+  private void installOpenDay(Small small) {
+    String[] id = small.id().split("/", 2);
+    long[] values = small.value().valueStream().mapToLong(JsonNode::asLong).toArray();
+    if (id.length != 2 || values.length != UsageChange.VALUES) {
+      throw unreadable("a usage change is malformed", null);
+    }
+    try {
+      into.pins()
+          .usage()
+          .install(Integer.parseInt(id[0]), LocalDate.parse(id[1]), UsageChange.of(values));
+    } catch (NumberFormatException | DateTimeParseException e) {
+      throw unreadable("a usage change has an invalid owner or day", e);
     }
   }
 

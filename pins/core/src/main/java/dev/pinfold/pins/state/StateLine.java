@@ -22,6 +22,11 @@ record StateLine(
   /// The format that is written. Readers take this one and all before it.
   static final int FORMAT = 1;
 
+  /// The kind of a [Small] that is not a registry record, but an owner's usage change on an open
+  /// day.
+  /// Its id is `OWNER/DAY`.
+  static final String OPEN_DAY = "usage-changes";
+
   /// What the lines are.
   ///
   /// @param at when they were begun

@@ -13,6 +13,7 @@ import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.rules.Change;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -49,9 +50,11 @@ final class Attempt {
 
   /// A change with its number.
   ///
+  /// @param at when the change takes effect
   /// @param bytes encoded size of the pin, or of its largest request
   record Planned(
       Change change,
+      Instant at,
       long number,
       long version,
       long segment,

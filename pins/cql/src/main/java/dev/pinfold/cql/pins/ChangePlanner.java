@@ -213,6 +213,7 @@ final class ChangePlanner {
     attempt.planned =
         new Planned(
             change,
+            now,
             number,
             attempt.proposal.version(version),
             segment,

@@ -54,6 +54,9 @@ import org.jspecify.annotations.Nullable;
 /// - In a keyspace that predates the tag and priority lists, the missing entries are inserted, and
 ///   a complete run marks those lists as complete. Without repair, they are not reported as errors.
 /// - Wrong counts are corrected by adding the difference to this writer's row.
+/// - In a keyspace that predates the usage counters, they are computed in the same way and marked
+/// as
+///   complete. Until then, they are not reported as errors.
 /// - If pins restored from a backup are older than the feed, the feed's start is moved back.
 ///
 /// A wrong checksum is only reported, because the correct value is unknown.
@@ -102,6 +105,7 @@ public final class Check {
   private final Lists lists;
   private final CountsCheck counts;
   private final Coverage coverage;
+  private final Coverage usageCoverage;
   private final Misplaced misplaced;
   private final PreparedStatement range;
 
@@ -114,6 +118,7 @@ public final class Check {
       Lists lists,
       Counts counts,
       Coverage coverage,
+      Coverage usageCoverage,
       Misplaced misplaced) {
     this.cql = cql;
     this.feed = feed;
@@ -123,6 +128,7 @@ public final class Check {
     this.lists = lists;
     this.counts = new CountsCheck(counts, numbers);
     this.coverage = coverage;
+    this.usageCoverage = usageCoverage;
     this.misplaced = misplaced;
     this.range =
         cql.prepare(
@@ -189,8 +195,11 @@ public final class Check {
       age();
       boolean counted = first == 0 && feed.last() == before && numbers.isQuiet();
       if (counted) {
-        for (String wrong : counts.compare(sums, repair)) {
+        for (String wrong : counts.compare(sums, repair, usageCoverage.isWhole())) {
           tell("wrong_counts", null, wrong, repair);
+        }
+        if (repair) {
+          usageCoverage.complete();
         }
       }
       return new Report(pins, requests, found, counted);

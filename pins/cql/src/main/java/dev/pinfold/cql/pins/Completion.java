@@ -15,6 +15,7 @@ import dev.pinfold.cql.session.Mutations;
 import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.rules.Change;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -62,7 +63,8 @@ final class Completion {
       writes.add(events.deletion(attempt.cid, plan.number(), plan.number()));
     }
     writes.addAll(events.writes(attempt.cid, plan.number(), happened));
-    return new Applied(plan.number(), writes, CountDeltas.of(change.before(), change.after()));
+    Instant at = attempt.proposal instanceof Installed ? null : plan.at();
+    return new Applied(plan.number(), writes, CountDeltas.of(change.before(), change.after(), at));
   }
 
   /// Answers applied changes after their secondary data is durable, or will be.

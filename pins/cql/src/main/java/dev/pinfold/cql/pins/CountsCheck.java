@@ -29,21 +29,25 @@ final class CountsCheck {
   /// @param there what the pins say
   /// @param repair whether wrong counts are corrected, by adding the difference to the row of this
   ///     writer
+  /// @param withUsage whether wrong usage counts are reported; they are repaired in either case
   /// @return the wrong ones, in words
-  List<String> compare(Map<CountSubject, long[]> there, boolean repair) {
+  List<String> compare(Map<CountSubject, long[]> there, boolean repair, boolean withUsage) {
     Map<CountSubject, long[]> kept = new TreeMap<>();
     Set<CountSubject> subjects = new HashSet<>(there.keySet());
     subjects.add(CountSubject.PINS);
     subjects.add(CountSubject.PLACEMENTS);
+    subjects.add(CountSubject.BYTES);
+    subjects.addAll(counts.usageSubjects());
     counts.peers().forEach(peer -> subjects.add(CountSubject.peer(peer)));
     for (CountSubject subject : subjects) {
-      kept.put(subject, counts.of(subject));
+      kept.put(subject, counts.signed(subject));
     }
     CountDeltas wrong = CountDeltas.correcting(kept, there);
     if (repair && !wrong.isEmpty()) {
       correct(wrong);
     }
     return wrong.bySubject().keySet().stream()
+        .filter(subject -> withUsage || !subject.isUsage())
         .map(subject -> difference(subject, kept.get(subject), there.get(subject)))
         .toList();
   }
@@ -68,7 +72,7 @@ final class CountsCheck {
     return text.toString();
   }
 
-  private void correct(CountDeltas wrong) {
+  void correct(CountDeltas wrong) {
     long number = numbers.reserve(1, 0);
     counts.add(number, wrong);
     try {

@@ -38,6 +38,7 @@ import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.Rounds;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.rules.PinRules;
+import dev.pinfold.pins.usage.UsageCounters;
 import java.lang.System.Logger;
 import java.time.Clock;
 import java.time.Instant;
@@ -78,6 +79,7 @@ public final class CqlPinStore implements MovablePinStore {
   private final RetentionCleaner forgetting;
   private final Scans scans;
   private final Check check;
+  private final CqlUsage usage;
 
   private CqlPinStore(Cql cql, PinRules rules, Clock clock, Writers writers, KnownPins known) {
     this.cql = cql;
@@ -96,7 +98,8 @@ public final class CqlPinStore implements MovablePinStore {
 
     // Secondary data.
     this.counts = new Counts(cql, writers, numbers::openNumbers);
-    Coverage coverage = new Coverage(cql, slots.isNew());
+    Coverage coverage = new Coverage(cql, Coverage.LISTS, slots.isNew());
+    Coverage usageCoverage = new Coverage(cql, Coverage.USAGE, slots.isNew());
     this.lists = new Lists(cql, truth, clock, this::settled, coverage::isWhole);
     this.events = new Events(cql, slots);
 
@@ -145,7 +148,10 @@ public final class CqlPinStore implements MovablePinStore {
             lists,
             counts,
             coverage,
+            usageCoverage,
             new Misplaced(cql, slots, events, this));
+    this.usage =
+        new CqlUsage(counts, new CountsCheck(counts, numbers), usageCoverage, scans::awaitMoment);
   }
 
   /// Opens the store in a keyspace with its tables. Closing it closes `cql`.
@@ -432,6 +438,11 @@ public final class CqlPinStore implements MovablePinStore {
   @Override
   public long pinCount() {
     return counts.of(CountSubject.PINS)[0];
+  }
+
+  @Override
+  public UsageCounters usage() {
+    return usage;
   }
 
   @Override

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class CqlRegistry implements Registry {
 
   /// Kinds with one record per owner.
-  private static final Set<String> LARGE = Set.of("owners", "owner-numbers", "tokens");
+  private static final Set<String> LARGE = Set.of("owners", "owner-numbers", "tokens", "usage");
 
   /// Number of partitions for each of those kinds.
   static final int BUCKETS = 512;

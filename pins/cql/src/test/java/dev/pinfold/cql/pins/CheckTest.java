@@ -1,6 +1,7 @@
 package dev.pinfold.cql.pins;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -26,9 +27,11 @@ import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.rules.RetryPolicy;
 import dev.pinfold.pins.testkit.Invariants;
 import dev.pinfold.pins.testkit.Samples;
+import dev.pinfold.pins.usage.Usage;
 import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.time.Instant;
+import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
@@ -142,6 +145,39 @@ class CheckTest {
     assertEquals(100, check(true).size());
   }
 
+  /// As after an upgrade from a version without usage counters, and a removal before the repair.
+  @Test
+  void usageIsCountedByARepair() {
+    want(Samples.v1(0), 3, 300);
+    long epoch = Objects.requireNonNull(store.pin(Samples.v1(0))).placements().get("a").epoch();
+    store
+        .apply(
+            new Command.Acknowledge(Samples.v1(0), "a", epoch, Command.Observation.PINNED, "", 500))
+        .orThrow();
+    store.close();
+    execute("DELETE FROM facts WHERE name = 'usage' IF EXISTS");
+    try (Cql cql = cluster.cql()) {
+      // With the timestamp of the last write, so that later writes are not shadowed.
+      for (String subject : List.of("bytes", "usage/1", "usage/2", "usage/3")) {
+        String read = "SELECT WRITETIME(upto) FROM pin_counts WHERE subject = ?";
+        long stamp = Objects.requireNonNull(cql.one(cql.prepare(read).bind(subject))).getLong(0);
+        execute("DELETE FROM pin_counts USING TIMESTAMP ? WHERE subject = ?", stamp, subject);
+      }
+    }
+    store = cluster.open(RetryPolicy.DEFAULT, CLOCK);
+    assertEquals(0, store.usage().totalBytes());
+    store.apply(new Command.Release(Samples.v1(0), 3, null, ON_A, null, null)).orThrow();
+    store.awaitSettled();
+    assertEquals(List.of(), check(false));
+    assertFalse(store.usage().isComplete());
+
+    assertEquals(List.of(), check(true));
+    assertTrue(store.usage().isComplete());
+    assertEquals(new Usage(10, 500), store.usage().of(1));
+    assertEquals(Usage.ZERO, store.usage().read(3, LocalDate.MAX, LocalDate.MIN).current());
+    Invariants.checkUsage(store);
+  }
+
   @Test
   void countsThatAreWrongAreCorrected() {
     execute("DELETE FROM pin_counts WHERE subject = 'owner/1'");
@@ -151,7 +187,7 @@ class CheckTest {
         List.of(7L));
     assertEquals(17, store.pinCount());
     assertEquals(
-        Set.of("pins: 17 counted, 10 there"),
+        Set.of("pins: 17 counted, 10 found"),
         check(true).stream().map(Finding::details).collect(Collectors.toSet()));
     assertEquals(10, store.pinCount());
     assertEquals(List.of(), check(false));
@@ -231,7 +267,12 @@ class CheckTest {
               .bind(Slots.open(cql).of(cid), ByteBuffer.wrap(cid.bytes())));
     }
     List<Finding> findings = check(true);
-    assertEquals(1, findings.size());
     assertEquals(new Finding("wrong_sum", cid, "part 0", false), findings.getFirst());
+    assertEquals(
+        List.of(
+            "bytes: 0 counted, 8 found",
+            "usage/1: bytes 0 counted, 8 found",
+            "usage/2: bytes 0 counted, 8 found"),
+        findings.stream().skip(1).map(Finding::details).toList());
   }
 }

@@ -132,6 +132,7 @@ final class CommandWriter {
             pin, submission.command(), wanted -> request(transaction, wanted), now, version);
     if (!change.isEmpty()) {
       write(transaction, counting, id, change, submission.audited());
+      counting.usage(change.before(), change.after(), now);
     }
     if (operation != null && change.outcome() instanceof Outcome.Done done) {
       transaction.put(

@@ -4,6 +4,7 @@ import dev.pinfold.documents.DatabaseTransaction;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.PlacementStatus;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.IntFunction;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class CounterDeltas {
 
   static final String PLACEMENTS = "placements/";
+  static final String REQUESTS = "requests/";
 
   private static final PinStatus[] PIN_STATUSES = PinStatus.values();
   private static final PlacementStatus[] STATUSES = PlacementStatus.values();
@@ -26,9 +28,10 @@ final class CounterDeltas {
   private final Map<Integer, long[]> ofOwners = new HashMap<>();
   private final Map<String, long[]> ofPeers = new HashMap<>();
   private final long[] ofAll = new long[STATUSES.length];
+  private final DocumentUsage.Deltas usage = new DocumentUsage.Deltas();
 
   static String requests(int owner, PinStatus status) {
-    return "requests/" + owner + '/' + status.number();
+    return REQUESTS + owner + '/' + status.number();
   }
 
   static String placements(@Nullable String peer, PlacementStatus status) {
@@ -55,8 +58,16 @@ final class CounterDeltas {
     }
   }
 
+  /// Counts the effect of a pin's change on stored bytes.
+  ///
+  /// @param at the time of a command, or null if the pin comes from another store
+  void usage(@Nullable Pin before, @Nullable Pin after, @Nullable Instant at) {
+    usage.add(before, after, at);
+  }
+
   /// Adds what was counted to the counters.
   void addTo(DatabaseTransaction transaction) {
+    usage.forEach(transaction::add);
     ofOwners.forEach(
         (owner, deltas) -> add(transaction, deltas, i -> requests(owner, PIN_STATUSES[i])));
     ofPeers.forEach((peer, deltas) -> add(transaction, deltas, i -> placements(peer, STATUSES[i])));

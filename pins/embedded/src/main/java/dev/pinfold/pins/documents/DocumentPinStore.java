@@ -27,6 +27,7 @@ import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.Rounds;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.rules.PinRules;
+import dev.pinfold.pins.usage.UsageCounters;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Instant;
@@ -77,6 +78,7 @@ public final class DocumentPinStore implements MovablePinStore {
   private final ImageInstaller installing;
   private final Lists lists;
   private final RequestLists requests;
+  private final DocumentUsage usage;
 
   /// Opens the store in a database, and creates its indexes.
   public DocumentPinStore(Database database, PinRules rules, Clock clock) {
@@ -96,6 +98,7 @@ public final class DocumentPinStore implements MovablePinStore {
     this.installing = new ImageInstaller(database, versions);
     this.lists = new Lists(database);
     this.requests = new RequestLists(database);
+    this.usage = new DocumentUsage(database);
     PinIndexes.create(database);
   }
 
@@ -408,6 +411,11 @@ public final class DocumentPinStore implements MovablePinStore {
   @Override
   public long pinCount() {
     return database.collection(PINS).count();
+  }
+
+  @Override
+  public UsageCounters usage() {
+    return usage;
   }
 
   @Override

@@ -7,11 +7,13 @@ import dev.pinfold.documents.IndexOptions;
 import dev.pinfold.documents.ReadView;
 import dev.pinfold.pins.Registry;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -81,6 +83,29 @@ public final class DocumentRegistry implements Registry {
       }
     }
     return records;
+  }
+
+  /// Scans a kind without an index once, instead of once per page.
+  @Override
+  public void forEach(String kind, BiConsumer<String, byte[]> each) {
+    if (ORDERED.contains(kind)) {
+      Registry.super.forEach(kind, each);
+      return;
+    }
+    List<String> ids = new ArrayList<>();
+    try (ReadView view = database.readView();
+        DocumentCursor cursor = view.scan(kind, null)) {
+      while (cursor.next()) {
+        ids.add(cursor.id());
+      }
+    }
+    Collections.sort(ids);
+    for (String id : ids) {
+      byte[] record = get(kind, id);
+      if (record != null) {
+        each.accept(id, record);
+      }
+    }
   }
 
   private SortedMap<String, byte[]> ordered(String kind, String after, int max) {

@@ -90,6 +90,7 @@ final class ImageInstaller {
               List.of(),
               new Outcome.Done(after, null, false)),
           false);
+      counting.usage(before, after, null);
     }
     if (!image.events().isEmpty()) {
       transaction.put(

@@ -169,6 +169,7 @@ public final class PinLoad {
         0,
         out -> RequestDocument.write(request, out));
     counting.placed(pin, 1);
+    counting.usage(null, pin, null);
     counting.request(ref.owner(), pin.status(), 1);
   }
 }

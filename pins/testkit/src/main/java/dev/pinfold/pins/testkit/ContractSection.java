@@ -58,6 +58,7 @@ abstract class ContractSection {
   void holdsWhatAlwaysHolds() {
     try {
       Invariants.check(store);
+      Invariants.checkUsage(store);
     } finally {
       store.close();
     }

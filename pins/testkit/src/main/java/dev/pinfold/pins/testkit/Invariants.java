@@ -14,6 +14,7 @@ import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.RequestQuery;
+import dev.pinfold.pins.usage.Usage;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -165,6 +166,26 @@ public final class Invariants {
     }
     assertEquals(
         unsettled, Set.copyOf(unsettled(store, null, UNSETTLED, 100)), "what is unsettled");
+  }
+
+  /// Checks that the usage counters match the pins. Nobody may write meanwhile.
+  public static void checkUsage(PinStore store) {
+    Map<Integer, Usage> owners = new HashMap<>();
+    long total = 0;
+    try (PinStore.PinScan scan = store.scan()) {
+      for (Pin pin = scan.next(); pin != null; pin = scan.next()) {
+        Usage one = new Usage(1, pin.size());
+        total += pin.isReleased() ? 0 : pin.size();
+        pin.requests().stream()
+            .filter(ref -> !ref.id().isRetention())
+            .map(RequestRef::owner)
+            .distinct()
+            .forEach(owner -> owners.merge(owner, one, Usage::plus));
+      }
+    }
+    assertEquals(total, store.usage().totalBytes(), "stored bytes");
+    owners.forEach(
+        (owner, usage) -> assertEquals(usage, store.usage().of(owner), "usage of " + owner));
   }
 
   private static void check(Pin pin, RequestRef ref, PinRequest request) {

@@ -102,6 +102,13 @@ public abstract class PinStoreContract {
   }
 
   @Nested
+  class StoredBytes extends UsageContract {
+    StoredBytes() {
+      super(PinStoreContract.this);
+    }
+  }
+
+  @Nested
   class Concurrency extends ConcurrencyContract {
     Concurrency() {
       super(PinStoreContract.this);

@@ -40,10 +40,15 @@ class StoredKeyspaceTest {
       GoingOn.check(server);
     }
     assertClean();
+    assertClean("--repair");
+    try (Served server = Served.start(directory, options)) {
+      StoredUsage.check(server);
+    }
   }
 
-  private static void assertClean() throws Exception {
+  private static void assertClean(String... options) throws Exception {
     List<String> check = new ArrayList<>(List.of("cql", "check"));
+    check.addAll(List.of(options));
     check.addAll(List.of(SharedNode.options(NAME)));
     Program.run(check.toArray(String[]::new));
   }

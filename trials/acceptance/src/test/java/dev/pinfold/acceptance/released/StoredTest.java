@@ -65,6 +65,7 @@ class StoredTest {
         Served.Answer again = ServerMaker.repeat(server, operation);
         assertEquals("", Answers.lost(operation.path("answer"), again.json()), line);
       }
+      StoredUsage.check(server);
       GoingOn.check(server);
     }
     assertClean(database);

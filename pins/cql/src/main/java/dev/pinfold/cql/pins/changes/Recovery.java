@@ -16,9 +16,11 @@ import dev.pinfold.cql.pins.writers.Numbers;
 import dev.pinfold.cql.pins.writers.Writers;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
 import dev.pinfold.pins.PinEvent;
 import java.lang.System.Logger;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -73,7 +75,7 @@ public final class Recovery implements AutoCloseable {
     this.events = events;
     this.intents =
         cql.prepare(
-            "SELECT number, cid, events, state FROM feed"
+            "SELECT number, cid, at, events, state FROM feed"
                 + " WHERE writer = ? AND segment = ? AND number >= ?");
   }
 
@@ -130,7 +132,8 @@ public final class Recovery implements AutoCloseable {
         long number = row.getLong("number");
         Cid cid = PinRows.cid(row);
         if (applied(cid, number)) {
-          derive(dead, cid, number, Events.decode(row.getByteBuffer("events")));
+          derive(
+              dead, cid, number, row.getInstant("at"), Events.decode(row.getByteBuffer("events")));
         } else {
           cql.write(List.of(log.voids(dead, segment, number)));
         }
@@ -146,10 +149,14 @@ public final class Recovery implements AutoCloseable {
     return history.now(cid).number() == number;
   }
 
-  private void derive(int dead, Cid cid, long number, List<PinEvent> happened) {
+  private void derive(
+      int dead, Cid cid, long number, @Nullable Instant at, List<PinEvent> happened) {
     Stored before = history.before(cid, number);
     if (before != null) {
-      counts.recover(dead, number, CountDeltas.of(before.pin(), after(cid, number).pin()));
+      Pin after = after(cid, number).pin();
+      // A command sets the pin's update time, and an installed pin keeps that of its source.
+      boolean installed = after != null && !after.updated().equals(at);
+      counts.recover(dead, number, CountDeltas.of(before.pin(), after, installed ? null : at));
     }
     List<Statement<?>> writes = new ArrayList<>(events.writes(cid, number, happened));
     cql.write(writes);

@@ -3,6 +3,9 @@ package dev.pinfold.cql.pins.counts;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.RequestRef;
+import dev.pinfold.pins.usage.Usage;
+import dev.pinfold.pins.usage.UsageChange;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Map;
@@ -23,7 +26,25 @@ public final class CountDeltas {
   /// @param before null if there was no pin
   /// @param after null if the pin is removed
   public static CountDeltas of(@Nullable Pin before, @Nullable Pin after) {
+    return of(before, after, null);
+  }
+
+  /// Computes the differences that a change makes.
+  ///
+  /// @param at the time of a command, or null if the pin comes from another store
+  public static CountDeltas of(@Nullable Pin before, @Nullable Pin after, @Nullable Instant at) {
     Map<CountSubject, long[]> deltas = new TreeMap<>();
+    add(deltas, CountSubject.BYTES, 0, Usage.storedBytes(after) - Usage.storedBytes(before));
+    Usage.differences(before, after)
+        .forEach(
+            (owner, usage) -> {
+              deltas.put(CountSubject.usage(owner), new long[] {usage.pins(), usage.bytes()});
+              if (at != null) {
+                deltas.put(
+                    CountSubject.usage(owner, UsageChange.dayOf(at)),
+                    UsageChange.of(usage, at).values());
+              }
+            });
     count(deltas, before, -1);
     count(deltas, after, 1);
     deltas.values().removeIf(values -> Arrays.stream(values).allMatch(value -> value == 0));

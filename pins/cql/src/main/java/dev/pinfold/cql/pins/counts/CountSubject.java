@@ -2,8 +2,11 @@ package dev.pinfold.cql.pins.counts;
 
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.usage.UsageChange;
+import java.time.LocalDate;
 import java.util.Arrays;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /// Something that is counted, such as an owner's requests.
 ///
@@ -12,6 +15,7 @@ import java.util.Locale;
 public record CountSubject(String name, int size) implements Comparable<CountSubject> {
 
   private static final String PEER = "peer/";
+  private static final String USAGE = "usage/";
   private static final int STATUSES =
       1 + Arrays.stream(PinStatus.values()).mapToInt(PinStatus::number).max().orElseThrow();
   private static final int PLACEMENT_STATUSES =
@@ -27,6 +31,29 @@ public record CountSubject(String name, int size) implements Comparable<CountSub
   /// Placements of all peers, by [PlacementStatus].
   public static final CountSubject PLACEMENTS = new CountSubject("placements", PLACEMENT_STATUSES);
 
+  /// The size of all requested content.
+  public static final CountSubject BYTES = new CountSubject("bytes", 1);
+
+  /// The current usage of an owner: pins and bytes.
+  public static CountSubject usage(int owner) {
+    return new CountSubject(USAGE + owner, 2);
+  }
+
+  /// The change of an owner's usage on a day, as [UsageChange#values()].
+  public static CountSubject usage(int owner, LocalDate day) {
+    return new CountSubject("usage-day/" + day + "/" + owner, UsageChange.VALUES);
+  }
+
+  /// Returns the subject with this name if it is an owner's current usage, and otherwise null.
+  static @Nullable CountSubject usageNamed(String name) {
+    return name.startsWith(USAGE) ? new CountSubject(name, 2) : null;
+  }
+
+  /// Returns whether this subject counts stored content, which older versions do not maintain.
+  public boolean isUsage() {
+    return name.startsWith(USAGE) || equals(BYTES);
+  }
+
   /// Placements of one peer, by [PlacementStatus].
   public static CountSubject peer(String peer) {
     return new CountSubject(PEER + peer, PLACEMENT_STATUSES);
@@ -41,6 +68,9 @@ public record CountSubject(String name, int size) implements Comparable<CountSub
   public String nameOf(int status) {
     if (size == 1) {
       return "";
+    }
+    if (isUsage()) {
+      return status == 0 ? "pins " : "bytes ";
     }
     Enum<?> named = name.startsWith("owner/") ? PinStatus.of(status) : PlacementStatus.of(status);
     return named.name().toLowerCase(Locale.ROOT) + " ";

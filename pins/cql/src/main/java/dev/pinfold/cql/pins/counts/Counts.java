@@ -12,6 +12,7 @@ import dev.pinfold.cql.pins.writers.Writers;
 import dev.pinfold.cql.session.Cql;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -19,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -61,6 +63,7 @@ public final class Counts implements AutoCloseable {
   private static final String WRITE =
       "INSERT INTO pin_counts (subject, writer, counts, upto, beyond, missing)"
           + " VALUES (?, ?, ?, ?, ?, ?) USING TIMESTAMP ?";
+  private static final String READ_SUBJECTS = "SELECT DISTINCT subject FROM pin_counts";
   private static final String READ_PEERS = "SELECT peer FROM counted_peers WHERE bucket = ?";
   private static final String WRITE_PEER = "INSERT INTO counted_peers (bucket, peer) VALUES (?, ?)";
 
@@ -157,6 +160,11 @@ public final class Counts implements AutoCloseable {
 
   /// The counts of a subject, none below zero.
   public long[] of(CountSubject subject) {
+    return Arrays.stream(signed(subject)).map(sum -> Math.max(0, sum)).toArray();
+  }
+
+  /// Returns the sums of a subject, which may be negative.
+  public long[] signed(CountSubject subject) {
     OwnCount count;
     lock.lock();
     try {
@@ -187,9 +195,7 @@ public final class Counts implements AutoCloseable {
       } finally {
         lock.unlock();
       }
-      for (int i = 0; i < sums.length; i++) {
-        sums[i] = Math.max(0, sums[i]);
-      }
+
       return sums;
     } finally {
       lock.lock();
@@ -200,6 +206,19 @@ public final class Counts implements AutoCloseable {
         lock.unlock();
       }
     }
+  }
+
+  /// Lists the owners' usage subjects that have rows. Scans the whole table.
+  public List<CountSubject> usageSubjects() {
+    List<CountSubject> subjects = new ArrayList<>();
+    for (Row row : cql.rows(cql.prepare(READ_SUBJECTS).bind())) {
+      CountSubject subject =
+          CountSubject.usageNamed(Objects.requireNonNull(row.getString("subject")));
+      if (subject != null) {
+        subjects.add(subject);
+      }
+    }
+    return subjects;
   }
 
   /// Peers with counts, present or past, sorted by name.

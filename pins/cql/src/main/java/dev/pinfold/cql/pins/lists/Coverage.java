@@ -5,13 +5,18 @@ import dev.pinfold.cql.session.Cql;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 
-/// Tracks whether the tag and priority lists are complete. In a keyspace that predates them, a
-/// request is added only when it next changes, or by a full check with repair.
+/// Tracks whether secondary data that a later version introduced is complete. In a keyspace that
+/// predates the data, only a full check with repair completes it.
 ///
 /// Safe for use by many threads.
 public final class Coverage {
 
-  private static final String FACT = "lists";
+  /// The tag and priority lists.
+  public static final String LISTS = "lists";
+
+  /// The counters of stored bytes.
+  public static final String USAGE = "usage";
+
   private static final byte PARTIAL = 0;
   private static final byte WHOLE = 1;
 
@@ -21,17 +26,20 @@ public final class Coverage {
   private static final Duration LOOK_EVERY = Duration.ofMinutes(1);
 
   private final Cql cql;
+  private final String fact;
   private volatile boolean whole;
   private volatile long lookedNanos;
 
+  /// @param fact [#LISTS] or [#USAGE]
   /// @param isNew whether the keyspace has had no pins before
-  public Coverage(Cql cql, boolean isNew) {
+  public Coverage(Cql cql, String fact, boolean isNew) {
+    this.fact = fact;
     this.cql = cql;
     look(isNew ? WHOLE : PARTIAL);
   }
 
   private void look(byte otherwise) {
-    whole = Slots.fact(cql, FACT, value(otherwise)).equals(value(WHOLE));
+    whole = Slots.fact(cql, fact, value(otherwise)).equals(value(WHOLE));
     lookedNanos = System.nanoTime();
   }
 
@@ -39,7 +47,7 @@ public final class Coverage {
     return ByteBuffer.wrap(new byte[] {number});
   }
 
-  /// Whether no request is missing in them.
+  /// Returns whether the data covers all pins.
   public boolean isWhole() {
     if (!whole && System.nanoTime() - lookedNanos > LOOK_EVERY.toNanos()) {
       look(PARTIAL);
@@ -47,10 +55,10 @@ public final class Coverage {
     return whole;
   }
 
-  /// Records that all pins have their entries.
+  /// Records that the data covers all pins.
   public void complete() {
     if (!whole) {
-      cql.decide(cql.prepare(COMPLETE).bind(value(WHOLE), FACT, value(PARTIAL)));
+      cql.decide(cql.prepare(COMPLETE).bind(value(WHOLE), fact, value(PARTIAL)));
       look(PARTIAL);
     }
   }

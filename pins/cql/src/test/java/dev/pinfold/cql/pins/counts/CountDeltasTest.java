@@ -43,7 +43,11 @@ class CountDeltasTest {
             CountSubject.owner(1),
             new long[] {0, 2, 0, 0},
             CountSubject.owner(2),
-            new long[] {0, 1, 0, 0}),
+            new long[] {0, 1, 0, 0},
+            CountSubject.usage(1),
+            new long[] {1, 0},
+            CountSubject.usage(2),
+            new long[] {1, 0}),
         null,
         pin);
     assertAdds(
@@ -59,7 +63,11 @@ class CountDeltasTest {
             CountSubject.owner(1),
             new long[] {0, -2, 0, 0},
             CountSubject.owner(2),
-            new long[] {0, -1, 0, 0}),
+            new long[] {0, -1, 0, 0},
+            CountSubject.usage(1),
+            new long[] {-1, 0},
+            CountSubject.usage(2),
+            new long[] {-1, 0}),
         pin,
         null);
   }

@@ -1,0 +1,109 @@
+package dev.pinfold.cli.feed;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pinfold.cli.client.ApiClient;
+import java.math.RoundingMode;
+import java.time.LocalDate;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// A report from a server's usage ledger.
+///
+/// @param columns the names of the columns
+/// @param rows the rows, with one field per column
+/// @param warning why the report may be incomplete or may still change; null if it is final
+record LedgerReport(List<String> columns, List<JsonNode> rows, @Nullable String warning) {
+
+  private static final Map<String, List<String>> COLUMNS =
+      Map.of(
+          "usage",
+          List.of(
+              "owner",
+              "pins",
+              "bytes",
+              "peak_bytes",
+              "mean_bytes",
+              "pin_days",
+              "owner_id",
+              "byte_hours",
+              "pin_hours"),
+          "hours",
+          List.of("owner", "owner_id", "byte_hours", "pin_hours"),
+          "daily",
+          List.of("day", "owner", "pins", "bytes", "owner_id", "byte_hours", "pin_hours"));
+
+  /// Returns whether the ledger can answer this question.
+  static boolean answers(String question) {
+    return COLUMNS.containsKey(question);
+  }
+
+  /// Reads a report. The rows are in the same order as in a report on Parquet files.
+  static LedgerReport read(ApiClient admin, String question, LocalDate first, LocalDate last) {
+    boolean daily = question.equals("daily");
+    List<String> columns = Objects.requireNonNull(COLUMNS.get(question));
+    List<JsonNode> rows = new ArrayList<>();
+    String query = "/v1/usage?limit=1000&from=" + first + "&to=" + last + "&daily=" + daily;
+    JsonNode head = Objects.requireNonNull(admin.ask("GET", query, null));
+    for (JsonNode page = head; ; ) {
+      for (JsonNode owner : page.path("owners")) {
+        for (JsonNode amounts : daily ? owner.path("days") : List.of(owner)) {
+          ObjectNode row = JsonNodeFactory.instance.objectNode();
+          columns.forEach(name -> row.set(name, (amounts.has(name) ? amounts : owner).path(name)));
+          row.put(
+              "pin_hours", row.path("pin_hours").decimalValue().setScale(3, RoundingMode.HALF_UP));
+          rows.add(row);
+        }
+      }
+      if (!page.hasNonNull("next")) {
+        break;
+      }
+      page = Objects.requireNonNull(admin.ask("GET", query + "&after=" + page.path("next"), null));
+    }
+    String amount = question.equals("usage") ? "mean_bytes" : "byte_hours";
+    Comparator<JsonNode> order =
+        daily
+            ? Comparator.comparing(row -> row.path("day").asText())
+            : Comparator.comparing(row -> row.path(amount).bigIntegerValue().negate());
+    rows.sort(order.thenComparing(row -> row.path("owner").asText()));
+    return new LedgerReport(columns, rows, warning(head, first, last));
+  }
+
+  /// Returns the DuckDB type of each column.
+  Map<String, String> types() {
+    Map<String, String> types = new LinkedHashMap<>();
+    for (String name : columns) {
+      types.put(
+          name,
+          switch (name) {
+            case "owner" -> "VARCHAR";
+            case "day" -> "DATE";
+            case "byte_hours" -> "DECIMAL(38, 0)";
+            case "pin_hours" -> "DECIMAL(21, 3)";
+            default -> "BIGINT";
+          });
+    }
+    return types;
+  }
+
+  private static @Nullable String warning(JsonNode head, LocalDate first, LocalDate last) {
+    if (!head.path("complete").asBoolean()) {
+      return "the report is incomplete: the store has not counted the pins of an older version"
+          + " yet; on Cassandra or ScyllaDB, run \"pinfold cql check --repair\"";
+    }
+    LocalDate since = LocalDate.parse(head.path("ledger_since").asText());
+    if (since.isAfter(first)) {
+      return "the ledger starts on " + since + ", and has no usage before that day";
+    }
+    JsonNode closed = head.path("closed_through");
+    return closed.isTextual() && !LocalDate.parse(closed.asText()).isBefore(last)
+        ? null
+        : "the period is not closed yet, so the amounts can still change";
+  }
+}

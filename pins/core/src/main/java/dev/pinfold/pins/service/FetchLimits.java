@@ -1,0 +1,227 @@
+package dev.pinfold.pins.service;
+
+import dev.pinfold.base.Problem;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinIntent;
+import dev.pinfold.model.PinMode;
+import dev.pinfold.model.PinRequest;
+import dev.pinfold.model.PinStatus;
+import dev.pinfold.model.Placement;
+import dev.pinfold.model.RequestId;
+import dev.pinfold.model.RequestRef;
+import dev.pinfold.pins.Command;
+import dev.pinfold.pins.Command.Acknowledge;
+import dev.pinfold.pins.Command.Observation;
+import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinBatches;
+import dev.pinfold.pins.PinStore;
+import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.rules.OverQuota;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Enforces byte quotas on content whose size is learned while or after a peer fetches it.
+///
+/// A fetch is limited to the largest remaining quota among the owners of the pin. When a peer
+/// reports a size, or stops at that limit, each owner's quota is checked:
+///
+/// - If the content fits no request, the pin fails ([OverQuota]).
+/// - If it fits only some, the others are removed and recorded in [QuotaFailures], because all
+///   requests of a pin have the same status.
+///
+/// Thread-safe.
+final class FetchLimits {
+
+  private static final String OUTDATED = "the fetch stopped at a byte limit that no longer applies";
+
+  private final PinService service;
+  private final PinStore store;
+  private final ByteQuotas quotas;
+
+  FetchLimits(PinService service) {
+    this.service = service;
+    this.store = service.store();
+    this.quotas = service.byteQuotas();
+  }
+
+  /// Returns the most bytes that a peer may fetch for a pin, or [ByteQuotas#UNLIMITED].
+  long of(Pin pin) {
+    if (!quotas.areInUse() || (pin.size() > 0 && pin.status() == PinStatus.PINNED)) {
+      return ByteQuotas.UNLIMITED;
+    }
+    Set<Integer> limited = limitedOwners(pin);
+    if (limited.isEmpty()
+        || pin.requests().stream()
+            .anyMatch(
+                request -> needsAll(request, pin.mode()) && !limited.contains(request.owner()))) {
+      return ByteQuotas.UNLIMITED;
+    }
+    long remaining = limited.stream().mapToLong(quotas::remaining).max().orElseThrow();
+    return remaining == ByteQuotas.UNLIMITED ? remaining : pin.size() + remaining;
+  }
+
+  /// A direct request on a recursive pin, or a retention, is not the reason for the fetch.
+  private static boolean needsAll(RequestRef request, PinMode mode) {
+    return request.mode() == mode && !request.id().isRetention();
+  }
+
+  /// Returns the owners whose requests on a pin can fail because of their quota.
+  private Set<Integer> limitedOwners(Pin pin) {
+    Set<Integer> limited = new HashSet<>();
+    Set<Integer> exempt = new HashSet<>();
+    PinMode mode = pin.mode();
+    for (RequestRef request : pin.requests()) {
+      if (needsAll(request, mode)) {
+        ByteQuotas.Limit limit = quotas.limit(request.owner());
+        boolean applies = limit.bytes() > 0 && request.id().millis() >= limit.sinceMillis();
+        (applies ? limited : exempt).add(request.owner());
+      }
+    }
+    limited.removeAll(exempt);
+    return limited;
+  }
+
+  /// Applies acknowledgements, after checking the sizes in them against the quotas.
+  ///
+  /// @return one outcome per acknowledgement, in order
+  List<Outcome> acknowledge(List<Acknowledge> reports) {
+    boolean stopped = reports.stream().anyMatch(OverQuota::isReported);
+    List<Cid> sized =
+        reports.stream().filter(report -> report.size() > 0).map(Acknowledge::cid).toList();
+    if (!stopped && (sized.isEmpty() || !quotas.areInUse())) {
+      return apply(reports);
+    }
+    Set<Integer> owners = new HashSet<>();
+    pins(sized).values().forEach(pin -> owners.addAll(limitedOwners(pin)));
+    if (!stopped && owners.isEmpty()) {
+      return apply(reports);
+    }
+    Batch batch = new Batch();
+    List<Outcome> outcomes = quotas.exclusively(owners, () -> batch.run(reports, pins(sized)));
+    batch.exceeded.forEach(quotas::report);
+    return outcomes;
+  }
+
+  private Map<Cid, Pin> pins(List<Cid> cids) {
+    Map<Cid, Pin> pins = new HashMap<>();
+    for (Pin pin : PinBatches.abridged(store, cids)) {
+      if (pin != null) {
+        pins.put(pin.cid(), pin);
+      }
+    }
+    return pins;
+  }
+
+  private List<Outcome> apply(List<? extends Command> commands) {
+    return service.apply(commands.stream().map(Submission::of).toList());
+  }
+
+  /// The decisions on one list of acknowledgements.
+  private final class Batch {
+    private final Map<Integer, Long> remaining = new HashMap<>();
+    private final Set<Integer> exceeded = new HashSet<>();
+    private final List<Command> retries = new ArrayList<>();
+
+    List<Outcome> run(List<Acknowledge> reports, Map<Cid, Pin> pins) {
+      List<Acknowledge> decided = reports.stream().map(report -> decide(report, pins)).toList();
+      List<Outcome> outcomes = new ArrayList<>(apply(decided));
+      for (int i = 0; i < outcomes.size(); i++) {
+        Acknowledge report = reports.get(i);
+        if (OverQuota.isReported(decided.get(i))
+            && outcomes.get(i) instanceof Outcome.Done(Pin after, _, _)
+            && after != null) {
+          Pin checked = Objects.requireNonNull(pins.get(report.cid()));
+          if (!after.requests().equals(checked.requests())) {
+            // A request arrived in the meantime, and its owner may have enough quota.
+            retries.add(new Command.Recover(report.cid(), null));
+          } else if (report.observation() == Observation.PINNED) {
+            outcomes.set(i, new Outcome.Stale(PinIntent.RELEASED, report.epoch()));
+          }
+        }
+      }
+      if (!retries.isEmpty()) {
+        apply(retries);
+      }
+      return outcomes;
+    }
+
+    /// Returns the acknowledgement to apply in place of a peer's report.
+    private Acknowledge decide(Acknowledge report, Map<Cid, Pin> pins) {
+      Pin pin = pins.get(report.cid());
+      if (pin != null && report.size() > pin.size() && isCurrent(report, pin)) {
+        long more = report.size() - pin.size();
+        Set<Integer> limited = limitedOwners(pin);
+        Set<Integer> over =
+            limited.stream().filter(owner -> room(owner) < more).collect(Collectors.toSet());
+        exceeded.addAll(over);
+        PinMode mode = pin.mode();
+        List<RequestRef> failing =
+            pin.requests().stream()
+                .filter(request -> needsAll(request, mode) && over.contains(request.owner()))
+                .toList();
+        if (failing.size() == pin.requests().size()) {
+          return failed(report, OverQuota.error(report.size()));
+        }
+        failing.forEach(request -> remove(request.id(), report.size()));
+        if (!OverQuota.isReported(report)) {
+          limited.removeAll(over);
+          limited.forEach(owner -> remaining.put(owner, room(owner) - more));
+          pins.put(pin.cid(), pin.withSize(report.size()));
+        }
+      }
+      if (!OverQuota.isReported(report)) {
+        return report;
+      }
+      if (pin != null && isCurrent(report, pin)) {
+        retries.add(new Command.Recover(report.cid(), report.peer()));
+      }
+      return failed(report, OUTDATED);
+    }
+
+    private long room(int owner) {
+      return remaining.computeIfAbsent(owner, quotas::remaining);
+    }
+
+    private void remove(RequestId id, long bytes) {
+      PinRequest request = store.request(id);
+      if (request == null) {
+        return;
+      }
+      service.quotaFailures().record(request, OverQuota.error(bytes));
+      Command release =
+          new Command.Release(request.cid(), id.owner(), id, service.allocator(), null, null);
+      Outcome outcome = apply(List.of(release)).getFirst();
+      if (!(outcome instanceof Outcome.Refused(Problem problem)
+          && problem.kind() == Problem.Kind.NOT_FOUND)) {
+        // The agent repeats its report after a failure.
+        outcome.orThrow();
+      }
+    }
+  }
+
+  private static boolean isCurrent(Acknowledge report, Pin pin) {
+    Placement placement = pin.placements().get(report.peer());
+    return placement != null
+        && placement.epoch() == report.epoch()
+        && placement.status().intent() == PinIntent.HELD
+        && !OverQuota.hasFailed(placement);
+  }
+
+  private static Acknowledge failed(Acknowledge report, String error) {
+    return new Acknowledge(
+        report.cid(),
+        report.peer(),
+        report.epoch(),
+        Observation.FAILED,
+        error,
+        0,
+        report.allocator());
+  }
+}

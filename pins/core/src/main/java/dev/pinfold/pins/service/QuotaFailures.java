@@ -1,0 +1,85 @@
+package dev.pinfold.pins.service;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.PinRequest;
+import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.PinStatus;
+import dev.pinfold.model.RequestId;
+import dev.pinfold.pins.Registry;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/// Remembers for a week the requests that were removed from a shared pin because they exceeded
+/// their owner's byte quota, so that a client that polls its request learns the reason.
+///
+/// Thread-safe.
+public final class QuotaFailures {
+
+  private static final String KIND = "quota-failures";
+  private static final Duration KEPT = Duration.ofDays(7);
+
+  /// A request that was removed, and the reason.
+  ///
+  /// @param request the removed request, with only its name and the status `failed`
+  public record Failed(PinRequest request, String reason) {}
+
+  private final Registry registry;
+  private final Clock clock;
+
+  QuotaFailures(Registry registry, Clock clock) {
+    this.registry = registry;
+    this.clock = clock;
+  }
+
+  void record(PinRequest request, String reason) {
+    registry.put(
+        KIND,
+        request.id().toString(),
+        Owners.write(
+            JsonNodeFactory.instance
+                .objectNode()
+                .put("cid", request.cid().toString())
+                .put("name", request.spec().name())
+                .put("reason", reason)
+                .put("at", clock.millis())));
+  }
+
+  /// Returns the failure of an owner's request, or null if there is none.
+  public @Nullable Failed find(Owner owner, RequestId id) {
+    byte[] json = id.owner() == owner.number() ? registry.get(KIND, id.toString()) : null;
+    if (json == null) {
+      return null;
+    }
+    ObjectNode node = Owners.read(json);
+    return new Failed(
+        new PinRequest(
+            id,
+            Cid.parse(node.path("cid").asText()),
+            false,
+            new PinSpec.Builder().name(node.path("name").asText()).build(),
+            Instant.ofEpochMilli(id.millis()),
+            PinStatus.FAILED,
+            0),
+        node.path("reason").asText());
+  }
+
+  /// Deletes the failure of an owner's request, and returns whether there was one.
+  public boolean remove(Owner owner, RequestId id) {
+    return id.owner() == owner.number() && registry.remove(KIND, id.toString());
+  }
+
+  void forgetExpired() {
+    long oldest = clock.millis() - KEPT.toMillis();
+    registry.forEach(
+        KIND,
+        (id, json) -> {
+          if (Owners.read(json).path("at").asLong() < oldest) {
+            registry.remove(KIND, id);
+          }
+        });
+  }
+}
