@@ -14,14 +14,17 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Webhooks of server processes: the API and the CLI, and delivery across kills on every store.
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
 class WebhooksTest {
 
   private static final List<String> SETTINGS =
@@ -169,11 +172,13 @@ class WebhooksTest {
           "--set",
           "replicated.name=m" + i);
     }
-    String leader =
-        Await.until(
-            "a leader",
-            () -> servers.getFirst().admin().get("/v1/cluster").json().path("leader").asText(""),
-            name -> !name.isEmpty());
+    for (ServerProcess member : servers) {
+      Await.until(
+          "a complete cluster",
+          () -> member.admin().get("/v1/cluster").json(),
+          status -> status.path("leader").isTextual() && status.path("alerts").isEmpty());
+    }
+    String leader = servers.getFirst().admin().get("/v1/cluster").json().path("leader").asText();
     int index = Integer.parseInt(leader.substring(1));
     deliversAcross(servers.get((index + 1) % 3), servers.get(index)::kill);
   }
