@@ -57,6 +57,11 @@ public class Operation {
     }
   }
 
+  /// Runs work that must not stop halfway, such as cleanup, without the current limits.
+  public static void withoutLimits(Runnable work) {
+    ScopedValue.where(CURRENT, new Operation()).run(work);
+  }
+
   /// Runs work on the current thread as part of this operation.
   public final <T> T run(Supplier<T> work) {
     return ScopedValue.where(CURRENT, this).call(work::get);

@@ -91,6 +91,7 @@ final class Client {
     }
     try (MemoryBudget memory = commands.memoryBudget(account)) {
       BasicOutputBuffer answer = receive(length, in, account, memory);
+      commands.countTraffic(length, answer == null ? 0 : answer.getSize());
       if (answer != null) {
         memory.resetTo(answer.getInternalBuffer().length);
         await(true);

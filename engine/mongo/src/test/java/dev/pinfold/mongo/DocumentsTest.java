@@ -356,9 +356,12 @@ final class DocumentsTest {
   }
 
   @Test
-  void theReverseNaturalOrderIsRefusedForIdsThatDoNotShowIt() {
+  void theReverseNaturalOrderIsRefusedInATransactionForIdsThatDoNotShowIt() {
     things.insertMany(List.of(json("{_id: 'z'}"), json("{_id: 'b'}")));
-    assertCode(238, () -> things.find().sort(json("{$natural: -1}")).first());
+    try (ClientSession session = served.client.startSession()) {
+      session.startTransaction();
+      assertCode(238, () -> things.find(session).sort(json("{$natural: -1}")).first());
+    }
   }
 
   @ParameterizedTest
@@ -371,8 +374,8 @@ final class DocumentsTest {
         "73    | {find: '$users'}",
         "100   | {drop: '@', writeConcern: {w: 2}}",
         "2     | {create: 'checked', validator: {$jsonSchema: {}}}",
-        "67    | {createIndexes: '@', indexes: [{key: {a: 1}, name: 'a', unique: true, partialFilterExpression: {b: 1}}]}",
-        "67    | {createIndexes: '@', indexes: [{key: {'a.0': 1}, name: 'a', unique: true}]}",
+        "67    | {createIndexes: '@', indexes: [{key: {a: 1}, name: 'a', partialFilterExpression: {b: {$ne: 1}}}]}",
+        "67    | {createIndexes: '@', indexes: [{key: {a: '2dsphere'}, name: 'a'}]}",
         "238   | {aggregate: '@', pipeline: [{$set: {a: {$convert: {input: 'March 9, 2024', to: 'date', onError: null}}}}], cursor: {}}",
         "40324 | {aggregate: '@', pipeline: [{$geoNear: {}}], cursor: {}}",
         "10334 | {aggregate: '@', pipeline: [{$set: {a: {$reduce: {input: {$range: [0, 99]}, initialValue: 'x', in: {$concat: ['$$value', '$$value']}}}}}], cursor: {}}",

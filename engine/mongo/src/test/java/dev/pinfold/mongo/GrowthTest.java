@@ -174,6 +174,8 @@ final class GrowthTest {
     calls.addAll(
         List.of(
             "'$s', 0, 2",
+            "2026",
+            "'2026-01-31', 'UTC', '%Y-%m-%d'",
             "'$s', '$s', '$s'",
             "'$d', '$s', '$a'",
             "'$t', 'UTC'",

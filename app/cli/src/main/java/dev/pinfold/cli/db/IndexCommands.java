@@ -187,7 +187,7 @@ final class IndexCommands implements Runnable {
       Collection documents = existing(database, collection);
       for (IndexDefinition index : documents.indexes()) {
         IndexRule rule = documents.rule(index);
-        List<String> paths = index.paths().stream().map(Path::toString).toList();
+        List<String> paths = index.sources().stream().map(Path::toString).toList();
         Duration lifetime = rule.lifetime();
         String after = lifetime == null ? null : DurationText.print(lifetime);
         if (output().isJson()) {

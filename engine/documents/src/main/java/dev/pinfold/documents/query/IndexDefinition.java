@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Definition of a secondary index over one or several paths.
@@ -108,11 +109,22 @@ public record IndexDefinition(int id, String name, List<Path> paths, boolean spa
   /// Number of values in an entry: one for each path, and the member's name for a path that indexes
   /// members.
   public int fields() {
+    ComputedIndex computed = ComputedIndex.of(this);
+    if (computed != null) {
+      return computed.fields();
+    }
     int fields = paths.size();
     for (Path path : paths) {
       fields += isWildcard(path) ? 1 : 0;
     }
     return fields;
+  }
+
+  /// Returns the paths whose values determine the entries. They differ from [#paths] only for a
+  /// [ComputedIndex].
+  public List<Path> sources() {
+    ComputedIndex computed = ComputedIndex.of(this);
+    return computed == null ? paths : computed.sources().stream().map(Path::of).toList();
   }
 
   /// Returns whether a path indexes the members of a map.
@@ -124,6 +136,21 @@ public record IndexDefinition(int id, String name, List<Path> paths, boolean spa
   ///
   /// @throws ProblemException `index_parallel_arrays`, `index_too_many_entries`
   public List<byte[]> entriesOf(byte[] packed, NodeNames names) {
+    ComputedIndex computed = ComputedIndex.of(this);
+    if (computed != null) {
+      return limited(
+          distinct(
+              computed
+                  .entries(packed, names)
+                  .distinct()
+                  .limit(ENTRIES_MAX + 1)
+                  .map(
+                      values ->
+                          values.stream()
+                              .map(OrderedKey::ofString)
+                              .reduce(new byte[0], IndexDefinition::joined))
+                  .collect(Collectors.toCollection(ArrayList::new))), ENTRIES_MAX);
+    }
     List<byte[]> plain = plainEntries(packed, names);
     return plain != null ? plain : anyEntries(packed, names);
   }
@@ -194,8 +221,10 @@ public record IndexDefinition(int id, String name, List<Path> paths, boolean spa
       }
       entries = combine(entries, keys);
     }
-    int allowed = many != null && isWildcard(many) ? MEMBER_ENTRIES_MAX : ENTRIES_MAX;
-    if (entries.size() > allowed) {
+return limited(entries, many != null && isWildcard(many) ? MEMBER_ENTRIES_MAX : ENTRIES_MAX); }
+
+private List<byte[]> limited(List<byte[]> entries, int allowed) {
+if (entries.size() > allowed) {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.LIMIT,

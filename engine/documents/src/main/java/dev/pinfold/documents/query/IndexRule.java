@@ -60,7 +60,15 @@ public record IndexRule(boolean unique, @Nullable Duration lifetime) {
     if (lifetime == null) {
       return index.entriesOf(packed, names);
     }
-    Instant time = TimeAt.first(packed, index.paths().getFirst(), names);
+    ComputedIndex computed = ComputedIndex.of(index);
+    Instant time =
+        computed == null
+            ? TimeAt.first(packed, index.paths().getFirst(), names)
+            : computed
+                .entries(packed, names)
+                .findFirst()
+                .map(entry -> Instant.parse(entry.getFirst()))
+                .orElse(null);
     return time == null ? List.of() : List.of(endingAt(time.plus(lifetime)));
   }
 

@@ -240,7 +240,7 @@ final class Planner {
   }
 
   private Plan.@Nullable IndexRanges ranges(IndexDefinition index, List<Filter> conjuncts) {
-    if (!isCovered(index, conjuncts)) {
+    if (ComputedIndex.of(index) != null || !isCovered(index, conjuncts)) {
       return null;
     }
     List<Head> heads = List.of(new Head(new byte[0], ""));

@@ -610,7 +610,7 @@ public final class Engine implements AutoCloseable {
     // The write has committed, so the limits of its request must not make it appear to fail.
     committed.forGrown(
         (collection, id) ->
-            new Operation() {}.run(
+            Operation.withoutLimits(
                 () ->
                     transact(
                         "lay out again",

@@ -23,7 +23,7 @@ final class IndexPaths {
     }
     List<IndexDefinition> touched = new ArrayList<>();
     for (IndexDefinition index : indexes) {
-      for (Path path : index.paths()) {
+      for (Path path : index.sources()) {
         if (overlap(path, written)) {
           touched.add(index);
           break;
@@ -64,7 +64,7 @@ final class IndexPaths {
   static Set<Path> readBy(List<IndexDefinition> indexes, Schema schema) {
     Set<Path> places = new LinkedHashSet<>();
     for (IndexDefinition index : indexes) {
-      for (Path path : index.paths()) {
+      for (Path path : index.sources()) {
         places.add(upToArray(path, schema));
       }
     }

@@ -71,7 +71,7 @@ public final class UniqueValues {
             index.id(),
             index.name(),
             index.fields(),
-            index.paths().stream().map(Object::toString).toList(),
+            index.sources().stream().map(Object::toString).toList(),
             values,
             Keys.id(document));
     if (engine.isShard()) {

@@ -1,5 +1,6 @@
 package dev.pinfold.mongo.commands;
 
+import dev.pinfold.base.Operation;
 import dev.pinfold.documents.Database;
 import dev.pinfold.mongo.access.Account;
 import dev.pinfold.mongo.commands.Commands.Needs;
@@ -36,14 +37,7 @@ final class CollectionCommands {
         Needs.WRITE,
         "capped collation idIndex " + CHANGEABLE,
         ServerCommands.doing(CollectionCommands::create));
-    commands.define(
-        "collMod",
-        Needs.WRITE,
-        CHANGEABLE,
-        ServerCommands.doing(
-            request ->
-                catalog.setOptions(
-                    request.namespace(), options(request, catalog.options(request.namespace())))));
+    commands.define("collMod", Needs.WRITE, "index " + CHANGEABLE, CollectionCommands::modify);
     commands.define(
         "drop",
         Needs.WRITE,
@@ -105,12 +99,12 @@ final class CollectionCommands {
   private static BsonDocument options(Request request, BsonDocument before) {
     Fields command = request.command;
     Code.NOT_IMPLEMENTED.unless(!command.flag("capped"), "capped collections are not supported");
-    command.choice("validationLevel", "strict");
+    command.choice("validationLevel", "strict", "moderate", "off");
     command.choice("validationAction", "error");
     Predicate<BsonDocument> _ =
         new Filters(request.context(command)).compile(command.document("validator"));
     BsonDocument options = Values.copy(before);
-    Stream.of("validator", "collation", "changeStreamPreAndPostImages")
+    Stream.of("validator", "validationLevel", "collation", "changeStreamPreAndPostImages")
         .filter(command::has)
         .forEach(name -> options.put(name, command.value(name)));
     return options;
@@ -127,12 +121,59 @@ final class CollectionCommands {
     BsonDocument options = options(request, new BsonDocument());
     Catalog catalog = request.catalog();
     Code.NAMESPACE_EXISTS.unless(
-        !catalog.has(request.namespace()) || catalog.options(request.namespace()).equals(options),
+        !catalog.has(request.namespace())
+            || withDefaults(catalog.options(request.namespace())).equals(withDefaults(options)),
         "the collection already exists, with other options");
-    catalog.ensure(request.namespace());
-    if (!options.isEmpty()) {
-      catalog.setOptions(request.namespace(), options);
+    Operation.withoutLimits(
+        () -> {
+          boolean isNew = !catalog.has(request.namespace());
+          catalog.ensure(request.namespace());
+          if (isNew) {
+            request
+                .server
+                .store
+                .indexes()
+                .collateIds(request.namespace(), request.command.document("collation"));
+          }
+          if (!options.isEmpty()) {
+            catalog.setOptions(request.namespace(), options);
+          }
+        });
+  }
+
+  private static BsonDocument withDefaults(BsonDocument options) {
+    BsonDocument all = Values.document("validationLevel", "strict");
+    all.putAll(options);
+    return all;
+  }
+
+  private static BsonDocument modify(Request request) {
+    Namespace namespace = request.namespace();
+    BsonDocument options = options(request, request.catalog().options(namespace));
+    BsonDocument answer = new BsonDocument();
+    if (request.command.has("index")) {
+      Fields index =
+          Fields.of(
+              "collMod.index",
+              request.command.value("index"),
+              "name keyPattern expireAfterSeconds");
+      BsonValue seconds = index.value("expireAfterSeconds");
+      BsonDocument old =
+          request
+              .server
+              .store
+              .indexes()
+              .setExpiry(
+                  namespace, index.value(index.has("name") ? "name" : "keyPattern"), seconds);
+      answer =
+          Values.document(
+              "expireAfterSeconds_old",
+              old.get("expireAfterSeconds"),
+              "expireAfterSeconds_new",
+              seconds);
     }
+    request.catalog().setOptions(namespace, options);
+    return answer;
   }
 
   private static Stream<Namespace> all(Request request) {

@@ -71,6 +71,8 @@ public final class Commands implements AutoCloseable {
   final Cursors cursors = new Cursors();
   final Sessions sessions = new Sessions();
   final IntSupplier connections;
+  final LongAdder bytesIn = new LongAdder();
+  final LongAdder bytesOut = new LongAdder();
   final Map<String, LongAdder> counts = new HashMap<>();
 
   private final Map<String, Entry> table = new HashMap<>();
@@ -145,6 +147,12 @@ public final class Commands implements AutoCloseable {
     return answer.append(
         "operationTime",
         new BsonTimestamp(database.isSharded() ? 1 : Math.max(1, database.sequence())));
+  }
+
+  /// Counts the bytes of a message and its response for `serverStatus`.
+  public void countTraffic(long received, long sent) {
+    bytesIn.add(received);
+    bytesOut.add(sent);
   }
 
   public static BsonDocument failure(CommandException failure) {

@@ -47,20 +47,30 @@ record Hints(Request request, Namespace namespace, Fields statement) {
             "$and", List.of(filter), "$nor", List.of(Values.document("$nor", List.of(contained))));
   }
 
-  /// Returns the sort, with the natural order replaced by the order of `_id`.
+  /// Returns the sort. The natural order becomes the order of `_id` if the ids are ObjectIds, which
+  /// ascend, or if the insertion order is not available.
   BsonDocument sort(BsonDocument sort, Context context) {
     BsonValue direction = Values.at(sort.isEmpty() ? hint() : sort, List.of("$natural"));
     if (Values.isMissing(direction)) {
       return sort;
     }
     Code.BAD_VALUE.unless(sort.size() <= 1, "$natural must be the only key of a sort");
-    if (Numbers.real(direction) < 0) {
+    boolean backward = Numbers.real(direction) < 0;
+    // A forward hint usually only asks for a full scan.
+    if (backward || !sort.isEmpty()) {
       List<BsonValue> ends =
           Stream.of(1, -1).flatMap(end -> firstId(end, context).stream()).toList();
+      if (!ends.stream().allMatch(BsonValue::isObjectId)
+          && !request.server.database.isSharded()
+          && !request.isInTransaction()
+          && request.catalog().has(namespace)) {
+        return Values.document("$natural", direction);
+      }
       Code.NOT_IMPLEMENTED.unless(
-          ends.stream().allMatch(BsonValue::isObjectId)
+          !backward
+              || ends.stream().allMatch(BsonValue::isObjectId)
               || ends.stream().allMatch(BsonValue::isNumber),
-          "the insertion order is not stored, so $natural: -1 requires ids that are all ObjectIds or all numbers; sort by a field instead");
+          "in a transaction or a sharded cluster, $natural: -1 requires ids that are all ObjectIds or all numbers; sort by a field instead");
     }
     return Values.document("_id", direction);
   }

@@ -3,6 +3,7 @@ package dev.pinfold.mongo.commands;
 import dev.pinfold.mongo.language.Pipeline;
 import dev.pinfold.mongo.language.Selection;
 import dev.pinfold.mongo.language.Update;
+import dev.pinfold.mongo.store.Change;
 import dev.pinfold.mongo.store.Ids;
 import dev.pinfold.mongo.store.Namespace;
 import dev.pinfold.mongo.store.Transaction;
@@ -42,7 +43,7 @@ record Output(Request request, Pipeline pipeline) {
     options.choice("on", "_id");
     Namespace into = target(options.value("into"));
     request.server.requireWritable(request.account, into.database());
-    Consumer<BsonDocument> check = Statements.validator(request, into, pipeline.context());
+    Consumer<Change> check = Statements.validator(request, into, pipeline.context());
     try (Transaction transaction =
         new Transaction(request.server.store, request.server.memoryBudget(request.account))) {
       if (!merges) {
@@ -65,7 +66,8 @@ record Output(Request request, Pipeline pipeline) {
                                 new Workspace.Edit(_ -> true, update(matched, document), check))
                             != null;
                 if (!isDone && inserts) {
-                  Optional.ofNullable(check).ifPresent(validator -> validator.accept(document));
+                  Optional.ofNullable(check)
+                      .ifPresent(validator -> validator.accept(new Change(null, document, false)));
                   transaction.insert(into, List.of(document));
                 }
               });

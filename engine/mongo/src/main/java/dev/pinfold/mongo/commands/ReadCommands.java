@@ -17,12 +17,15 @@ import dev.pinfold.mongo.values.Fields;
 import dev.pinfold.mongo.values.Numbers;
 import dev.pinfold.mongo.values.Values;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
+import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 final class ReadCommands {
   private static final Set<String> OF_CHANGES =
       Set.of("$match", "$project", "$set", "$addFields", "$unset", "$replaceRoot", "$replaceWith");
+
+  private static final BsonDocument COUNT_DOCUMENTS =
+      BsonDocument.parse("{$group: {_id: 1, n: {$sum: 1}}}");
 
   private ReadCommands() {}
 
@@ -96,19 +102,20 @@ final class ReadCommands {
     return request.hints(request.command).filter(request.command.document("query"));
   }
 
-  private static Stream<BsonDocument> queried(Request request, Context context) {
-    return request.find(
-        request.namespace().collection(),
-        new Selection(query(request), null, Selection.ALL, context));
-  }
-
   private static BsonDocument count(Request request) {
-    long all;
-    if (query(request).isEmpty() && request.catalog().has(request.namespace())) {
-      all = request.catalog().count(request.namespace());
-    } else {
-      all = queried(request, request.context(request.command)).count();
-    }
+    Selection selection =
+        new Selection(query(request), null, Selection.ALL, request.context(request.command));
+    long needed =
+        Math.max(limit(request.command), limit(request.command) + request.command.count("skip", 0));
+    long all =
+        request
+            .count(selection)
+            .orElseGet(
+                () ->
+                    request
+                        .find(request.namespace().collection(), selection)
+                        .limit(needed)
+                        .count());
     return Values.document(
         "n",
         Numbers.narrow(
@@ -122,8 +129,8 @@ final class ReadCommands {
     // Of several strings that collate equally, the first is returned, so the order matters.
     BsonDocument order = context.collation().equals(Collation.SIMPLE) ? null : new BsonDocument();
     request
-        .find(
-            request.namespace().collection(),
+        .withEachValue(
+            request.command.text("key"),
             new Selection(query(request), order, Selection.ALL, context))
         .flatMap(document -> PathResolver.elements(document, path))
         .filter(value -> !Values.isMissing(value) && values.add(value))
@@ -165,10 +172,36 @@ final class ReadCommands {
                 request.namespace(),
                 Output.ends(all)
                     ? new Output(request, pipeline).write(all)
-                    : pipeline.run(request.namespace().collection(), all));
+                    : counted(request, pipeline.split(all))
+                        .orElseGet(() -> pipeline.run(request.namespace().collection(), all)));
           }
         };
     return request.server.cursors.open(request, results);
+  }
+
+  /// Answers a pipeline that only counts matches, as `countDocuments` sends it, without reading
+  /// documents.
+  private static Optional<Stream<BsonDocument>> counted(Request request, Pipeline.Split split) {
+    BsonValue last =
+        split.rest().size() == 1 && split.selection().sort() == null
+            ? split.rest().getFirst()
+            : Values.MISSING;
+    BsonDocument result = new BsonDocument();
+    String field = "n";
+    if (Values.at(last, List.of("$count")) instanceof BsonString name) {
+      field = name.getValue();
+    } else if (last.equals(COUNT_DOCUMENTS)) {
+      result.put("_id", Values.of(1));
+    } else {
+      return Optional.empty();
+    }
+    OptionalLong count = request.count(split.selection());
+    return count.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            count.getAsLong() == 0
+                ? Stream.empty()
+                : Stream.of(result.append(field, Numbers.narrow(count.getAsLong()))));
   }
 
   private static Cursors.Results watch(

@@ -3,6 +3,7 @@ package dev.pinfold.mongo.commands;
 import dev.pinfold.mongo.access.Account;
 import dev.pinfold.mongo.access.Login;
 import dev.pinfold.mongo.language.Context;
+import dev.pinfold.mongo.language.Filters;
 import dev.pinfold.mongo.language.Selection;
 import dev.pinfold.mongo.store.AutoCommitWorkspace;
 import dev.pinfold.mongo.store.Catalog;
@@ -17,6 +18,7 @@ import dev.pinfold.mongo.values.MemoryBudget;
 import dev.pinfold.mongo.values.Values;
 import java.util.HashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
@@ -138,6 +140,24 @@ final class Request implements AutoCloseable {
     Stream<BsonDocument> found = workspace.find(namespace, selection);
     open.add(found);
     return found.onClose(() -> open.remove(found));
+  }
+
+  /// Counts the matches in the command's collection, if that needs no documents.
+  OptionalLong count(Selection selection) {
+    selection.matching(Stream.empty()).close();
+    if (isInTransaction() || !catalog().has(namespace())) {
+      return OptionalLong.empty();
+    }
+    return Filters.conjuncts(selection.filter()).findAny().isEmpty()
+        ? OptionalLong.of(catalog().count(namespace()))
+        : autoCommit.count(namespace(), selection);
+  }
+
+  /// Finds matches in the command's collection that contain every value at a path.
+  Stream<BsonDocument> withEachValue(String path, Selection selection) {
+    return catalog().has(namespace()) && !isInTransaction()
+        ? autoCommit.withEachValue(namespace(), path, selection)
+        : find(namespace().collection(), selection);
   }
 
   void sync() {

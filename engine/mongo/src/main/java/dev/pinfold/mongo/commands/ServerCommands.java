@@ -166,15 +166,36 @@ public final class ServerCommands {
                 counts.put(
                     name, Values.of(Objects.requireNonNull(server.counts.get(command)).sum())));
     return Values.document(
-        "process", "pinfold",
-        "version", VERSION,
-        "uptime", Duration.between(started, server.clock.instant()).toSeconds(),
-        "localTime", server.clock.instant(),
-        "connections", Values.document("current", server.connections.getAsInt()),
-        "opcounters", counts,
+        "process",
+        "pinfold",
+        "pid",
+        ProcessHandle.current().pid(),
+        "uptimeMillis",
+        Duration.between(started, server.clock.instant()).toMillis(),
+        "version",
+        VERSION,
+        "uptime",
+        Duration.between(started, server.clock.instant()).toSeconds(),
+        "localTime",
+        server.clock.instant(),
+        "connections",
+        Values.document("current", server.connections.getAsInt()),
+        "opcounters",
+        counts,
+        "network",
+        Values.document("bytesIn", server.bytesIn.sum(), "bytesOut", server.bytesOut.sum()),
+        "mem",
+        Values.document(
+            "bits",
+            Long.SIZE,
+            "resident",
+            Runtime.getRuntime().totalMemory() >> 20,
+            "virtual",
+            Runtime.getRuntime().maxMemory() >> 20,
+            "supported",
+            true),
         "metrics",
-            Values.document(
-                "cursor",
-                Values.document("open", Values.document("total", server.cursors.count()))));
+        Values.document(
+            "cursor", Values.document("open", Values.document("total", server.cursors.count()))));
   }
 }

@@ -16,6 +16,7 @@ import dev.pinfold.mongo.values.Fields;
 import dev.pinfold.mongo.values.Values;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -35,7 +36,7 @@ final class Statements {
 
   private final Request request;
   private final Namespace namespace;
-  private final @Nullable Consumer<BsonDocument> validator;
+  private final @Nullable Consumer<Change> validator;
 
   /// The number of documents inserted or matched.
   int count;
@@ -50,10 +51,12 @@ final class Statements {
 
   /// Returns a check that rejects documents failing the collection's validator, or null if no
   /// validation applies.
-  static @Nullable Consumer<BsonDocument> validator(
+  static @Nullable Consumer<Change> validator(
       Request request, Namespace namespace, Context context) {
-    BsonValue filter = request.catalog().options(namespace).get("validator");
-    if (filter == null) {
+    Fields options = new Fields("options", request.catalog().options(namespace));
+    BsonValue filter = options.all().get("validator");
+    String level = options.choice("validationLevel", "strict", "moderate", "off");
+    if (filter == null || level.equals("off")) {
       return null;
     }
     if (request.command.flag("bypassDocumentValidation")) {
@@ -61,8 +64,11 @@ final class Statements {
       return null;
     }
     Predicate<BsonDocument> isValid = new Filters(context).compile(filter);
-    return document -> {
-      if (!isValid.test(document)) {
+    return change -> {
+      BsonDocument document = Objects.requireNonNull(change.after());
+      BsonDocument before = change.before();
+      if (!isValid.test(document)
+          && (before == null || level.equals("strict") || isValid.test(before))) {
         throw new CommandException(
             Code.DOCUMENT_VALIDATION_FAILURE,
             "Document failed validation",
@@ -78,7 +84,7 @@ final class Statements {
     List<BsonDocument> documents =
         given.stream().map(document -> stamped(Ids.identified(document.asDocument()))).toList();
     if (validator != null) {
-      documents.forEach(validator);
+      documents.stream().map(document -> new Change(null, document, false)).forEach(validator);
     }
     request.workspace().insert(namespace, documents);
     count += documents.size();

@@ -15,7 +15,7 @@ import org.bson.BsonValue;
 ///
 /// The positional operator and upserts depend on the form into which MongoDB rewrites a filter, so
 /// this class applies the same rewrites.
-record Conjunct(String path, String operator, BsonValue operand) {
+public record Conjunct(String path, String operator, BsonValue operand) {
   List<String> names() {
     return Values.path(path);
   }
@@ -24,7 +24,7 @@ record Conjunct(String path, String operator, BsonValue operand) {
   /// alternatives.
   ///
   /// @param absorbs whether `A or (A and B)` counts as `A`, which it does not for upserts
-  static List<Conjunct> of(BsonValue filter, Collation collation, boolean absorbs) {
+  public static List<Conjunct> of(BsonValue filter, Collation collation, boolean absorbs) {
     return Filters.conjuncts(filter)
         .flatMap(
             member ->

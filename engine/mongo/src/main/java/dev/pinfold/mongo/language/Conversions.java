@@ -18,6 +18,7 @@ import org.bson.BsonString;
 import org.bson.BsonType;
 import org.bson.BsonValue;
 import org.bson.types.ObjectId;
+import org.jspecify.annotations.Nullable;
 
 /// `$convert` and its short forms.
 final class Conversions {
@@ -34,15 +35,15 @@ final class Conversions {
           "$to" + Character.toUpperCase(type.charAt(0)) + type.substring(1),
           1,
           1,
-          a -> convert(a.get(0), to, Values.MISSING));
+          a -> convert(a.get(0), to, null));
     }
     functions.named(
         "$convert",
         "input to onError onNull",
         a ->
             Values.isNothing(a.get(0))
-                ? Values.orNull(a.get(3))
-                : convert(a.get(0), type(a.get(1)), a.get(2)));
+                ? a.onNull(3)
+                : convert(a.get(0), type(a.get(1)), a.fallback(2)));
   }
 
   /// Returns the BSON type with a given name or number.
@@ -57,7 +58,7 @@ final class Conversions {
         .orElseThrow(() -> Code.BAD_VALUE.of("unknown BSON type"));
   }
 
-  private static Object convert(BsonValue value, BsonType to, BsonValue onError) {
+  private static Object convert(BsonValue value, BsonType to, @Nullable BsonValue onError) {
     try {
       return value.getBsonType() == to ? value : convert(value, to);
     } catch (IllegalArgumentException
@@ -69,12 +70,13 @@ final class Conversions {
         // MongoDB may succeed here, so onError would be a wrong result.
         throw refusal;
       }
-      Code.CONVERSION_FAILURE.unless(
-          !Values.isMissing(onError),
-          "this "
-              + Values.typeName(value.getBsonType())
-              + " cannot be converted to "
-              + Values.typeName(to));
+      if (onError == null) {
+        throw Code.CONVERSION_FAILURE.of(
+            "this "
+                + Values.typeName(value.getBsonType())
+                + " cannot be converted to "
+                + Values.typeName(to));
+      }
       return onError;
     }
   }
@@ -95,7 +97,7 @@ final class Conversions {
 
   private static Instant date(BsonValue value) {
     if (value.isString()) {
-      return DateFunctions.parse(Values.text(value));
+      return DateFunctions.parse(Values.text(value), null);
     }
     return value instanceof BsonNumber && !value.isInt32()
         ? Instant.ofEpochMilli(whole(value))

@@ -1,10 +1,11 @@
 package dev.pinfold.mongo.language;
 
-import dev.pinfold.base.Operation;
 import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.CommandException;
 import dev.pinfold.mongo.values.Numbers;
 import dev.pinfold.mongo.values.Values;
 import java.math.RoundingMode;
+import java.time.DateTimeException;
 import java.time.DayOfWeek;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -12,7 +13,6 @@ import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
-import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoField;
 import java.time.temporal.ChronoUnit;
 import java.time.temporal.IsoFields;
@@ -21,16 +21,20 @@ import java.time.temporal.TemporalField;
 import java.time.temporal.WeekFields;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.bson.BsonDateTime;
 import org.bson.BsonInt64;
 import org.bson.BsonNull;
 import org.bson.BsonObjectId;
 import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
 
 /// Operators on dates.
 final class DateFunctions {
@@ -43,11 +47,10 @@ final class DateFunctions {
   /// MongoDB reads dates in many formats, but each has a year of four digits or three numbers.
   private static final Pattern MAYBE_DATE = Pattern.compile("\\d{4}|\\d[-./]\\d{1,2}[-./]\\d");
 
-  private static final Pattern SPECIFIER = Pattern.compile("%(.?)");
-  private static final Map<String, String> PATTERNS =
-      Map.of(
-          "Y", "uuuu", "m", "MM", "d", "dd", "H", "HH", "M", "mm", "S", "ss", "L", "SSS", "j",
-          "DDD", "z", "xx", "%", "'%'");
+  /// The start of the first bin of `$dateTrunc`.
+  private static final LocalDate REFERENCE = LocalDate.of(2000, 1, 1);
+
+  private static final int PART_MAX = 32_767;
   private static final Map<String, ChronoUnit> UNITS =
       Map.of(
           "year",
@@ -91,13 +94,18 @@ final class DateFunctions {
         "date timezone format onNull",
         a ->
             Values.isNothing(a.get(0))
-                ? Values.orNull(a.get(3))
+                ? a.onNull(3)
                 : a.isGivenAsNothing(1) || a.isGivenAsNothing(2)
                     ? BsonNull.VALUE
                     : format(zoned(a.get(0), a.get(1)), a.get(2)));
-    functions.named("$dateFromString", "dateString", Functions.ofSomething(a -> parse(a.text(0))));
     functions.named(
-        "$dateTrunc", "date timezone unit", inZone(a -> truncated(a.get(0), a).toInstant()));
+        "$dateFromString", "dateString timezone format onError onNull", DateFunctions::fromString);
+    functions.named(
+        "$dateFromParts",
+        "year timezone month day hour minute second millisecond isoWeekYear isoWeek isoDayOfWeek",
+        DateFunctions::fromParts);
+    functions.named(
+        "$dateTrunc", "date timezone unit binSize startOfWeek", inZone(DateFunctions::binned));
     functions.named(
         "$dateAdd",
         "startDate timezone unit amount",
@@ -114,6 +122,108 @@ final class DateFunctions {
                 Values.isNothing(a.get(3))
                     ? BsonNull.VALUE
                     : unit(a).between(truncated(a.get(0), a), truncated(a.get(3), a))));
+  }
+
+  private static Object fromString(Functions.Arguments a) {
+    if (Values.isNothing(a.get(0))) {
+      return a.onNull(4);
+    }
+    if (a.isGivenAsNothing(1) || a.isGivenAsNothing(2)) {
+      return BsonNull.VALUE;
+    }
+    ZoneId zone = Values.isMissing(a.get(1)) ? null : ZoneId.of(a.text(1));
+    try {
+      Code.CONVERSION_FAILURE.unless(a.get(0).isString(), "dateString must be a string");
+      return Values.isMissing(a.get(2))
+          ? parse(a.text(0), zone)
+          : DateFormats.parse(a.text(0), a.text(2), zone);
+    } catch (DateTimeException | CommandException e) {
+      if (e instanceof CommandException other && other.code() != Code.CONVERSION_FAILURE) {
+        throw other;
+      }
+      Code.CONVERSION_FAILURE.unless(
+          a.fallback(3) != null, "cannot parse a date: " + e.getMessage());
+      return a.get(3);
+    }
+  }
+
+  /// Builds a date. A part outside its usual range carries over to the next larger one.
+  private static Object fromParts(Functions.Arguments a) {
+    boolean iso = !Values.isMissing(a.get(8));
+    Code.BAD_VALUE.unless(
+        iso == Values.isMissing(a.get(0))
+            && (iso ? IntStream.of(2, 3) : IntStream.of(9, 10))
+                .mapToObj(a::get)
+                .allMatch(Values::isMissing),
+        "$dateFromParts requires either calendar parts with year, or ISO parts with isoWeekYear");
+    if (a.all().stream().anyMatch(BsonValue::isNull)) {
+      return BsonNull.VALUE;
+    }
+    long year = a.whole(iso ? 8 : 0, 0);
+    Code.BAD_VALUE.unless(
+        year >= 1
+            && year <= 9_999
+            && IntStream.of(2, 3, 4, 5, 9, 10)
+                .allMatch(
+                    part -> a.whole(part, 0) >= -PART_MAX - 1 && a.whole(part, 0) <= PART_MAX),
+        "a part of the date is out of range");
+    LocalDate day =
+        iso
+            ? LocalDate.of((int) year, 1, 4)
+                .with(DayOfWeek.MONDAY)
+                .plusWeeks(a.whole(9, 1) - 1)
+                .plusDays(a.whole(10, 1) - 1)
+            : LocalDate.of((int) year, 1, 1)
+                .plusMonths(a.whole(2, 1) - 1)
+                .plusDays(a.whole(3, 1) - 1);
+    return day.atStartOfDay()
+        .plusHours(a.whole(4, 0))
+        .plusMinutes(a.whole(5, 0))
+        .plusSeconds(a.whole(6, 0))
+        .plus(a.whole(7, 0), ChronoUnit.MILLIS)
+        .atZone(Values.isMissing(a.get(1)) ? ZoneOffset.UTC : ZoneId.of(a.text(1)))
+        .toInstant();
+  }
+
+  /// Returns the start of the bin that a date falls into.
+  private static Object binned(Functions.Arguments a) {
+    if (Values.isNothing(a.get(2))
+        || a.isGivenAsNothing(3)
+        || (a.text(2).equals("week") && a.isGivenAsNothing(4))) {
+      return BsonNull.VALUE;
+    }
+    boolean quarters = a.text(2).equals("quarter");
+    ChronoUnit unit = quarters ? ChronoUnit.MONTHS : unit(a);
+    long size = Math.multiplyExact(a.whole(3, 1), quarters ? 3 : 1);
+    Code.BAD_VALUE.unless(size > 0, "binSize must be positive");
+    ZonedDateTime time = zoned(a.get(0), a.get(1));
+    if (unit.isTimeBased()) {
+      long start = REFERENCE.atStartOfDay(time.getZone()).toInstant().toEpochMilli();
+      long millis = time.toInstant().toEpochMilli();
+      return Instant.ofEpochMilli(
+          millis
+              - Math.floorMod(
+                  Math.subtractExact(millis, start),
+                  Math.multiplyExact(size, unit.getDuration().toMillis())));
+    }
+    LocalDate start =
+        unit == ChronoUnit.WEEKS
+            ? REFERENCE.with(TemporalAdjusters.nextOrSame(startOfWeek(a.get(4))))
+            : REFERENCE;
+    long units = unit.between(start, time.toLocalDate());
+    units -= start.plus(units, unit).isAfter(time.toLocalDate()) ? 1 : 0;
+    return start
+        .plus(units - Math.floorMod(units, size), unit)
+        .atStartOfDay(time.getZone())
+        .toInstant();
+  }
+
+  private static DayOfWeek startOfWeek(BsonValue given) {
+    String name = Values.isMissing(given) ? "SUN" : Values.text(given).toUpperCase(Locale.ROOT);
+    return Stream.of(DayOfWeek.values())
+        .filter(day -> day.name().equals(name) || day.name().substring(0, 3).equals(name))
+        .findAny()
+        .orElseThrow(() -> Code.BAD_VALUE.of("startOfWeek must be a day of the week"));
   }
 
   /// Wraps an operator on a date and a time zone to return null if either is null.
@@ -151,33 +261,30 @@ final class DateFunctions {
 
   static String format(ZonedDateTime time, BsonValue format) {
     String usual = time.getZone().normalized().equals(ZoneOffset.UTC) ? ISO : ISO.replace("Z", "");
-    return SPECIFIER
-        .matcher(Values.isMissing(format) ? usual : Values.text(format))
-        .replaceAll(
-            found -> {
-              Operation.progress(4 * Operation.STEP);
-              Code.BAD_VALUE.unless(
-                  PATTERNS.containsKey(found.group(1)),
-                  "unsupported date format specifier: " + found.group());
-              return DateTimeFormatter.ofPattern(
-                      PATTERNS.getOrDefault(found.group(1), ""), Locale.ROOT)
-                  .format(time);
-            });
+    return DateFormats.format(time, Values.isMissing(format) ? usual : Values.text(format));
   }
 
   /// Parses an ISO 8601 date with an optional time and an optional zone offset.
   ///
+  /// @param zone the time zone, or null for UTC unless the text has an offset
   /// @throws CommandException with `NOT_IMPLEMENTED` for other text that MongoDB may read as a date
-  static Instant parse(String text) {
+  static Instant parse(String text, @Nullable ZoneId zone) {
     Matcher parts = DATE.matcher(text);
     if (!parts.matches()) {
       throw (MAYBE_DATE.matcher(text).find() ? Code.NOT_IMPLEMENTED : Code.CONVERSION_FAILURE)
           .of("cannot parse a date that is not in ISO 8601 format");
     }
     LocalTime time = parts.group(2) == null ? LocalTime.MIDNIGHT : LocalTime.parse(parts.group(2));
+    Code.CONVERSION_FAILURE.unless(
+        zone == null || (parts.group(3) == null && !text.endsWith("UTC") && !text.endsWith("GMT")),
+        "a date with an offset cannot also be given a time zone");
     return LocalDate.parse(parts.group(1))
         .atTime(time)
-        .toInstant(parts.group(3) == null ? ZoneOffset.UTC : ZoneOffset.of(parts.group(3)));
+        .atZone(
+            parts.group(3) == null
+                ? Objects.requireNonNullElse(zone, ZoneOffset.UTC)
+                : ZoneOffset.of(parts.group(3)))
+        .toInstant();
   }
 
   /// Adds two numbers, or a number of milliseconds to a date.

@@ -32,7 +32,7 @@ public record Filters(Context context) {
   private static final Set<String> OF_DOCUMENTS = Set.of("$and", "$or", "$nor", "$expr");
 
   /// The fields of a DBRef, which are not operators.
-  private static final Set<String> OF_REFERENCES = Set.of("$ref", "$id", "$db");
+  public static final Set<String> OF_REFERENCES = Set.of("$ref", "$id", "$db");
 
   private static final Pattern REPETITION = Pattern.compile("[{,](\\d{1,5}),?}");
   private static final Pattern UNICODE_CLASS = Pattern.compile("\\\\[pP]");
@@ -122,7 +122,7 @@ public record Filters(Context context) {
   }
 
   /// Returns whether a condition on an array element tests the element itself, not its fields.
-  static boolean isOnValue(BsonValue given) {
+  public static boolean isOnValue(BsonValue given) {
     return !given.isDocument()
         || (Values.isOperator(given)
             && !OF_DOCUMENTS.contains(given.asDocument().getFirstKey())

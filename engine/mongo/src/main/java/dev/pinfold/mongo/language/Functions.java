@@ -14,6 +14,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -28,7 +29,9 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonNull;
 import org.bson.BsonNumber;
+import org.bson.BsonUndefined;
 import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
 
 /// The expression operators that evaluate all their arguments.
 final class Functions {
@@ -37,6 +40,15 @@ final class Functions {
   /// The characters that MongoDB trims by default.
   private static final String WHITESPACE =
       "\0 \t\n\013\f\r\u00A0\u1680\u2000\u2001\u2002\u2003\u2004\u2005\u2006\u2007\u2008\u2009\u200A";
+
+  /// The named arguments that have a default.
+  private static final Set<String> OPTIONS =
+      Set.of(
+          "timezone format chars binSize startOfWeek year month day hour minute second millisecond isoWeekYear isoWeek isoDayOfWeek"
+              .split(" ", -1));
+
+  /// The value of `onError` or `onNull` that was specified, but refers to a missing field.
+  private static final BsonValue GIVEN_AS_MISSING = new BsonUndefined();
 
   static final Functions ALL = new Functions();
 
@@ -50,6 +62,17 @@ final class Functions {
     /// field.
     boolean isGivenAsNothing(int place) {
       return get(place).isNull();
+    }
+
+    /// Returns the argument `onError` or `onNull`, which may be the missing value, or null if it
+    /// was omitted.
+    @SuppressWarnings("ReferenceEquality") // All missing values are equal.
+    @Nullable BsonValue fallback(int place) {
+      return Values.isMissing(get(place)) && get(place) != GIVEN_AS_MISSING ? null : get(place);
+    }
+
+    BsonValue onNull(int place) {
+      return Objects.requireNonNullElse(fallback(place), BsonNull.VALUE);
     }
 
     String text(int place) {
@@ -141,7 +164,13 @@ final class Functions {
   /// default.
   private static Expression argument(String name, BsonDocument all, Context context) {
     Expression value = Expressions.nested(all.get(name, Values.MISSING), context);
-    return all.containsKey(name) && Set.of("timezone", "format", "chars").contains(name)
+    if (all.containsKey(name) && (name.equals("onError") || name.equals("onNull"))) {
+      return document -> {
+        BsonValue given = value.of(document);
+        return Values.isMissing(given) ? GIVEN_AS_MISSING : given;
+      };
+    }
+    return all.containsKey(name) && OPTIONS.contains(name)
         ? document -> Values.orNull(value.of(document))
         : value;
   }
@@ -168,7 +197,7 @@ final class Functions {
               });
       return result.isString() || result.isArray() || result.isDocument()
           ? memory.hold(result)
-          : result;
+          : Values.isMissing(result) ? Values.MISSING : result;
     };
   }
 
@@ -298,6 +327,8 @@ final class Functions {
           int at = new Substring(a.text(1)).in(a.text(0), 0);
           return at < 0 ? -1 : a.text(0).codePointCount(0, at);
         });
+    named("$replaceOne", "input find replacement", a -> replaced(a, 1));
+    named("$replaceAll", "input find replacement", a -> replaced(a, Integer.MAX_VALUE));
     named("$trim", "input chars", ofSomething(a -> trimmed(a, true, true)));
     named("$ltrim", "input chars", ofSomething(a -> trimmed(a, true, false)));
     named("$rtrim", "input chars", ofSomething(a -> trimmed(a, false, true)));
@@ -307,6 +338,37 @@ final class Functions {
         a ->
             !Values.isNothing(a.get(0))
                 && new Filters(a.context()).regex(a.get(1), a.get(2)).test(a.get(0).asString()));
+  }
+
+  /// Replaces the first occurrences of a string. An empty one occurs before each character and at
+  /// the end.
+  private static Object replaced(Arguments arguments, int count) {
+    List<BsonValue> given = List.of(arguments.get(0), arguments.get(1), arguments.get(2));
+    Code.TYPE_MISMATCH.unless(
+        given.stream().allMatch(each -> each.isString() || Values.isNothing(each)),
+        "the input, the search string and the replacement must be strings");
+    if (given.stream().anyMatch(Values::isNothing)) {
+      return BsonNull.VALUE;
+    }
+    String text = arguments.text(0);
+    String wanted = arguments.text(1);
+    String replacement = arguments.text(2);
+    Substring search = new Substring(wanted);
+    StringBuilder result = new StringBuilder();
+    int copied = 0;
+    for (int at = search.in(text, 0), done = 0; at >= 0 && done < count; done++) {
+      Code.B_S_O_N_OBJECT_TOO_LARGE.unless(
+          result.length() + replacement.length() <= Values.DOCUMENT_BYTES_MAX,
+          "a string exceeds the maximum document size");
+      arguments.context().memory().reserve(4L * replacement.length());
+      result.append(text, copied, at).append(replacement);
+      copied = at + wanted.length();
+      at =
+          !wanted.isEmpty()
+              ? search.in(text, copied)
+              : at < text.length() ? text.offsetByCodePoints(at, 1) : -1;
+    }
+    return result.append(text, copied, text.length()).toString();
   }
 
   /// Splits a text lazily, so that too many parts are refused before they exist.

@@ -1,5 +1,8 @@
 package dev.pinfold.mongo.language;
 
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.function.Consumer;
@@ -31,5 +34,21 @@ public final class LazyStreams {
           }
         },
         false);
+  }
+
+  /// Returns the items of a stream, followed by those of one that is created only when the first
+  /// has ended.
+  public static <T> Stream<T> concat(Stream<T> first, Supplier<Stream<T>> second) {
+    List<Stream<T>> streams = new ArrayList<>(List.of(first));
+    List<Iterator<T>> iterators = new ArrayList<>(List.of(first.iterator()));
+    return LazyStreams.<T>stream(
+            () -> {
+              if (streams.size() == 1 && !iterators.getLast().hasNext()) {
+                streams.add(second.get());
+                iterators.add(streams.getLast().iterator());
+              }
+              return iterators.getLast().hasNext() ? iterators.getLast().next() : null;
+            })
+        .onClose(() -> streams.forEach(Stream::close));
   }
 }

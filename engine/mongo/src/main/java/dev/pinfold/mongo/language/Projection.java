@@ -153,7 +153,13 @@ public final class Projection implements UnaryOperator<BsonDocument> {
     List<String> path = Values.path(dotted);
     context.memory().reserve(2L * path.size() * MemoryBudget.FIELD_BYTES + 2L * dotted.length());
     Code.BAD_VALUE.unless(
-        path.stream().noneMatch(name -> name.isEmpty() || name.startsWith("$")),
+        path.stream()
+            .noneMatch(
+                name ->
+                    name.isEmpty()
+                        || (name.startsWith("$")
+                            && (name.equals(path.getFirst())
+                                || !Filters.OF_REFERENCES.contains(name)))),
         "invalid field path: " + dotted);
     Below at = top;
     for (int depth = 0; depth < path.size(); depth++) {

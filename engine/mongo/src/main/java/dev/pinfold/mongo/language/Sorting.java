@@ -1,18 +1,16 @@
 package dev.pinfold.mongo.language;
 
-import dev.pinfold.base.Operation;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.MemoryBudget;
 import dev.pinfold.mongo.values.Numbers;
 import dev.pinfold.mongo.values.Values;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
-import org.bson.BsonArray;
 import org.bson.BsonDocument;
-import org.bson.BsonNull;
 import org.bson.BsonNumber;
 import org.bson.BsonValue;
 
@@ -26,6 +24,7 @@ public final class Sorting {
   private record Keyed(List<BsonValue> values, long number, BsonDocument document) {}
 
   private final List<Key> keys;
+  private final KeyPaths paths;
   private final Context context;
 
   public Sorting(BsonDocument given, Context context) {
@@ -34,6 +33,7 @@ public final class Sorting {
         given.entrySet().stream()
             .map(key -> new Key(Values.path(key.getKey()), directed(key.getValue(), context)))
             .toList();
+    this.paths = KeyPaths.of(given);
     this.context = context;
   }
 
@@ -66,68 +66,19 @@ public final class Sorting {
     return order;
   }
 
-  /// Returns the smallest sort key. Paths through one array take their values from the same
-  /// element.
-  private List<BsonValue> smallest(List<Place> from) {
-    Operation.progress((long) Operation.STEP * from.size());
-    List<Place> places = from.stream().map(Place::advanced).toList();
-    List<Place> open = places.stream().filter(Place::isOpen).toList();
-    if (open.isEmpty()) {
-      return places.stream().map(Place::value).toList();
-    }
-    Code.BAD_VALUE.unless(
-        open.stream().allMatch(place -> place.walked().equals(open.getFirst().walked())),
-        "cannot sort by paths that lead to different arrays");
-    BsonArray array = open.getFirst().value().asArray();
-    return (array.isEmpty() ? Stream.of(Values.MISSING) : array.stream())
-        .map(
-            element ->
-                smallest(
-                    places.stream()
-                        .map(place -> place.isOpen() ? place.in(element) : place)
-                        .toList()))
-        .min(this::compare)
-        .orElseThrow();
-  }
-
-  /// The value after the first `depth` names of a sort path.
-  ///
-  /// @param isFinal whether the value is the sort key, even if it is an array
-  private record Place(BsonValue value, List<String> path, int depth, boolean isFinal) {
-    List<String> walked() {
-      return path.subList(0, depth);
-    }
-
-    boolean isOpen() {
-      return !isFinal && value.isArray();
-    }
-
-    /// Follows the path to its end, or to an array whose elements must be tried in turn.
-    Place advanced() {
-      if (depth == path.size()) {
-        return this;
-      }
-      String name = path.get(depth);
-      if (!(value instanceof BsonArray array)) {
-        return new Place(Values.orNull(Values.at(value, List.of(name))), path, depth + 1, false)
-            .advanced();
-      }
-      int position = Values.position(name);
-      if (position < 0 || position >= array.size()) {
-        return this;
-      }
-      Code.BAD_VALUE.unless(
-          array.stream().allMatch(element -> Values.isMissing(Values.at(element, List.of(name)))),
-          "a number in a sort path is both an array position and a field name");
-      return new Place(array.get(position), path, depth + 1, depth + 1 == path.size()).advanced();
-    }
-
-    /// Continues with an element. That of an empty array is missing, which sorts before null.
-    Place in(BsonValue element) {
-      return depth == path.size()
-          ? new Place(element, path, depth, true)
-          : new Place(element.isDocument() ? element : BsonNull.VALUE, path, depth, false);
-    }
+  private List<BsonValue> smallestKey(BsonDocument document) {
+    List<BsonValue> smallest = new ArrayList<>(keys.size());
+    paths.forEach(
+        document,
+        false,
+        Code.BAD_VALUE,
+        key -> {
+          if (smallest.isEmpty() || compare(key, smallest) < 0) {
+            smallest.clear();
+            smallest.addAll(key);
+          }
+        });
+    return smallest;
   }
 
   /// Returns the first documents in sort order, keeping no others in memory.
@@ -142,8 +93,7 @@ public final class Sorting {
           context.memory().reserve(entryBytes);
           kept.add(
               new Keyed(
-                  smallest(
-                      keys.stream().map(key -> new Place(document, key.path(), 0, false)).toList()),
+                  smallestKey(document),
                   numbers.incrementAndGet(),
                   context.memory().hold(document)));
           if (kept.size() > wanted) {

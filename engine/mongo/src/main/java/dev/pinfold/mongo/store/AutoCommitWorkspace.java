@@ -3,6 +3,7 @@ package dev.pinfold.mongo.store;
 import dev.pinfold.base.Operation;
 import dev.pinfold.documents.Access;
 import dev.pinfold.documents.DatabaseTransaction;
+import dev.pinfold.documents.query.ComputedIndex;
 import dev.pinfold.documents.transaction.Durability;
 import dev.pinfold.documents.value.Edit;
 import dev.pinfold.documents.value.Path;
@@ -12,7 +13,9 @@ import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.MemoryBudget;
 import dev.pinfold.mongo.values.Values;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -53,6 +56,10 @@ public final class AutoCommitWorkspace implements Workspace, AutoCloseable {
     if (ids != null && ids.size() == 1) {
       return selection.among(Stream.ofNullable(store.get(namespace, Ids.key(ids.getFirst()))));
     }
+    return read(snapshot -> snapshot.find(namespace, selection, _ -> {}));
+  }
+
+  private Stream<BsonDocument> read(Function<Snapshot, Stream<BsonDocument>> query) {
     Snapshot snapshot = store.forQuery();
     open.add(snapshot);
     Runnable close =
@@ -61,11 +68,24 @@ public final class AutoCommitWorkspace implements Workspace, AutoCloseable {
           snapshot.close();
         };
     try {
-      return snapshot.find(namespace, selection, _ -> {}).onClose(close);
+      return query.apply(snapshot).onClose(close);
     } catch (RuntimeException e) {
       close.run();
       throw e;
     }
+  }
+
+  /// Returns the number of matches if it can be found without reading documents.
+  public OptionalLong count(Namespace namespace, Selection selection) {
+    try (Snapshot snapshot = store.forQuery()) {
+      return snapshot.count(namespace, selection);
+    }
+  }
+
+  /// Returns matches that together contain every value that any match has at a path. The caller
+  /// must close the stream.
+  public Stream<BsonDocument> withEachValue(Namespace namespace, String path, Selection selection) {
+    return read(snapshot -> snapshot.withEachValue(namespace, path, selection));
   }
 
   @Override
@@ -134,9 +154,14 @@ public final class AutoCommitWorkspace implements Workspace, AutoCloseable {
         && store.catalog().require(namespace).indexes().stream()
             .noneMatch(
                 index ->
-                    index.paths().stream()
-                            .filter(path -> members.contains(path.segments().getFirst()))
-                            .count()
+                    index.sources().stream()
+                            .mapToLong(
+                                path ->
+                                    ComputedIndex.of(index) == null
+                                        ? (members.contains(path.segments().getFirst()) ? 1 : 0)
+                                        : Collections.frequency(
+                                            members, path.segments().getFirst()))
+                            .sum()
                         > 1);
   }
 

@@ -1,6 +1,7 @@
 package dev.pinfold.mongo.store;
 
 import dev.pinfold.base.MemoryPool;
+import dev.pinfold.base.Operation;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Collection;
 import dev.pinfold.documents.Database;
@@ -61,6 +62,14 @@ public final class Catalog {
   /// Loads the changes that other servers have made.
   public void refresh() {
     notes.refresh();
+  }
+
+  InsertionOrder insertionOrder(Namespace namespace) {
+    return new InsertionOrder(database, namespace);
+  }
+
+  boolean isSharded() {
+    return database.isSharded();
   }
 
   public boolean has(Namespace namespace) {
@@ -165,13 +174,16 @@ public final class Catalog {
   public synchronized void drop(Namespace namespace) {
     if (has(namespace)) {
       String prefix = noteId(namespace, "");
-      indexLocks.remove(database.collectionNumber(namespace.stored()));
-      require(namespace).drop();
-      changes.record("drop", namespace, null);
-      for (String id :
-          notes.all().keySet().stream().filter(each -> each.startsWith(prefix)).toList()) {
-        notes.put(id, null);
-      }
+      Operation.withoutLimits(
+          () -> {
+            indexLocks.remove(database.collectionNumber(namespace.stored()));
+            require(namespace).drop();
+            changes.record("drop", namespace, null);
+            for (String id :
+                notes.all().keySet().stream().filter(each -> each.startsWith(prefix)).toList()) {
+              notes.put(id, null);
+            }
+          });
     }
   }
 
@@ -184,8 +196,11 @@ public final class Catalog {
     Collection collection = require(from);
     Code.NAMESPACE_EXISTS.unless(
         !from.equals(to) && (replaces || !has(to)), "collection " + to + " already exists");
-    drop(to);
-    collection.rename(to.stored());
-    changes.record("rename", from, to);
+    Operation.withoutLimits(
+        () -> {
+          drop(to);
+          collection.rename(to.stored());
+          changes.record("rename", from, to);
+        });
   }
 }

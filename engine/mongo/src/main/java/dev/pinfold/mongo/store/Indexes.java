@@ -5,21 +5,17 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.pinfold.base.Operation;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Collection;
-import dev.pinfold.documents.IndexOptions;
 import dev.pinfold.documents.query.IndexDefinition;
-import dev.pinfold.documents.query.IndexRule;
 import dev.pinfold.documents.transaction.UniqueValues;
-import dev.pinfold.documents.value.Path;
+import dev.pinfold.mongo.language.Filters;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Collation;
 import dev.pinfold.mongo.values.CommandException;
 import dev.pinfold.mongo.values.Fields;
 import dev.pinfold.mongo.values.Values;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.Lock;
@@ -28,16 +24,15 @@ import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
-/// Maps MongoDB indexes to engine indexes. An ordinary index may have more entries than requested.
-/// A unique or TTL index is created exactly as specified, or rejected.
+/// Lists, creates and drops MongoDB indexes. [IndexParts] maps each to engine indexes.
 public record Indexes(Catalog catalog) {
   private static final int INDEXES_MAX = 64;
   private static final int NAME_BYTES_MAX = 250;
   private static final String OPTIONS =
       "v key name unique sparse background expireAfterSeconds partialFilterExpression collation";
 
-  /// The name suffix of the additional engine index that implements a TTL.
-  private static final String ENDS = "$ends";
+  private static final int FIELDS_MAX = 32;
+  private static final System.Logger LOG = System.getLogger(Indexes.class.getName());
 
   /// Returns the indexes in the format of `listIndexes`.
   public List<BsonDocument> of(Namespace namespace) {
@@ -45,22 +40,12 @@ public record Indexes(Catalog catalog) {
     List<BsonDocument> all =
         new ArrayList<>(
             List.of(Values.document("v", 2, "key", Values.document("_id", 1), "name", Ids.INDEX)));
-    for (IndexDefinition index : collection.indexes()) {
-      if (!index.name().equals(Ids.INDEX) && !index.name().endsWith(ENDS)) {
-        BsonDocument key = new BsonDocument();
-        index.paths().forEach(path -> key.put(path.toString(), Values.of(1)));
-        all.add(
-            Objects.requireNonNullElse(
-                catalog.note(namespace, index.name()),
-                Values.document(
-                    "v",
-                    2,
-                    "key",
-                    key,
-                    "name",
-                    index.name(),
-                    "unique",
-                    collection.rule(index).unique() ? true : null)));
+    Set<String> listed = new HashSet<>(Set.of(Ids.INDEX));
+    for (IndexDefinition part : collection.indexes()) {
+      String name = IndexParts.indexOf(part.name());
+      if (!part.name().endsWith(IndexParts.ENDS) && listed.add(name)) {
+        BsonDocument noted = catalog.note(namespace, name);
+        all.add(noted == null ? described(collection, part) : withActualExpiry(collection, noted));
       }
     }
     // A tool that copies an index without a collation gives it the simple one.
@@ -74,6 +59,30 @@ public record Indexes(Catalog catalog) {
                         ? index
                         : Values.copy(index).append("collation", inherited))
             .toList();
+  }
+
+  /// Describes an index that was not created through this server.
+  private static BsonDocument described(Collection collection, IndexDefinition index) {
+    BsonDocument key = new BsonDocument();
+    index.sources().forEach(path -> key.put(path.toString(), Values.of(1)));
+    return Values.document(
+        "v",
+        2,
+        "key",
+        key,
+        "name",
+        IndexParts.indexOf(index.name()),
+        "unique",
+        collection.rule(index).unique() ? true : null);
+  }
+
+  /// Omits a TTL that is not in effect, because a change of it was interrupted.
+  private static BsonDocument withActualExpiry(Collection collection, BsonDocument index) {
+    return index.containsKey("expireAfterSeconds")
+            && IndexParts.find(collection, index.getString("name").getValue() + IndexParts.ENDS)
+                == null
+        ? Values.with(index, List.of("expireAfterSeconds"), Values.MISSING)
+        : index;
   }
 
   /// Finds an index by name or key pattern.
@@ -102,7 +111,9 @@ public record Indexes(Catalog catalog) {
       List<String> begun = new ArrayList<>();
       try {
         for (Fields index : all) {
-          if (!exists(namespace, index)) {
+          if (exists(namespace, index)) {
+            upgrade(namespace, index);
+          } else {
             build(namespace, index, begun);
           }
         }
@@ -172,87 +183,140 @@ public record Indexes(Catalog catalog) {
   }
 
   private Collation collation(Namespace namespace, Fields index) {
-    return Collation.parse(
+    return Collation.parse(parts(namespace, index).collation());
+  }
+
+  private IndexParts parts(Namespace namespace, Fields index) {
+    return new IndexParts(
+        catalog.require(namespace),
+        index,
         (index.has("collation") ? index : new Fields("options", catalog.options(namespace)))
             .document("collation"));
   }
 
   /// @param begun receives the name before anything is stored
   private void build(Namespace namespace, Fields index, List<String> begun) {
-    Collection collection = catalog.require(namespace);
     String name = index.text("name");
     Code.CANNOT_CREATE_INDEX.unless(
-        collection.indexes().size() < INDEXES_MAX
-            && !name.isEmpty()
+        of(namespace).size() < INDEXES_MAX,
+        "a collection can have at most " + INDEXES_MAX + " indexes");
+    Code.CANNOT_CREATE_INDEX.unless(
+        !name.isEmpty()
             && !name.equals("*")
             && !name.contains("\0")
-            && !name.endsWith(ENDS)
+            && IndexParts.indexOf(name).equals(name)
             && name.getBytes(UTF_8).length <= NAME_BYTES_MAX,
-        "invalid index name, or the collection has too many indexes");
-    List<Path> paths = new ArrayList<>();
-    index
-        .document("key")
-        .forEach(
-            (path, kind) -> {
-              Code.CANNOT_CREATE_INDEX.unless(
-                  (kind.isNumber() || kind.equals(Values.of("hashed"))) && !path.contains("$"),
-                  "text, geospatial and wildcard indexes, and indexes on a DBRef, are not supported");
-              Code.CANNOT_CREATE_INDEX.unless(
-                  !index.flag("unique")
-                      || Values.path(path).stream()
-                          .skip(1)
-                          .allMatch(part -> Values.position(part) < 0),
-                  "a unique index on an array position is not supported");
-              paths.add(Ids.path(Values.path(path)));
-            });
-    if (!index.flag("unique")) {
-      // Two paths into one array would be rejected as parallel arrays. The first is selective
-      // enough.
-      Set<Path.Segment> members = new HashSet<>();
-      paths.removeIf(path -> !members.add(path.segments().getFirst()));
-    }
-    boolean sparse = isSparse(namespace, index);
+        "invalid index name: " + name);
+    BsonDocument key = index.document("key");
+    Code.CANNOT_CREATE_INDEX.unless(
+        !key.isEmpty() && key.size() <= FIELDS_MAX,
+        "an index must have 1 to " + FIELDS_MAX + " fields");
+    key.forEach(
+        (path, kind) ->
+            Code.CANNOT_CREATE_INDEX.unless(
+                (kind.isNumber() || kind.equals(Values.of("hashed")))
+                    && !path.startsWith("$")
+                    && Values.path(path).stream()
+                        .noneMatch(
+                            field ->
+                                field.isEmpty()
+                                    || (field.startsWith("$")
+                                        && !Filters.OF_REFERENCES.contains(field))),
+                "invalid index key: text, geospatial and wildcard indexes are not supported"));
+    Code.CANNOT_CREATE_INDEX.unless(
+        !index.flag("sparse") || !index.has("partialFilterExpression"),
+        "an index cannot be both sparse and partial");
+    KeyPattern.validate(index.document("partialFilterExpression"));
     begun.add(name);
     catalog.note(namespace, name, index.all());
-    // Remove leftovers of an interrupted build. A TTL index is listed only when both parts exist.
-    collection.dropIndex(name + ENDS);
-    if (index.has("expireAfterSeconds")) {
-      Code.CANNOT_CREATE_INDEX.unless(
-          index.document("key").size() == 1
-              && !index.has("partialFilterExpression")
-              && !index.flag("unique"),
-          "a TTL index must have a single field, and cannot be partial or unique");
-      collection.createIndex(
-          name + ENDS,
-          List.of(paths.getFirst().then(new Path.Name("$date"))),
-          IndexOptions.DEFAULT,
-          IndexRule.endingAfter(Duration.ofSeconds(index.count("expireAfterSeconds", 0))),
-          _ -> Operation.check());
-    }
-    collection.createIndex(
-        name,
-        paths,
-        new IndexOptions(sparse),
-        index.flag("unique") ? IndexRule.UNIQUE : IndexRule.NONE,
-        _ -> Operation.check());
+    IndexParts.drop(catalog.require(namespace), name);
+    parts(namespace, index).build();
   }
 
-  private boolean isSparse(Namespace namespace, Fields index) {
-    BsonDocument allThere = Values.copy(index.document("key"));
-    allThere.replaceAll((_, _) -> Values.document("$exists", true));
-    BsonDocument partial = index.document("partialFilterExpression");
-    boolean sparse =
-        partial.equals(allThere)
-            || (partial.isEmpty() && index.flag("sparse") && allThere.size() == 1);
-    if (index.flag("unique")) {
-      Code.CANNOT_CREATE_INDEX.unless(
-          sparse || (partial.isEmpty() && !index.flag("sparse")),
-          "a sparse or partial unique index must be equivalent to the filter {$exists: true} on each of its fields");
-      Code.CANNOT_CREATE_INDEX.unless(
-          collation(namespace, index).equals(Collation.SIMPLE),
-          "a unique index with a collation is not supported");
+  /// Adds the parts that an index from an earlier release lacks. Each step leaves the index
+  /// enforced, and an interrupted upgrade is resumed the next time.
+  private void upgrade(Namespace namespace, Fields index) {
+    String name = index.text("name");
+    IndexParts parts = parts(namespace, index);
+    // The nodes of a sharded cluster may still run the earlier release.
+    if (catalog.isSharded()
+        || catalog.note(namespace, name) == null
+        || !parts.needsKeys()
+        || areEqual(index.value("key"), Values.document("_id", 1))) {
+      return;
     }
-    return sparse;
+    Collection collection = parts.collection();
+    try {
+      if (IndexParts.find(collection, name + IndexParts.KEYS) == null) {
+        KeyPattern.validate(index.document("partialFilterExpression"));
+        parts.buildKeys();
+      }
+    } catch (ProblemException | CommandException e) {
+      if (!Set.of(
+              Code.DUPLICATE_KEY,
+              Code.CANNOT_CREATE_INDEX,
+              Code.CANNOT_INDEX_PARALLEL_ARRAYS,
+              Code.BAD_VALUE)
+          .contains(CommandException.of(e).code())) {
+        throw e;
+      }
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "an index keeps the rules of an earlier release, because MongoDB would reject it: "
+              + Values.document(
+                      "collection", namespace.toString(), "index", name, "reason", e.getMessage())
+                  .toJson());
+      return;
+    }
+    IndexDefinition plain = IndexParts.find(collection, name);
+    if (plain == null || collection.rule(plain).unique()) {
+      parts.buildPlain();
+    }
+  }
+
+  /// Makes the ids of a new collection unique under its collation.
+  public void collateIds(Namespace namespace, BsonDocument collation) {
+    if (!Collation.parse(collation).equals(Collation.SIMPLE)) {
+      // A document that was written as JSON has no $id field, and so no entry.
+      new IndexParts(
+              catalog.require(namespace),
+              new Fields(
+                  "index",
+                  Values.document(
+                      "key",
+                      Values.document("_id", 1),
+                      "name",
+                      Ids.INDEX,
+                      "unique",
+                      true,
+                      "sparse",
+                      true)),
+              collation)
+          .buildKeys();
+    }
+  }
+
+  /// Sets the TTL of an index, and returns the index as it was before.
+  public BsonDocument setExpiry(Namespace namespace, BsonValue which, BsonValue seconds) {
+    Lock lock = catalog.indexLock(namespace);
+    Locks.acquire(lock);
+    try {
+      BsonDocument old =
+          find(namespace, which).orElseThrow(() -> Code.INDEX_NOT_FOUND.of("index not found"));
+      Fields changed = new Fields("index", Values.copy(old).append("expireAfterSeconds", seconds));
+      Code.INVALID_OPTIONS.unless(
+          !changed.text("name").equals(Ids.INDEX) && changed.document("key").size() == 1,
+          "a TTL requires an index on a single field other than _id");
+      // An interrupted change would leave the index without a TTL.
+      Operation.withoutLimits(
+          () -> {
+            parts(namespace, changed).buildExpiry();
+            catalog.note(namespace, changed.text("name"), changed.all());
+          });
+      return old;
+    } finally {
+      lock.unlock();
+    }
   }
 
   public void drop(Namespace namespace, BsonValue which) {
@@ -266,13 +330,16 @@ public record Indexes(Catalog catalog) {
   }
 
   private void remove(Namespace namespace, String name) {
-    catalog.require(namespace).dropIndex(name + ENDS);
-    catalog.require(namespace).dropIndex(name);
-    catalog.note(namespace, name, null);
+    Operation.withoutLimits(
+        () -> {
+          IndexParts.drop(catalog.require(namespace), name);
+          catalog.note(namespace, name, null);
+        });
   }
 
   /// Returns a duplicate key error with MongoDB's wording, which applications match on.
-  CommandException duplicate(Namespace namespace, String index, BsonDocument document) {
+  CommandException duplicate(Namespace namespace, String part, BsonDocument document) {
+    String index = IndexParts.indexOf(part);
     BsonDocument key =
         find(namespace, Values.of(index))
             .map(found -> found.getDocument("key"))

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Gatherers;
@@ -50,14 +51,14 @@ record Pushdown(Schema schema, Collation collation, MemoryBudget memory, Boolean
   private static final long IN_VALUE_BYTES = 600;
 
   /// Above this, an equal double and long may have different encodings.
-  private static final double EXACT_MAX = 0x1p53;
+  static final double EXACT_MAX = 0x1p53;
 
   /// The start of a regular expression that matches only ids with a hash tag.
   private static final Pattern PLACED = Pattern.compile("\\^\\\\\\{\\w");
 
   /// Returns the only ids that the filter can match, or null if it does not restrict them.
   static @Nullable List<BsonValue> ids(Selection selection) {
-    return Filters.conjuncts(selection.filter())
+    return Filters.conjuncts(selection.indexable())
         .filter(condition -> condition.getKey().equals("_id"))
         .map(condition -> Filters.wanted(condition.getValue()))
         .filter(Objects::nonNull)
@@ -120,7 +121,15 @@ record Pushdown(Schema schema, Collation collation, MemoryBudget memory, Boolean
             operator -> {
               BsonValue value = operator.getValue();
               return switch (operator.getKey()) {
-                case "$eq" -> isEqual(value, nodes) ? parsed(path, "$eq", value) : Stream.empty();
+                case "$eq" ->
+                    isEqual(path, value, nodes) ? parsed(path, "$eq", value) : Stream.empty();
+                case "$all" ->
+                    value.asArray().stream()
+                        .limit(VALUES_MAX)
+                        .flatMap(each -> conditions(name, each));
+                case "$elemMatch" -> ofElement(name, value);
+                case "$exists" ->
+                    Values.isTrue(value) ? Stream.of(new Filter.Exists(path)) : Stream.empty();
                 case "$gt", "$gte", "$lt", "$lte" ->
                     isOrdered(value, nodes)
                         ? parsed(path, operator.getKey(), value)
@@ -135,6 +144,18 @@ record Pushdown(Schema schema, Collation collation, MemoryBudget memory, Boolean
             });
   }
 
+  /// Returns conditions that a document satisfies if one element of an array satisfies all of them.
+  private Stream<Filter> ofElement(String array, BsonValue given) {
+    if (Filters.isOnValue(given)) {
+      // A nested $elemMatch or $all looks one level deeper than a path does.
+      BsonDocument operators = Values.copy(given.asDocument());
+      operators.keySet().removeAll(Set.of("$elemMatch", "$all"));
+      return operators.isEmpty() ? Stream.empty() : conditions(array, operators);
+    }
+    return Filters.conjuncts(given)
+        .flatMap(field -> conditions(array + "." + field.getKey(), field.getValue()));
+  }
+
   private static Filter regex(Path path, BsonValue given) {
     BsonRegularExpression regex =
         given.isString()
@@ -146,7 +167,7 @@ record Pushdown(Schema schema, Collation collation, MemoryBudget memory, Boolean
   private Stream<Filter> among(Path path, BsonArray values, List<SchemaNode> nodes) {
     if (values.isEmpty()
         || values.size() > IN_VALUES_MAX
-        || !values.stream().allMatch(value -> isEqual(value, nodes))
+        || !values.stream().allMatch(value -> isEqual(path, value, nodes))
         || !memory.tryReserve(IN_VALUE_BYTES * values.size())) {
       return Stream.empty();
     }
@@ -169,20 +190,32 @@ record Pushdown(Schema schema, Collation collation, MemoryBudget memory, Boolean
                 UTF_8)));
   }
 
-  private @Nullable Path stored(String dotted) {
+  /// Returns the engine's path, or null if the engine would resolve it differently.
+  @Nullable Path stored(String dotted) {
+    if (dotted.length() >= VALUES_MAX || dotted.startsWith("$")) {
+      return null;
+    }
     List<String> names = Values.path(dotted);
     boolean isPlain =
-        dotted.length() < VALUES_MAX
-            && names.stream()
-                .noneMatch(
-                    name -> name.isEmpty() || name.startsWith("$") || Values.position(name) >= 0);
+        names.stream()
+            .noneMatch(
+                name ->
+                    name.isEmpty()
+                        || (name.startsWith("$") && !Filters.OF_REFERENCES.contains(name))
+                        || Values.position(name) >= 0);
     return isPlain && (!names.getFirst().equals("_id") || hasIds.getAsBoolean())
         ? Ids.path(names)
         : null;
   }
 
-  private boolean isEqual(BsonValue value, List<SchemaNode> nodes) {
+  /// Returns whether the engine finds exactly the values at a path that equal a given one.
+  boolean isEqual(Path path, BsonValue value) {
+    return isEqual(path, value, nodes(path));
+  }
+
+  private boolean isEqual(Path path, BsonValue value, List<SchemaNode> nodes) {
     return isOrdered(value, nodes)
+        || (value.isNull() && !has(nodes, "$undefined") && !isThroughArray(path.parent()))
         || (value instanceof BsonBinary binary && binary.getData().length < TEXT_MAX);
   }
 
@@ -218,7 +251,8 @@ record Pushdown(Schema schema, Collation collation, MemoryBudget memory, Boolean
         : null;
   }
 
-  private boolean isThroughArray(Path path) {
+  /// Returns whether a path or one of its ancestors has ever contained an array.
+  boolean isThroughArray(Path path) {
     List<SchemaNode> nodes = List.of(schema.root());
     for (Path.Segment segment : path.segments()) {
       nodes = members(nodes, ((Path.Name) segment).name());
@@ -227,6 +261,11 @@ record Pushdown(Schema schema, Collation collation, MemoryBudget memory, Boolean
       }
     }
     return false;
+  }
+
+  /// Returns whether the engine distinguishes and orders the values at a path as MongoDB does.
+  boolean isSorted(Path path) {
+    return isSorted(nodes(path));
   }
 
   private boolean isSorted(List<SchemaNode> nodes) {

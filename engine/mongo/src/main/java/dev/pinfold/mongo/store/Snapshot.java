@@ -2,11 +2,14 @@ package dev.pinfold.mongo.store;
 
 import dev.pinfold.base.Operation;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.documents.Collection;
 import dev.pinfold.documents.IndexCursor;
 import dev.pinfold.documents.IndexScan;
 import dev.pinfold.documents.ReadView;
+import dev.pinfold.documents.query.ComputedIndex;
 import dev.pinfold.documents.query.Explanation;
 import dev.pinfold.documents.query.Filter;
+import dev.pinfold.documents.query.IndexDefinition;
 import dev.pinfold.documents.query.Query;
 import dev.pinfold.documents.query.Rows;
 import dev.pinfold.documents.query.Sort;
@@ -17,11 +20,19 @@ import dev.pinfold.mongo.language.LazyStreams;
 import dev.pinfold.mongo.language.Selection;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Collation;
+import dev.pinfold.mongo.values.MemoryBudget;
+import dev.pinfold.mongo.values.Numbers;
 import dev.pinfold.mongo.values.Values;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -37,6 +48,9 @@ import org.jspecify.annotations.Nullable;
 final class Snapshot implements AutoCloseable {
   /// Results up to this number are sorted by id, whichever index finds them.
   private static final int FEW = 100;
+
+  /// A query with a small limit first tries this fraction of the collection in id order.
+  private static final int EARLY_SHARE = 32;
 
   /// The estimated size of an open engine cursor.
   private static final int CURSOR_BYTES = 2 << 10;
@@ -81,24 +95,28 @@ final class Snapshot implements AutoCloseable {
   Stream<BsonDocument> find(Namespace namespace, Selection selection, Consumer<Explanation> plans) {
     // Validate the filter and the sort before using them.
     selection.among(Stream.empty()).close();
+    BsonValue natural =
+        selection.sorts() && !sharded
+            ? Objects.requireNonNull(selection.sort()).get("$natural")
+            : null;
+    if (natural != null && catalog.has(namespace)) {
+      return selection.matching(
+          new NaturalOrder(this, namespace, catalog.insertionOrder(namespace), selection.context())
+              .read(Numbers.real(natural) < 0, catalog.count(namespace), () -> size(namespace)));
+    }
     List<BsonValue> ids = catalog.has(namespace) ? Pushdown.ids(selection) : List.of();
     if (ids != null) {
       return selection.among(ofIds(ids, key -> get(namespace, key)));
     }
     Filter placement = sharded ? Pushdown.placement(selection) : null;
-    Pushdown pushdown =
-        new Pushdown(
-            guarded(
-                () ->
-                    view.schema(
-                        namespace.stored(), Objects.requireNonNullElseGet(placement, Filter::all))),
-            selection.context().collation(),
-            selection.context().memory(),
-            () -> placement == null && hasIds(namespace));
-    Filter filter =
-        placement == null
-            ? pushdown.filter(selection.filter())
-            : new Filter.And(List.of(placement, pushdown.filter(selection.filter())));
+    Pushdown pushdown = pushdown(namespace, selection, placement);
+    Filter pushed = pushdown.filter(selection.indexable());
+    Filter filter = placement == null ? pushed : new Filter.And(List.of(placement, pushed));
+    KeyScan scan = placement == null ? keyScan(namespace, selection, pushdown, filter) : null;
+    if (scan != null) {
+      plans.accept(scan.explanation(catalog.count(namespace)));
+      return read(namespace, scan, selection);
+    }
     Sort sort = selection.sorts() ? pushdown.sort(Objects.requireNonNull(selection.sort())) : null;
     // The planner uses the limit to cost an index that provides the sort order.
     int limit =
@@ -116,51 +134,259 @@ final class Snapshot implements AutoCloseable {
         : inUsualOrder(namespace, selection, filter, plan, documents);
   }
 
+  private Pushdown pushdown(Namespace namespace, Selection selection, @Nullable Filter placement) {
+    return new Pushdown(
+        guarded(
+            () ->
+                view.schema(
+                    namespace.stored(), Objects.requireNonNullElseGet(placement, Filter::all))),
+        selection.context().collation(),
+        selection.context().memory(),
+        () -> placement == null && hasIds(namespace));
+  }
+
+  /// Returns a plan on MongoDB's own index entries, if the engine has no better one.
+  private @Nullable KeyScan keyScan(
+      Namespace namespace, Selection selection, Pushdown pushdown, Filter filter) {
+    KeyScan best = null;
+    for (IndexDefinition index : catalog.require(namespace).indexes()) {
+      ComputedIndex computed = ComputedIndex.of(index);
+      KeyPattern pattern =
+          computed == null || !computed.function().equals(KeyPattern.FUNCTION)
+              ? null
+              : KeyPattern.of(computed);
+      IndexScan all =
+          pattern == null || !pattern.extendsEngine() ? null : entries(namespace, index.name());
+      KeyScan scan =
+          pattern == null || all == null
+              ? null
+              : KeyScan.plan(IndexParts.indexOf(index.name()), pattern, all, selection, pushdown);
+      if (scan != null && (best == null || KeyScan.PREFERENCE.compare(scan, best) > 0)) {
+        best = scan;
+      }
+    }
+    if (best == null) {
+      return null;
+    }
+    Explanation engine =
+        guarded(
+            () -> {
+              try (Rows rows =
+                  view.rows(namespace.stored(), new Query(filter, Sort.NONE, 0, null))) {
+                return rows.explain();
+              }
+            });
+    boolean needsKeys = best.sorted() || !selection.context().collation().equals(Collation.SIMPLE);
+    return engine.plan().equals("scan") || (needsKeys && engine.estimatedRows() > FEW)
+        ? best
+        : null;
+  }
+
+  private Stream<BsonDocument> read(Namespace namespace, KeyScan scan, Selection selection) {
+    Set<String> seen = new HashSet<>();
+    Stream<String> keys =
+        keys(scan.ranges())
+            .filter(
+                key -> {
+                  if (scan.repeats() && !seen.contains(key)) {
+                    selection
+                        .context()
+                        .memory()
+                        .reserve(MemoryBudget.FIELD_BYTES + 2L * key.length());
+                  }
+                  return !scan.repeats() || seen.add(key);
+                });
+    Stream<BsonDocument> documents = keys.map(key -> get(namespace, key)).filter(Objects::nonNull);
+    if (scan.sorted() || selection.sort() == null) {
+      return selection.matching(documents);
+    }
+    if (selection.sorts()) {
+      return selection.among(documents);
+    }
+    try (Stream<String> first = keys(scan.ranges())) {
+      return first.skip(FEW).findAny().isPresent()
+          ? selection.matching(documents)
+          : new Selection(selection.filter(), BY_ID, selection.wanted(), selection.context())
+              .among(documents);
+    }
+  }
+
+  /// Returns the document key of each entry in some ranges.
+  private Stream<String> keys(List<IndexScan> ranges) {
+    Iterator<IndexScan> rest = ranges.iterator();
+    Deque<IndexCursor> current = new ArrayDeque<>(1);
+    return stream(
+        () -> {
+          Operation.progress(Operation.STEP);
+          while (current.isEmpty() || !current.element().next()) {
+            if (!current.isEmpty()) {
+              current.pop().close();
+            }
+            if (!rest.hasNext()) {
+              return null;
+            }
+            current.push(rest.next().open());
+          }
+          return current.element().id();
+        },
+        () -> current.forEach(IndexCursor::close));
+  }
+
+  private long size(Namespace namespace) {
+    IndexScan ids = entries(namespace, Ids.INDEX);
+    return ids == null ? Long.MAX_VALUE : count(ids);
+  }
+
+  private long count(IndexScan range) {
+    return guarded(
+        () -> {
+          long count = 0;
+          try (IndexCursor entries = range.open()) {
+            for (; entries.next(); count++) {
+              Operation.progress(Operation.STEP);
+            }
+          }
+          return count;
+        });
+  }
+
+  /// Returns the number of matches if an index covers the filter.
+  OptionalLong count(Namespace namespace, Selection selection) {
+    if (catalog.has(namespace) && !sharded) {
+      CoveredRange covered = new CoveredRange(pushdown(namespace, selection, null));
+      for (IndexDefinition index : plainIndexes(namespace)) {
+        IndexScan all = entries(namespace, index.name());
+        IndexScan range = all == null ? null : covered.in(index, all, selection.filter());
+        if (range != null) {
+          return OptionalLong.of(count(range));
+        }
+      }
+    }
+    return OptionalLong.empty();
+  }
+
+  private List<IndexDefinition> plainIndexes(Namespace namespace) {
+    Collection collection = catalog.require(namespace);
+    return collection.indexes().stream()
+        .filter(
+            index -> ComputedIndex.of(index) == null && collection.rule(index).lifetime() == null)
+        .toList();
+  }
+
+  /// Returns matches that contain every value at a path. Without a filter, an index on the path
+  /// leads to one document for each value.
+  Stream<BsonDocument> withEachValue(Namespace namespace, String dotted, Selection selection) {
+    if (catalog.has(namespace)
+        && !sharded
+        && selection.filter().isEmpty()
+        && selection.context().collation().equals(Collation.SIMPLE)) {
+      Pushdown pushdown = pushdown(namespace, selection, null);
+      Path path = pushdown.stored(dotted);
+      for (IndexDefinition index : plainIndexes(namespace)) {
+        IndexScan all =
+            index.paths().getFirst().equals(path)
+                    && index.fields() == index.paths().size()
+                    && (!index.sparse() || index.fields() == 1)
+                    && pushdown.isSorted(index.paths().getFirst())
+                ? entries(namespace, index.name())
+                : null;
+        if (all != null) {
+          return firstOfEachValue(namespace, all);
+        }
+      }
+    }
+    return find(namespace, selection, _ -> {});
+  }
+
+  private Stream<BsonDocument> firstOfEachValue(Namespace namespace, IndexScan all) {
+    AtomicReference<IndexScan> rest = new AtomicReference<>(all);
+    return stream(
+        () -> {
+          try (IndexCursor cursor = Objects.requireNonNull(rest.get()).open()) {
+            if (!cursor.next()) {
+              return null;
+            }
+            byte[] position = cursor.position();
+            byte[] afterValue = Arrays.copyOf(position, OrderedKey.skip(position, 0) + 1);
+            afterValue[afterValue.length - 1] = (byte) 0xFF;
+            rest.set(all.behind(afterValue));
+            return get(namespace, cursor.id());
+          }
+        },
+        () -> {});
+  }
+
   private Stream<BsonDocument> inUsualOrder(
       Namespace namespace,
       Selection selection,
       Filter filter,
       Explanation plan,
       Stream<BsonDocument> documents) {
-    IndexScan ids = plan.plan().equals("scan") ? ids(namespace) : null;
-    if (ids != null) {
-      // A full scan is several times faster than the id index, and may find only a few matches.
-      try (documents) {
-        List<BsonValue> first =
-            selection.filter().isEmpty()
-                ? null
-                : selection.matching(documents).limit(FEW + 1).map(Ids::of).toList();
-        if (first != null && first.size() <= FEW) {
-          return ofIds(first, key -> get(namespace, key));
-        }
-      }
-      if (sharded) { // Looking up each document would need one request per document.
-        Found all =
-            guarded(
-                () ->
-                    new Found(
-                        namespace,
-                        new Query(
-                            filter,
-                            new Sort(List.of(new Sort.Field(Path.of(Ids.MEMBER), false))),
-                            0,
-                            null)));
-        return selection.matching(stream(all::next, all::close));
-      }
-      IndexCursor cursor = guarded(ids::open);
-      return selection.matching(
-          stream(() -> cursor.next() ? get(namespace, cursor.id()) : null, cursor::close));
+    IndexScan ids = plan.plan().equals("scan") ? entries(namespace, Ids.INDEX) : null;
+    if (ids == null) {
+      return plan.estimatedRows() > FEW
+          ? selection.matching(documents)
+          : new Selection(selection.filter(), BY_ID, selection.wanted(), selection.context())
+              .among(documents);
     }
-    return plan.estimatedRows() > FEW
-        ? selection.matching(documents)
-        : new Selection(selection.filter(), BY_ID, selection.wanted(), selection.context())
-            .among(documents);
+    if (sharded || selection.wanted() > FEW || selection.filter().isEmpty()) {
+      return byIds(namespace, selection, filter, ids, documents);
+    }
+    // A query with a small limit often ends among the first documents.
+    Set<String> early = new HashSet<>();
+    Stream<BsonDocument> first =
+        selection.matching(
+            keys(List.of(ids))
+                .limit(FEW + plan.documents() / EARLY_SHARE)
+                .map(key -> get(namespace, key))
+                .filter(Objects::nonNull));
+    return LazyStreams.concat(
+            first.filter(document -> early.add(Ids.key(Ids.of(document)))),
+            () ->
+                byIds(namespace, selection, filter, ids, documents)
+                    .filter(document -> !early.contains(Ids.key(Ids.of(document)))))
+        .onClose(documents::close);
   }
 
-  /// Returns the id index, or null for a collection that was not created through this server.
-  private @Nullable IndexScan ids(Namespace namespace) {
+  /// Returns the matches of a full scan in the order of the id index.
+  private Stream<BsonDocument> byIds(
+      Namespace namespace,
+      Selection selection,
+      Filter filter,
+      IndexScan ids,
+      Stream<BsonDocument> documents) {
+    // A full scan is several times faster than the id index, and may find only a few matches.
+    try (documents) {
+      List<BsonValue> first =
+          selection.filter().isEmpty()
+              ? null
+              : selection.matching(documents).limit(FEW + 1).map(Ids::of).toList();
+      if (first != null && first.size() <= FEW) {
+        return ofIds(first, key -> get(namespace, key));
+      }
+    }
+    if (sharded) { // Looking up each document would need one request per document.
+      Found all =
+          guarded(
+              () ->
+                  new Found(
+                      namespace,
+                      new Query(
+                          filter,
+                          new Sort(List.of(new Sort.Field(Path.of(Ids.MEMBER), false))),
+                          0,
+                          null)));
+      return selection.matching(stream(all::next, all::close));
+    }
+    return selection.matching(
+        keys(List.of(ids)).map(key -> get(namespace, key)).filter(Objects::nonNull));
+  }
+
+  /// Returns the entries of an index, or null if the view lacks it. A collection that was not
+  /// created through this server has no id index.
+  private @Nullable IndexScan entries(Namespace namespace, String index) {
     try {
-      return view.entries(namespace.stored(), Ids.INDEX);
+      return view.entries(namespace.stored(), index);
     } catch (ProblemException e) {
       if (e.problem().code().equals("index_not_found")) {
         return null;
@@ -170,7 +396,7 @@ final class Snapshot implements AutoCloseable {
   }
 
   private boolean hasIds(Namespace namespace) {
-    IndexScan ids = ids(namespace);
+    IndexScan ids = entries(namespace, Ids.INDEX);
     return ids != null
         && guarded(
             () -> {
@@ -180,11 +406,9 @@ final class Snapshot implements AutoCloseable {
             });
   }
 
-  private synchronized Stream<BsonDocument> stream(
-      Supplier<@Nullable BsonDocument> next, Runnable close) {
+  private synchronized <T> Stream<T> stream(Supplier<@Nullable T> next, Runnable close) {
     open.add(close);
-    return LazyStreams.<BsonDocument>stream(
-            () -> guarded(() -> open.contains(close) ? next.get() : null))
+    return LazyStreams.<T>stream(() -> guarded(() -> open.contains(close) ? next.get() : null))
         .onClose(() -> end(close));
   }
 

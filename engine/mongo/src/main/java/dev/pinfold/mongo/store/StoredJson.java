@@ -182,7 +182,7 @@ final class StoredJson {
   }
 
   /// Returns the number of values in a value. Containers count twice.
-  private static long count(ValueReader value) {
+  static long count(ValueReader value) {
     if (value.type() != ValueType.OBJECT && value.type() != ValueType.ARRAY) {
       return 1;
     }
@@ -193,7 +193,8 @@ final class StoredJson {
     return count;
   }
 
-  private static BsonValue decode(ValueReader value) {
+  /// Decodes a value without reserving memory.
+  static BsonValue decode(ValueReader value) {
     return switch (value.type()) {
       case NULL -> BsonNull.VALUE;
       case BOOLEAN -> BsonBoolean.valueOf(value.bool());

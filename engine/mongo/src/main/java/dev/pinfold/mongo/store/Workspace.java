@@ -35,18 +35,17 @@ public interface Workspace {
   /// @param update the update, or null to delete
   /// @param check throws to reject the result; null if the whole result is not needed
   record Edit(
-      Predicate<BsonDocument> matches,
-      @Nullable Update update,
-      @Nullable Consumer<BsonDocument> check) {
+      Predicate<BsonDocument> matches, @Nullable Update update, @Nullable Consumer<Change> check) {
     @Nullable Change of(@Nullable BsonDocument before) {
       if (before == null || !matches.test(before)) {
         return null;
       }
       BsonDocument after = update == null ? null : update.apply(before);
+      Change change = new Change(before, after, update != null && update.isReplacement());
       if (after != null && check != null) {
-        check.accept(after);
+        check.accept(change);
       }
-      return new Change(before, after, update != null && update.isReplacement());
+      return change;
     }
   }
 }

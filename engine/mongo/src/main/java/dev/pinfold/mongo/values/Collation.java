@@ -1,5 +1,7 @@
 package dev.pinfold.mongo.values;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.ibm.icu.text.RuleBasedCollator;
 import dev.pinfold.base.Operation;
 import dev.pinfold.documents.value.CodePoints;
@@ -97,6 +99,15 @@ public record Collation(@Nullable RuleBasedCollator collator) implements Compara
 
   private static String text(BsonValue value) {
     return value.isString() ? Values.text(value) : value.asSymbol().getSymbol();
+  }
+
+  /// Returns bytes that sort as a string or symbol does.
+  byte[] bytesOf(BsonValue value) {
+    if (collator == null) {
+      return text(value).getBytes(UTF_8);
+    }
+    requireFewMarks(text(value));
+    return collator.getCollationKey(text(value)).toByteArray();
   }
 
   private int members(Map.Entry<String, BsonValue> a, Map.Entry<String, BsonValue> b) {

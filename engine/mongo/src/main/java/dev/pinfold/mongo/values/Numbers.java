@@ -145,6 +145,10 @@ public final class Numbers {
     if (x != y) {
       return x < y ? -1 : 1;
     }
-    return a.equals(b) || !isFinite(a) || !isFinite(b) ? 0 : exact(a).compareTo(exact(b));
+    // A finite decimal can be too large for a double.
+    if (!isFinite(a) || !isFinite(b)) {
+      return (int) Math.signum(x) * Boolean.compare(isFinite(b), isFinite(a));
+    }
+    return a.equals(b) ? 0 : exact(a).compareTo(exact(b));
   }
 }

@@ -209,7 +209,7 @@ final class ShardedCollection extends Collection {
         if (Arrays.equals(values, before)) {
           throw UniqueValues.duplicate(
               index.name(),
-              index.paths(),
+              definition.sources().stream().map(Path::toString).toList(),
               Keys.id(IndexEntry.documentKey(entries.key(), definition.fields()), 0));
         }
         before = values;
