@@ -1,6 +1,7 @@
 package dev.pinfold.documents.schema;
 
 import com.fasterxml.jackson.core.SerializableString;
+import dev.pinfold.base.Operation;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.value.NodeAllocator;
@@ -140,6 +141,7 @@ public final class Schema implements NodeAllocator {
     if (found != null) {
       return found.id();
     }
+    Operation.progress(4 * Operation.STEP);
     if (above.isMap()) {
       return NONE;
     }

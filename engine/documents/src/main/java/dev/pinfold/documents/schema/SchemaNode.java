@@ -4,9 +4,9 @@ import com.fasterxml.jackson.core.io.SerializedString;
 import dev.pinfold.documents.value.Path;
 import dev.pinfold.documents.value.ValueType;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// A path of a collection's schema.
@@ -144,9 +144,11 @@ public final class SchemaNode {
         Fields now = fields;
         SchemaNode[] inOrder = Arrays.copyOf(now.inOrder(), now.inOrder().length + 1);
         inOrder[inOrder.length - 1] = child;
-        Map<String, SchemaNode> byName = new HashMap<>(now.byName());
-        byName.put(child.name, child);
+        // All versions share one map, because copying it for each new field takes quadratic time.
+        Map<String, SchemaNode> byName =
+            inOrder.length == 1 ? new ConcurrentHashMap<>(2) : now.byName();
         fields = new Fields(inOrder, byName);
+        byName.put(child.name, child);
       }
       case ELEMENT -> element = child;
       case ENTRY -> entry = child;
