@@ -149,7 +149,8 @@ public record IndexDefinition(int id, String name, List<Path> paths, boolean spa
                           values.stream()
                               .map(OrderedKey::ofString)
                               .reduce(new byte[0], IndexDefinition::joined))
-                  .collect(Collectors.toCollection(ArrayList::new))), ENTRIES_MAX);
+                  .collect(Collectors.toCollection(ArrayList::new))),
+          ENTRIES_MAX);
     }
     List<byte[]> plain = plainEntries(packed, names);
     return plain != null ? plain : anyEntries(packed, names);
@@ -221,10 +222,11 @@ public record IndexDefinition(int id, String name, List<Path> paths, boolean spa
       }
       entries = combine(entries, keys);
     }
-return limited(entries, many != null && isWildcard(many) ? MEMBER_ENTRIES_MAX : ENTRIES_MAX); }
+    return limited(entries, many != null && isWildcard(many) ? MEMBER_ENTRIES_MAX : ENTRIES_MAX);
+  }
 
-private List<byte[]> limited(List<byte[]> entries, int allowed) {
-if (entries.size() > allowed) {
+  private List<byte[]> limited(List<byte[]> entries, int allowed) {
+    if (entries.size() > allowed) {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.LIMIT,

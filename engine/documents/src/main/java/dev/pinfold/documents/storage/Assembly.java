@@ -22,6 +22,8 @@ final class Assembly {
   /// The records, the buffer and the finished value exist at the same time.
   private static final int COPIES = 3;
 
+  private static final int RECORD_COST = 4 * Operation.STEP;
+
   private final byte[] prefix;
   private final TreeMap<byte[], byte[]> parts = new TreeMap<>(Arrays::compareUnsigned);
   private final TreeSet<byte[]> used = new TreeSet<>(Arrays::compareUnsigned);
@@ -35,6 +37,7 @@ final class Assembly {
     }
     try (RecordCursor cursor = records.scan(prefix, Keys.afterDocument(prefix))) {
       while (cursor.next()) {
+        Operation.progress(RECORD_COST);
         byte[] value = cursor.value();
         parts.put(cursor.key(), value);
         bytes += value.length;
@@ -47,6 +50,7 @@ final class Assembly {
     long size = 0;
     try (RecordCursor cursor = records.scan(prefix, Keys.afterDocument(prefix))) {
       while (cursor.next()) {
+        Operation.progress(RECORD_COST);
         size += RECORD_BYTES + (long) COPIES * cursor.valueLength();
       }
     }
@@ -77,6 +81,7 @@ final class Assembly {
   }
 
   private void put(byte[] b, int pos, byte[] at, PackedBuffer out) {
+    Operation.progress(Operation.STEP);
     switch (b[pos]) {
       case Packed.ELSEWHERE -> {
         byte[] own = parts.get(Keys.own(at));
