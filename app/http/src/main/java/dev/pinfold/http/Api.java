@@ -216,7 +216,7 @@ public final class Api {
           permit.enter();
         }
         if (isRead(transport, match.route())) {
-          limit.watch(transport);
+          limit.watch(transport::clientGone);
         }
         exchange.limitedBy(limit);
         Cancellation.scope(() -> match.handler().handle(exchange));

@@ -10,6 +10,7 @@ final class BodyStream extends InputStream {
   private final Transport transport;
   private @Nullable ByteBuffer part;
   private volatile boolean ended;
+  private volatile long received;
 
   BodyStream(Transport transport) {
     this.transport = transport;
@@ -18,6 +19,13 @@ final class BodyStream extends InputStream {
   /// Returns whether the body was read completely. May be called from any thread.
   boolean ended() {
     return ended;
+  }
+
+  /// Returns whether the whole body has arrived, even if its end was not read yet. May be called
+  /// from
+  /// any thread.
+  boolean hasArrived() {
+    return ended || received == transport.contentLength();
   }
 
   @Override
@@ -36,6 +44,8 @@ final class BodyStream extends InputStream {
       bytes = transport.read(System.nanoTime() + transport.readTimeout().toNanos());
       part = bytes;
       ended = bytes == null;
+      long before = received;
+      received = bytes == null ? before : before + bytes.remaining();
     }
     if (bytes == null || ended) {
       return -1;

@@ -68,9 +68,11 @@ public final class Exchange {
     timeLimit = started;
   }
 
-  /// Cancels the request if its client disconnects. This is automatic for requests that only read.
+  /// Cancels the request if its client disconnects after sending the whole [#body]. An earlier
+  /// disconnect fails a read instead, so the handler can still apply what has arrived.
   public void cancelOnDisconnect() {
-    Objects.requireNonNull(timeLimit).watch(transport);
+    BodyStream stream = Objects.requireNonNull(body);
+    Objects.requireNonNull(timeLimit).watch(() -> stream.hasArrived() && transport.clientGone());
   }
 
   /// Returns the response status, or 0 before the response starts.

@@ -10,6 +10,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Stops a request when its `X-Request-Timeout` (in seconds) expires or its client disconnects. The
@@ -28,7 +29,7 @@ final class TimeLimit implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(200);
 
   /// The requests that end when their clients disconnect.
-  private static final Map<TimeLimit, Transport> WATCHED = new ConcurrentHashMap<>();
+  private static final Map<TimeLimit, BooleanSupplier> WATCHED = new ConcurrentHashMap<>();
 
   static {
     TIMER.setRemoveOnCancelPolicy(true);
@@ -76,8 +77,8 @@ final class TimeLimit implements AutoCloseable {
   }
 
   /// Also stops the request if its client disconnects.
-  void watch(Transport transport) {
-    WATCHED.put(this, transport);
+  void watch(BooleanSupplier clientGone) {
+    WATCHED.put(this, clientGone);
   }
 
   private static void pollClients() {
@@ -88,8 +89,8 @@ final class TimeLimit implements AutoCloseable {
   }
 
   /// Skips the first poll, so that short requests cost no system call.
-  private synchronized void poll(Transport transport) {
-    if (polled && !over && !passed && transport.clientGone()) {
+  private synchronized void poll(BooleanSupplier clientGone) {
+    if (polled && !over && !passed && clientGone.getAsBoolean()) {
       disconnected = true;
       pass();
     }

@@ -80,8 +80,8 @@ final class ImportResource {
               .with("allowed", AT_ONCE_MAX));
     }
     try {
-      exchange.cancelOnDisconnect();
       InputStream body = exchange.body();
+      exchange.cancelOnDisconnect();
       PinLists lists =
           new PinLists(body, new ClusterLine(overrides, clock), nameFrom, exchange::hold);
       ImportStep step =
