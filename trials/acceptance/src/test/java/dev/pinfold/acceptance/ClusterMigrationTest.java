@@ -121,7 +121,15 @@ class ClusterMigrationTest {
       assertEquals(migrated, settled());
 
       rollBack(server);
-      Await.until("all peers have the pinset", () -> pinset(2), migrated::equals);
+      // IPFS Cluster stores whole seconds.
+      for (JsonNode pin : migrated.values()) {
+        String timestamp = pin.path("timestamp").asText();
+        ((ObjectNode) pin).put("timestamp", timestamp.replaceFirst("\\.\\d+", ""));
+      }
+      Await.until(
+          "all peers have the pinset", () -> pinset(2).size(), size -> size == migrated.size());
+      Map<String, JsonNode> returned = pinset(2);
+      migrated.forEach((cid, pin) -> assertEquals(pin, returned.get(cid)));
       assertEquals(migrated, settled());
       assertEquals(received, blocksReceived());
     }
