@@ -46,17 +46,24 @@ public final class IndexKeys implements ComputedKeys {
     } catch (CommandException e) {
       // The engine and the shards expect a problem for a document that an index rejects.
       throw switch (e.code()) {
-        case CANNOT_INDEX_PARALLEL_ARRAYS -> rejection("index_parallel_arrays", e);
-        case BAD_VALUE -> rejection("invalid_index", e);
+        case CANNOT_INDEX_PARALLEL_ARRAYS ->
+            new ProblemException(
+                Problem.of(
+                    Problem.Kind.INVALID,
+                    "index_parallel_arrays",
+                    "cannot index a document that has different arrays on two paths of an index"),
+                e);
+        case BAD_VALUE ->
+            new ProblemException(
+                Problem.of(
+                    Problem.Kind.INVALID,
+                    "invalid_index",
+                    "cannot index a document: " + e.getMessage()),
+                e);
         default -> e;
       };
     } finally {
       operation.release(reserved);
     }
-  }
-
-  private static ProblemException rejection(String code, CommandException cause) {
-    return new ProblemException(
-        Problem.of(Problem.Kind.INVALID, code, String.valueOf(cause.getMessage())), cause);
   }
 }
