@@ -65,6 +65,7 @@ public final class Agent implements AutoCloseable {
   private final Canaries canaries;
   private final SwarmConnector swarm;
   private final Verifier verifier;
+  private final Scrubber scrubber;
 
   /// Orders the updates of the table's open state.
   private final Object gate = new Object();
@@ -122,9 +123,19 @@ public final class Agent implements AutoCloseable {
         new Acknowledger(
             options, coordinator, table, outbox, fetcher, backoff(random), server, counters);
     this.sizes = new SizeMeter(options, daemon, coordinator, table, outbox, watch);
+    this.scrubber = new Scrubber(options, daemon, coordinator, watch, clock);
     this.worker =
         new Worker(
-            options.mayUnpin(), daemon, dialer, table, outbox, watch, sizes, canaries, counters);
+            options.mayUnpin(),
+            daemon,
+            dialer,
+            table,
+            outbox,
+            watch,
+            sizes,
+            canaries,
+            scrubber,
+            counters);
     this.supervisor = new Supervisor(times, daemon, table, outbox, dialer);
     this.swarm =
         new SwarmConnector(
@@ -158,6 +169,7 @@ public final class Agent implements AutoCloseable {
     producers.add(thread("verifier", this::verifyRepeatedly));
     producers.add(thread("canaries", verifier::watchCanaries));
     producers.add(thread("fetcher", this::takeWork));
+    producers.add(thread("scrubber", this::scrub));
     producers.add(thread("pin-sizes", sizes::run));
   }
 
@@ -194,7 +206,7 @@ public final class Agent implements AutoCloseable {
   }
 
   private boolean isBusy(String cid) {
-    return table.has(cid) || outbox.has(cid);
+    return table.has(cid) || outbox.has(cid) || scrubber.isDamaged(cid);
   }
 
   private void confirmed(Placement placement) {
@@ -288,7 +300,9 @@ public final class Agent implements AutoCloseable {
       verifier.request();
     }
     if (!answer.checks().isEmpty()) {
-      thread("check", () -> verifier.check(answer.checks(), table::has));
+      thread(
+          "check",
+          () -> verifier.check(answer.checks(), cid -> table.has(cid) || scrubber.isDamaged(cid)));
     }
   }
 
@@ -296,6 +310,7 @@ public final class Agent implements AutoCloseable {
   /// faster than handling them one by one.
   private void takeWork() throws InterruptedException {
     heartbeats.awaitKnown();
+    scrubber.awaitLoaded();
     watch.awaitUp();
     if (!verifier.awaitFirst(VERIFY_FIRST)) {
       LOG.log(Level.INFO, "taking work while the first verification is still running");
@@ -311,7 +326,13 @@ public final class Agent implements AutoCloseable {
 
   private void verifyRepeatedly() throws InterruptedException {
     heartbeats.awaitKnown();
+    scrubber.awaitLoaded();
     verifier.run(this::verify);
+  }
+
+  private void scrub() throws InterruptedException {
+    heartbeats.awaitKnown();
+    scrubber.run();
   }
 
   private Thread thread(String name, Loop loop) {

@@ -16,7 +16,8 @@ public record AgentOptions(
     Map<String, String> tags,
     Limits limits,
     Times times,
-    boolean mayUnpin) {
+    boolean mayUnpin,
+    Scrub scrub) {
 
   public AgentOptions {
     tags = Map.copyOf(tags);
@@ -30,7 +31,7 @@ public record AgentOptions(
       Map<String, String> tags,
       Limits limits,
       Times times) {
-    this(peer, name, agentVersion, tags, limits, times, true);
+    this(peer, name, agentVersion, tags, limits, times, true, Scrub.DEFAULT);
   }
 
   /// Returns the default options for a peer.
@@ -40,12 +41,28 @@ public record AgentOptions(
 
   /// Returns a copy with different limits.
   public AgentOptions with(Limits other) {
-    return new AgentOptions(peer, name, agentVersion, tags, other, times, mayUnpin);
+    return new AgentOptions(peer, name, agentVersion, tags, other, times, mayUnpin, scrub);
   }
 
   /// Returns a copy with different timing.
   public AgentOptions with(Times other) {
-    return new AgentOptions(peer, name, agentVersion, tags, limits, other, mayUnpin);
+    return new AgentOptions(peer, name, agentVersion, tags, limits, other, mayUnpin, scrub);
+  }
+
+  /// How often and how fast the blocks of all replicas are checked.
+  ///
+  /// @param interval the time from the start of one pass to the next; zero for passes on request
+  /// only
+  public record Scrub(Duration interval, long bytesPerSecond) {
+
+    public static final Scrub DEFAULT = new Scrub(Duration.ofDays(30), 8 << 20);
+
+    public Scrub {
+      if (interval.isNegative() || bytesPerSecond < 1) {
+        throw new IllegalArgumentException(
+            "The scrub interval must not be negative, and its rate must be positive");
+      }
+    }
   }
 
   /// Limits on concurrency and memory.

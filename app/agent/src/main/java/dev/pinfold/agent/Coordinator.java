@@ -35,4 +35,11 @@ public interface Coordinator {
   /// Reports differences between the daemon and the placements. Returns one response per
   /// difference, in order.
   List<Drift.Answer> drift(String peer, List<Drift> drift);
+
+  /// Returns the stored progress of the peer's scrub, or null if the server does not store any.
+  ///
+  /// @param report the progress to store first, or null
+  default @Nullable ScrubState scrub(String peer, @Nullable ScrubState report) {
+    return null;
+  }
 }

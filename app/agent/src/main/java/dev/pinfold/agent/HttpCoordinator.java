@@ -164,6 +164,26 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
         body -> answers(body, drift.size(), Wire::driftAnswer));
   }
 
+  @Override
+  public @Nullable ScrubState scrub(String peer, @Nullable ScrubState report) {
+    Request request =
+        report == null
+            ? request("GET", peer, "/scrub")
+            : request("PUT", peer, "/scrub")
+                .with("Content-Type", "application/json")
+                .body(Wire.encode(report).toString());
+    try {
+      return send(
+          request, timeout, body -> Wire.scrubState(JsonLines.object(body, HEARTBEAT_BYTES_MAX)));
+    } catch (ProblemException e) {
+      // Older servers lack the route.
+      if (report == null && e.problem().kind() == Kind.NOT_FOUND) {
+        return null;
+      }
+      throw e;
+    }
+  }
+
   private <T> Request post(String peer, String rest, List<T> items, Function<T, JsonNode> encode) {
     StringBuilder body = new StringBuilder();
     for (T item : items) {

@@ -31,6 +31,9 @@ public final class KuboClient implements AutoCloseable {
   private static final BigInteger LONG_MAX = BigInteger.valueOf(Long.MAX_VALUE);
   private static final Duration LOCAL_TIMEOUT = Duration.ofSeconds(1);
   private static final Duration LOCAL_TIMEOUT_PER_CID = Duration.ofMillis(30);
+  /// Daemons exchange blocks of up to 2 MiB, but can be forced to store larger ones.
+  private static final int BLOCK_BYTES_MAX = 32 << 20;
+
   private static final int SWARM_BYTES_MAX = 16 << 20;
 
   /// The daemon's identity.
@@ -302,6 +305,28 @@ public final class KuboClient implements AutoCloseable {
   /// Returns the size of a local block.
   long blockSize(String cid) {
     return number(call(RpcCall.of("block/stat").with("offline", "true").arg(cid)).path("Size"));
+  }
+
+  /// Returns the stored bytes of a block, which the daemon does not check against the CID.
+  byte[] localBlock(String cid) {
+    RpcCall call = RpcCall.of("block/get").with("offline", "true").arg(cid);
+    byte[] data = rpc.bytes(call, Deadline.in(timeouts.call()), BLOCK_BYTES_MAX + 1);
+    if (data.length > BLOCK_BYTES_MAX) {
+      throw failure(call, "The block is too large to check.", "it is larger than 32 MiB");
+    }
+    return data;
+  }
+
+  /// Returns a local block converted to DAG-JSON.
+  byte[] localBlockAsJson(String cid) {
+    RpcCall call = RpcCall.of("dag/get").with("offline", "true").arg(cid);
+    return rpc.bytes(call, Deadline.in(timeouts.call()), 2 * BLOCK_BYTES_MAX);
+  }
+
+  /// Reads the whole repository, and removes the blocks that do not match their hashes.
+  void dropCorruptBlocks() {
+    Deadline deadline = Deadline.in(timeouts.collect());
+    rpc.lines(RpcCall.once("repo/verify").with("drop", "true"), deadline, _ -> deadline.extend());
   }
 
   /// Fetches one block. Fails with `daemon_timeout` after [KuboTimeouts#pinStall()].

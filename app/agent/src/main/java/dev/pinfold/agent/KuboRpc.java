@@ -56,6 +56,11 @@ final class KuboRpc implements AutoCloseable {
     return send(call, null, deadline, body -> JsonLines.object(body, bytesMax));
   }
 
+  /// Runs a call whose response is binary, and returns at most `bytesMax` bytes of it.
+  byte[] bytes(RpcCall call, Deadline deadline, int bytesMax) {
+    return send(call, null, deadline, body -> body.readNBytes(bytesMax));
+  }
+
   /// Runs a streaming call and delivers each JSON object as it arrives.
   void lines(RpcCall call, Deadline deadline, Consumer<JsonNode> consumer) {
     lines(call, null, deadline, consumer);

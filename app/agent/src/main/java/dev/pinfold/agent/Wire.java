@@ -1,9 +1,12 @@
 package dev.pinfold.agent;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.model.Priority;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -168,6 +171,36 @@ final class Wire {
           case "ignored" -> Drift.Action.IGNORED;
           default -> throw unknown("result", result);
         });
+  }
+
+  static ObjectNode encode(ScrubState scrub) {
+    ObjectNode node =
+        JsonNodeFactory.instance
+            .objectNode()
+            .put("running", scrub.running())
+            .put("cursor", scrub.cursor())
+            .put("pins", scrub.pins())
+            .put("bytes", scrub.bytes())
+            .put("repaired", scrub.repaired());
+    scrub.damaged().forEach(node.putArray("damaged_cids")::add);
+    return node;
+  }
+
+  static ScrubState scrubState(JsonNode node) throws JsonLines.BadAnswerException {
+    String verified = optionalText(node, "verified");
+    try {
+      return new ScrubState(
+          node.path("requested").asBoolean(),
+          verified == null ? null : Instant.parse(verified),
+          node.path("running").asBoolean(),
+          optionalText(node, "cursor"),
+          number(node, "pins"),
+          number(node, "bytes"),
+          number(node, "repaired"),
+          texts(node.path("damaged_cids")));
+    } catch (DateTimeParseException _) {
+      throw unknown("verified", String.valueOf(verified));
+    }
   }
 
   static @Nullable String optionalText(JsonNode node, String field) {

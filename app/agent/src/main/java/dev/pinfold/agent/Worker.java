@@ -40,6 +40,7 @@ final class Worker {
   private final DaemonMonitor watch;
   private final SizeMeter sizes;
   private final Canaries canaries;
+  private final Scrubber scrubber;
   private final Counter.Board counters;
   private final Seldom throttle = new Seldom();
 
@@ -52,6 +53,7 @@ final class Worker {
       DaemonMonitor watch,
       SizeMeter sizes,
       Canaries canaries,
+      Scrubber scrubber,
       Counter.Board counters) {
     this.mayUnpin = mayUnpin;
     this.daemon = daemon;
@@ -62,6 +64,7 @@ final class Worker {
     this.watch = watch;
     this.sizes = sizes;
     this.canaries = canaries;
+    this.scrubber = scrubber;
     this.counters = counters;
   }
 
@@ -95,6 +98,9 @@ final class Worker {
   /// Returns the next stage, or null if the item is done.
   private @Nullable Stage step(Run run) {
     WorkItem item = run.item;
+    if ((run.stage == Stage.LOCAL || run.stage == Stage.SEARCH) && scrubber.isDamaged(item.cid())) {
+      return Stage.TRANSFER;
+    }
     return switch (run.stage) {
       case LOCAL ->
           switch (localPins.pin(item.cid(), item.recursive())) {
@@ -112,6 +118,7 @@ final class Worker {
       }
       case TRANSFER -> {
         dialer.begin(run);
+        scrubber.repairIfDamaged(run);
         if (!daemon.holds(item.cid(), item.recursive()) && !updated(item)) {
           daemon.pinAdd(
               RpcCall.once("pin/add"),
@@ -137,6 +144,7 @@ final class Worker {
         }
         canaries.remove(item.cid());
         daemon.pinRm(item.cid());
+        scrubber.forget(item.cid());
         yield null;
       }
     };

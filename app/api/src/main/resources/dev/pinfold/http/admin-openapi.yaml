@@ -1169,6 +1169,54 @@ paths:
                 $ref: "#/components/schemas/Problem"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/peers/{peer}/scrub:
+    parameters:
+      - $ref: "#/components/parameters/peer"
+    get:
+      operationId: getScrub
+      tags: [peers]
+      summary: Show when a peer's blocks were last checked
+      responses:
+        "200":
+          description: The state of the scrub.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Scrub"
+        default:
+          $ref: "#/components/responses/Problem"
+    post:
+      operationId: requestScrub
+      tags: [peers]
+      summary: Ask a peer to check its blocks now
+      responses:
+        "200":
+          description: The state of the scrub.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Scrub"
+        default:
+          $ref: "#/components/responses/Problem"
+    put:
+      operationId: reportScrub
+      tags: [peers]
+      summary: Report the progress of a scrub, as the peer's agent
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/Scrub"
+      responses:
+        "200":
+          description: The state of the scrub.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Scrub"
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/peers/{peer}/work:
     parameters:
       - $ref: "#/components/parameters/peer"
@@ -3921,6 +3969,30 @@ components:
           description: The first 100 requests.
           items:
             $ref: "#/components/schemas/Request"
+    Scrub:
+      type: object
+      required: [running, damaged_cids]
+      properties:
+        requested: {type: boolean, readOnly: true}
+        running: {type: boolean}
+        started: {type: [string, "null"], format: date-time, readOnly: true}
+        cursor:
+          type: [string, "null"]
+          description: The last CID that the running pass has checked.
+        verified:
+          type: [string, "null"]
+          format: date-time
+          readOnly: true
+          description: The start of the last complete pass.
+        finished: {type: [string, "null"], format: date-time, readOnly: true}
+        pins: {type: integer, description: The pins checked in all passes.}
+        bytes: {type: integer, description: The bytes read in all passes.}
+        repaired: {type: integer, description: The replicas repaired so far.}
+        damaged: {type: integer, readOnly: true}
+        damaged_cids:
+          type: array
+          maxItems: 1000
+          items: {type: string}
     Placement:
       type: object
       required: [status, epoch, attempts, error, assigned, observed, due]
@@ -3936,6 +4008,10 @@ components:
           description: Why the content is not pinned on this peer yet. Empty once it is.
         assigned: {type: string, format: date-time}
         observed: {type: string, format: date-time}
+        verified:
+          type: [string, "null"]
+          format: date-time
+          description: All blocks of this replica were found intact at or after this time.
         due:
           type: [string, "null"]
           format: date-time

@@ -135,10 +135,12 @@ class PeerTokensTest {
     assertEquals(
         List.of(
             "admin GET /v1/peers/{peer}/placements",
+            "admin GET /v1/peers/{peer}/scrub",
             "admin GET /v1/peers/{peer}/work",
             "admin POST /v1/peers/{peer}/acks",
             "admin POST /v1/peers/{peer}/drift",
-            "admin PUT /v1/peers/{peer}"),
+            "admin PUT /v1/peers/{peer}",
+            "admin PUT /v1/peers/{peer}/scrub"),
         accepting(token, "alice"));
     assertEquals(List.of(), accepting(token, "other"));
   }

@@ -7,9 +7,13 @@ import dev.pinfold.systems.Kubo;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A Kubo daemon and, once it has joined a server, its agent.
@@ -128,6 +132,27 @@ final class IpfsHost implements AutoCloseable {
         .json()
         .path("Hash")
         .asText();
+  }
+
+  /// Returns the file in which the daemon stores a block.
+  Path blockFile(String cid) throws IOException {
+    byte[] block = daemon.pipe(new byte[0], "block", "get", "--offline", cid);
+    try (Stream<Path> files = Files.walk(daemon.repository().resolve("blocks"))) {
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        if (Arrays.equals(block, Files.readAllBytes(file))) {
+          return file;
+        }
+      }
+    }
+    return fail(name + " has no file for the block " + cid);
+  }
+
+  /// Changes one bit of a block on disk.
+  void corrupt(String cid) throws IOException {
+    Path file = blockFile(cid);
+    byte[] block = Files.readAllBytes(file);
+    block[block.length / 2] ^= 1;
+    Files.write(file, block);
   }
 
   void pin(String cid) throws IOException, InterruptedException {

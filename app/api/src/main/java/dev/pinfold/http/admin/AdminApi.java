@@ -74,6 +74,9 @@ public final class AdminApi {
           .add("POST /v1/peers/{peer}/acks", PEER_PIN, RETRY, REPORTS, a -> a.agent::acknowledge)
           .add("GET /v1/peers/{peer}/placements", PEER_READ, RETRY, a -> a.agent::placements)
           .add("POST /v1/peers/{peer}/drift", PEER_PIN, RETRY, REPORTS, a -> a.agent::drift)
+          .add("GET /v1/peers/{peer}/scrub", PEER_READ, RETRY, a -> a.scrubs::get)
+          .add("PUT /v1/peers/{peer}/scrub", PEER_PIN, RETRY, kib(256), a -> a.scrubs::report)
+          .add("POST /v1/peers/{peer}/scrub", ADMINISTER, RETRY, NONE, a -> a.scrubs::request)
           .add("GET /v1/pins", OWNER_READ, FOLLOWER, a -> a.pins::list)
           .add("GET /v1/placements", READ, RETRY, a -> a.pins::unsettled)
           .add("GET /v1/pins/count", OWNER_READ, FOLLOWER, a -> a.pins::count)
@@ -136,6 +139,7 @@ public final class AdminApi {
   private final PublicationsResource publications;
   private final PeersResource peers;
   private final AgentResource agent;
+  private final ScrubResource scrubs;
   private final PinsResource pins;
   private final OwnedPinsResource owned;
   private final BulkResource bulk;
@@ -182,6 +186,7 @@ public final class AdminApi {
     this.peers = new PeersResource(services.peers(), services.sweeps(), store, audit);
     this.agent =
         new AgentResource(services.work(), services.collections(), services.peers(), store, clock);
+    this.scrubs = new ScrubResource(services.peers());
     this.pins = new PinsResource(services);
     this.owned = new OwnedPinsResource(service, ownerList, clock);
     this.bulk = new BulkResource(service, ownerList, clock);

@@ -16,6 +16,7 @@ import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.service.Outages;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.PinService;
+import dev.pinfold.pins.service.Scrubs;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -115,7 +116,7 @@ final class PinJson {
   }
 
   /// Writes a pin with its placements, and some of its requests.
-  void pin(Pin pin, Stream<PinRequest> requests, JsonWriter json) {
+  void pin(Pin pin, Stream<PinRequest> requests, Scrubs scrubs, JsonWriter json) {
     Outages outages = service.outages();
     PinStatus status = outages.status(pin);
     json.beginObject()
@@ -130,7 +131,7 @@ final class PinJson {
         .number("replication_min", pin.replicationMin())
         .number("replication_max", pin.replicationMax())
         .texts("allocations", pin.allocations());
-    placements(pin, outages, json);
+    placements(pin, outages, scrubs, json);
     json.number("request_count", pin.requests().size()).beginArray("requests");
     requests.forEach(request -> request(request.with(status), "", json));
     json.endArray().endObject();
@@ -146,19 +147,24 @@ final class PinJson {
         .name("placement");
     placement(
         service.outages().placement(matching.getFirst().getKey(), matching.getFirst().getValue()),
+        null,
         json);
     json.endObject();
   }
 
-  private static void placements(Pin pin, Outages outages, JsonWriter json) {
+  private static void placements(Pin pin, Outages outages, Scrubs scrubs, JsonWriter json) {
     json.beginObject("placements");
     pin.placements()
         .forEach(
-            (peer, placement) -> placement(outages.placement(peer, placement), json.name(peer)));
+            (peer, placement) ->
+                placement(
+                    outages.placement(peer, placement),
+                    scrubs.of(peer).verified(placement),
+                    json.name(peer)));
     json.endObject();
   }
 
-  private static void placement(Placement placement, JsonWriter json) {
+  private static void placement(Placement placement, @Nullable Instant verified, JsonWriter json) {
     Instant due = placement.due();
     json.beginObject()
         .text("status", placement.status().word())
@@ -168,6 +174,7 @@ final class PinJson {
         .text("waiting", placement.waitReason())
         .text("assigned", Rfc3339.format(placement.assigned()))
         .text("observed", Rfc3339.format(placement.observed()))
+        .text("verified", ScrubResource.text(verified))
         .text("due", due == null ? null : Rfc3339.format(due))
         .endObject();
   }

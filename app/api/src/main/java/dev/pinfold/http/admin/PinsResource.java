@@ -20,6 +20,7 @@ import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.service.Owners;
 import dev.pinfold.pins.service.PinRecovery;
 import dev.pinfold.pins.service.RequestSearch;
+import dev.pinfold.pins.service.Scrubs;
 import dev.pinfold.pins.service.Services;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -47,6 +48,7 @@ final class PinsResource {
   private final PinStore store;
   private final Owners owners;
   private final PinJson pins;
+  private final Scrubs scrubs;
 
   PinsResource(Services services) {
     this.recovery = new PinRecovery(services.pins(), services.peers());
@@ -54,6 +56,7 @@ final class PinsResource {
     this.store = services.store();
     this.owners = services.owners();
     this.pins = new PinJson(services.pins(), owners);
+    this.scrubs = services.peers().scrubs();
   }
 
   static Cid cid(Exchange exchange) {
@@ -177,6 +180,7 @@ final class PinsResource {
                     .limit(REQUESTS_TOLD)
                     .map(ref -> store.request(ref.id()))
                     .filter(Objects::nonNull),
+                scrubs,
                 json));
   }
 

@@ -25,14 +25,18 @@ public final class PeerCommand {
 
   public static final String NAME = "peer";
 
-  private static final String PEER = "The peer's name or ID, or a unique part of either.";
+  static final String PEER = "The peer's name or ID, or a unique part of either.";
 
   private PeerCommand() {}
 
   /// Builds the group from the arguments after its name.
   public static CommandLine commandLine(List<String> arguments) {
     Subcommands commands =
-        new Subcommands().with("ls", Ls::new).with("pins", Pins::new).with("rm", Rm::new);
+        new Subcommands()
+            .with("ls", Ls::new)
+            .with("pins", Pins::new)
+            .with("scrub", PeerScrubCommand::new)
+            .with("rm", Rm::new);
     return CommandGroup.commandLine(
         NAME,
         commands,

@@ -17,6 +17,7 @@ import dev.pinfold.cli.command.TokenFile;
 import dev.pinfold.cli.servicejson.AgentSettings;
 import dev.pinfold.cli.servicejson.Omission;
 import dev.pinfold.node.config.LogConfig;
+import dev.pinfold.node.config.SizeText;
 import dev.pinfold.node.log.Logs;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -154,6 +155,21 @@ public final class AgentCommand implements Callable<Integer> {
   long verifySeconds;
 
   @Option(
+      names = "--scrub",
+      paramLabel = "SECONDS",
+      defaultValue = "2592000",
+      description =
+          "Interval between checks of all pinned blocks, or 0 to check only on request (default 2592000, 30 days).")
+  long scrubSeconds;
+
+  @Option(
+      names = "--scrub-rate",
+      paramLabel = "SIZE",
+      defaultValue = "8MiB",
+      description = "How much a scrub reads per second (default 8MiB).")
+  String scrubRate = "";
+
+  @Option(
       names = "--token-file",
       paramLabel = "FILE",
       defaultValue = "${env:PINFOLD_TOKEN_FILE}",
@@ -185,6 +201,10 @@ public final class AgentCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    if (scrubSeconds < 0 || scrubSeconds > Integer.MAX_VALUE || SizeText.parse(scrubRate) < 1) {
+      throw common.usage(
+          "--scrub must be 0 or a number of seconds, and --scrub-rate a positive size such as 8MiB");
+    }
     ServiceLife life = new ServiceLife();
     life.begin(common.interruption(), PATIENCE);
     // A long-running process should log recoveries as well as outages.
@@ -250,7 +270,8 @@ public final class AgentCommand implements Callable<Integer> {
                   CLOSE,
                   times.pauseMin(),
                   times.pauseMax()),
-              !noUnpin);
+              !noUnpin,
+              new AgentOptions.Scrub(Duration.ofSeconds(scrubSeconds), SizeText.parse(scrubRate)));
       try (HttpCoordinator coordinator = servers.apply(token);
           Agent agent =
               new Agent(options, kubo, coordinator, Clock.systemUTC(), new SecureRandom())) {

@@ -13,6 +13,7 @@ import dev.pinfold.pins.service.Peer;
 import dev.pinfold.pins.service.Peers;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +59,7 @@ final class PinMetrics implements MultiCollector {
     int complete = 1;
     try {
       peers(scrape);
+      scrubs(scrape);
       pins(scrape);
       scrape.gauge(
           "pinfold_owners", "Number of owners, counted at most once per minute.", owners());
@@ -118,6 +120,41 @@ final class PinMetrics implements MultiCollector {
         "pinfold_drift_ratio",
         "Fraction of placements that have not reached their desired state.",
         all == 0 ? 0.0 : (double) unsettled / all);
+  }
+
+  private void scrubs(ScrapeBuilder scrape) {
+    Map<String, Long> verified = new TreeMap<>();
+    Map<String, Long> damaged = new TreeMap<>();
+    Map<String, Long> repaired = new TreeMap<>();
+    Map<String, Long> bytes = new TreeMap<>();
+    peers
+        .scrubs()
+        .list(PEERS_MAX)
+        .forEach(
+            (peer, state) -> {
+              Instant time = state.verified();
+              verified.put(peer, time == null ? 0 : time.getEpochSecond());
+              damaged.put(peer, (long) state.report().damaged().size());
+              repaired.put(peer, state.report().repaired());
+              bytes.put(peer, state.report().bytes());
+            });
+    scrape.gauges(
+        "pinfold_scrub_verified_timestamp_seconds",
+        "Start of the peer's last complete scrub, or 0.",
+        "peer",
+        verified);
+    scrape.gauges(
+        "pinfold_scrub_damaged_replicas",
+        "Replicas with missing or corrupt blocks that are not repaired yet, up to 1,000.",
+        "peer",
+        damaged);
+    scrape.counters(
+        "pinfold_scrub_repaired_replicas",
+        "Damaged replicas that the peer has repaired.",
+        "peer",
+        repaired);
+    scrape.counters(
+        "pinfold_scrub_read_bytes", "Bytes that the peer's scrubs have read.", "peer", bytes);
   }
 
   private void peers(ScrapeBuilder scrape) {

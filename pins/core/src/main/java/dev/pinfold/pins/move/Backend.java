@@ -36,6 +36,7 @@ public record Backend(String name, MovablePinStore pins, Registry registry)
           "job-orders",
           "jobs",
           "peers",
+          "peer-scrubs",
           "removed-peers",
           "sweeps",
           "webhooks",

@@ -298,6 +298,7 @@ public final class Peers {
       ObjectNode json = JSON.createObjectNode().put(PeerRecord.SESSION, session);
       registry.put(REMOVED, id, json.toString().getBytes(StandardCharsets.UTF_8));
       registry.remove(PEERS, id);
+      registry.remove(Scrubs.KIND, id);
       forget(id);
       changes++;
     }
@@ -391,6 +392,11 @@ public final class Peers {
   /// Returns the swarm connections between the peers' daemons.
   public DaemonMesh mesh() {
     return new DaemonMesh(this, registry);
+  }
+
+  /// Returns the records of the peers' scrubs.
+  public Scrubs scrubs() {
+    return new Scrubs(registry, clock);
   }
 
   PinChecks checks() {

@@ -1,0 +1,143 @@
+package dev.pinfold.pins.service;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.pinfold.model.Placement;
+import dev.pinfold.model.PlacementStatus;
+import dev.pinfold.pins.Registry;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Stores how far each peer has checked the blocks of its replicas.
+///
+/// There is one record per peer, and a scrub writes nothing to intact pins. A pass checks every
+/// replica that was pinned when it started, so its start time applies to all of them.
+///
+/// Thread-safe, also across servers.
+public final class Scrubs {
+
+  static final String KIND = "peer-scrubs";
+
+  /// What an agent reports. The counts are totals over all passes.
+  ///
+  /// @param running whether a pass has started and is not complete
+  /// @param cursor the last CID that the running pass has checked
+  /// @param damaged the CIDs of the replicas that are damaged now
+  public record Report(
+      boolean running,
+      @Nullable String cursor,
+      long pins,
+      long bytes,
+      long repaired,
+      List<String> damaged) {}
+
+  /// A peer's record. Times come from the server's clock.
+  ///
+  /// @param requested whether an operator has asked for a pass that has not started yet
+  /// @param started the start of the running pass
+  /// @param verified the start of the last complete pass
+  /// @param finished the end of that pass
+  public record State(
+      boolean requested,
+      @Nullable Instant started,
+      @Nullable Instant verified,
+      @Nullable Instant finished,
+      Report report) {
+
+    /// Returns a time at or after which all blocks of a placement on this peer were found intact,
+    /// or null if no complete pass has covered it.
+    public @Nullable Instant verified(Placement placement) {
+      return verified != null
+              && placement.status() == PlacementStatus.PINNED
+              && placement.observed().isBefore(verified)
+          ? verified
+          : null;
+    }
+  }
+
+  private final Registry registry;
+  private final Clock clock;
+
+  Scrubs(Registry registry, Clock clock) {
+    this.registry = registry;
+    this.clock = clock;
+  }
+
+  /// Returns a peer's record, which is empty if it has never reported.
+  public State of(String peer) {
+    return decode(registry.get(KIND, peer));
+  }
+
+  /// Returns the records of the first `max` peers that have one.
+  public SortedMap<String, State> list(int max) {
+    SortedMap<String, State> states = new TreeMap<>();
+    registry.list(KIND, "", max).forEach((peer, json) -> states.put(peer, decode(json)));
+    return states;
+  }
+
+  /// Asks a peer for a pass. If one is running, another follows it.
+  public State request(String peer) {
+    return change(peer, json -> json.put("requested", true));
+  }
+
+  /// Records an agent's progress. Repeating a report has no effect.
+  public State report(String peer, Report report) {
+    String now = clock.instant().toString();
+    return change(
+        peer,
+        json -> {
+          if (report.running() && !json.has("started")) {
+            json.put("started", now).remove("requested");
+          } else if (!report.running() && json.has("started")) {
+            json.put("finished", now).set("verified", json.remove("started"));
+          }
+          json.put("cursor", report.cursor())
+              .put("pins", report.pins())
+              .put("bytes", report.bytes())
+              .put("repaired", report.repaired());
+          report.damaged().forEach(json.putArray("damaged")::add);
+        });
+  }
+
+  private State change(String peer, Consumer<ObjectNode> edit) {
+    return decode(
+        registry.update(
+            KIND,
+            peer,
+            old -> {
+              ObjectNode json = read(old);
+              edit.accept(json);
+              return Owners.write(json);
+            }));
+  }
+
+  private static ObjectNode read(byte @Nullable [] stored) {
+    return stored == null ? JsonNodeFactory.instance.objectNode() : Owners.read(stored);
+  }
+
+  private static State decode(byte @Nullable [] stored) {
+    JsonNode json = read(stored);
+    return new State(
+        json.path("requested").asBoolean(),
+        time(json, "started"),
+        time(json, "verified"),
+        time(json, "finished"),
+        new Report(
+            json.has("started"),
+            json.path("cursor").textValue(),
+            json.path("pins").asLong(),
+            json.path("bytes").asLong(),
+            json.path("repaired").asLong(),
+            json.path("damaged").valueStream().map(JsonNode::asText).toList()));
+  }
+
+  private static @Nullable Instant time(JsonNode json, String field) {
+    return json.has(field) ? Instant.parse(json.path(field).asText()) : null;
+  }
+}
