@@ -27,12 +27,6 @@
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>
-    <!-- Kubo tells of late failures in HTTP trailers, which the JDK's client does not show. -->
-    <dependency>
-      <groupId>org.eclipse.jetty</groupId>
-      <artifactId>jetty-client</artifactId>
-      <version>${jetty.version}</version>
-    </dependency>
     <dependency>
       <groupId>dev.pinfold</groupId>
       <artifactId>pinfold-systems</artifactId>

@@ -22,10 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("daemons")
 class ScrubTest {
 
-  private static final String SCRUBBED = "scrubbed";
-  private static final String SOUND = "sound";
-  private static final String SCRUB = "/v1/peers/" + SCRUBBED + "/scrub";
-
   @TempDir static Path directory;
   private static IpfsHost scrubbed;
   private static IpfsHost sound;
@@ -38,8 +34,8 @@ class ScrubTest {
     sound = IpfsHost.start("scrub-2");
     server = ServerProcess.start("scrub", directory.resolve("data"), "--set=heartbeat=2s");
     pinset = Pinset.of(server);
-    scrubbed.join(server, "--peer", SCRUBBED, "--scrub", "1", "--stall", "5");
-    sound.join(server, "--peer", SOUND, "--scrub", "0");
+    scrubbed.join(server, "--scrub", "1", "--stall", "5");
+    sound.join(server, "--scrub", "0");
   }
 
   @AfterAll
@@ -65,14 +61,18 @@ class ScrubTest {
     return server.admin().get("/v1/pins/" + cid).expect(200).json().path("placements").path(peer);
   }
 
+  private static String scrubPath() {
+    return "/v1/peers/" + scrubbed.id() + "/scrub";
+  }
+
   private static long repaired() throws Exception {
-    return server.admin().get(SCRUB).expect(200).json().path("repaired").asLong();
+    return server.admin().get(scrubPath()).expect(200).json().path("repaired").asLong();
   }
 
   private static void awaitVerifiedAfter(Instant time, String cid) throws Exception {
     Await.until(
         cid + " is verified",
-        () -> placement(SCRUBBED, cid).path("verified"),
+        () -> placement(scrubbed.id(), cid).path("verified"),
         verified -> verified.isTextual() && Instant.parse(verified.asText()).isAfter(time));
   }
 
@@ -85,9 +85,9 @@ class ScrubTest {
     byte[] content = content(1);
     String cid = sound.daemon().add(content);
     pinset.pin(cid);
-    pinset.awaitStatus(SOUND, cid, "pinned");
+    pinset.awaitStatus(sound.id(), cid, "pinned");
     awaitVerifiedAfter(Instant.now(), cid);
-    assertTrue(placement(SOUND, cid).path("verified").isNull());
+    assertTrue(placement(sound.id(), cid).path("verified").isNull());
 
     long before = repaired();
     Files.delete(scrubbed.blockFile(blocks(cid).get(1)));
@@ -100,7 +100,8 @@ class ScrubTest {
       assertIntact(content, cid);
     }
     assertEquals(before + 3, repaired());
-    String metric = "pinfold_scrub_repaired_replicas_total{peer=\"scrubbed\"} " + (before + 3);
+    String metric =
+        "pinfold_scrub_repaired_replicas_total{peer=\"" + scrubbed.id() + "\"} " + (before + 3);
     assertTrue(server.admin().get("/metrics").body().contains(metric), metric);
   }
 
@@ -108,37 +109,38 @@ class ScrubTest {
   void lastCopyThatIsDamagedFailsUntilItsContentReturns() throws Exception {
     byte[] content = content(2);
     String cid = scrubbed.daemon().add(content, "--cid-version=1");
-    pinset.pin(cid, "replication", "1", "user-allocations", SCRUBBED);
-    pinset.awaitStatus(SCRUBBED, cid, "pinned");
+    pinset.pin(cid, "replication", "1", "user-allocations", scrubbed.id());
+    pinset.awaitStatus(scrubbed.id(), cid, "pinned");
     List<String> blocks = blocks(cid);
     Files.delete(scrubbed.blockFile(blocks.getFirst()));
     Await.until(
         "the replica has failed",
-        () -> placement(SCRUBBED, cid).path("error").asText(),
+        () -> placement(scrubbed.id(), cid).path("error").asText(),
         error -> error.contains(blocks.getFirst() + " is missing; no other peer provides it"));
     String admin = server.admin().base().toString();
     String shown =
-        PinfoldCommand.run("peer", "scrub", SCRUBBED, "--admin", admin).expect(0).output();
+        PinfoldCommand.run("peer", "scrub", scrubbed.id(), "--admin", admin).expect(0).output();
     assertTrue(shown.contains("damaged:   " + cid), shown);
 
     // The daemon still lists the pin, which must not convince a new agent.
     assertTrue(scrubbed.holds(cid));
     scrubbed.agent().close();
-    scrubbed.join(server, "--peer", SCRUBBED, "--scrub", "0", "--stall", "5");
-    pinset.pin(scrubbed.daemon().add(content(3)), "replication", "1", "user-allocations", SCRUBBED);
-    pinset.awaitStatus(SCRUBBED, scrubbed.daemon().add(content(3), "--only-hash"), "pinned");
-    assertFalse(placement(SCRUBBED, cid).path("status").asText().equals("pinned"));
+    scrubbed.join(server, "--scrub", "0", "--stall", "5");
+    pinset.pin(
+        scrubbed.daemon().add(content(3)), "replication", "1", "user-allocations", scrubbed.id());
+    pinset.awaitStatus(scrubbed.id(), scrubbed.daemon().add(content(3), "--only-hash"), "pinned");
+    assertFalse(placement(scrubbed.id(), cid).path("status").asText().equals("pinned"));
 
     sound.daemon().add(content, "--cid-version=1");
     server.cluster().post("/pins/" + cid + "/recover").expect(200);
-    pinset.awaitStatus(SCRUBBED, cid, "pinned");
+    pinset.awaitStatus(scrubbed.id(), cid, "pinned");
     assertIntact(content, cid);
 
     Instant requested = Instant.now();
-    PinfoldCommand.run("peer", "scrub", SCRUBBED, "--start", "--admin", admin).expect(0);
+    PinfoldCommand.run("peer", "scrub", scrubbed.id(), "--start", "--admin", admin).expect(0);
     awaitVerifiedAfter(requested, cid);
-    assertEquals(0, server.admin().get(SCRUB).json().path("damaged").asInt());
+    assertEquals(0, server.admin().get(scrubPath()).json().path("damaged").asInt());
     scrubbed.agent().close();
-    scrubbed.join(server, "--peer", SCRUBBED, "--scrub", "1", "--stall", "5");
+    scrubbed.join(server, "--scrub", "1", "--stall", "5");
   }
 }
