@@ -811,7 +811,7 @@ components:
       properties:
         requestid:
           type: string
-          description: A UUID, or the CID if the request was addressed by its CID.
+          format: uuid
         status:
           $ref: '#/components/schemas/Status'
         created:

@@ -48,12 +48,6 @@ final class PinStatusJson {
     return Json.document(json -> write(request, pins, json));
   }
 
-  /// `PinStatus`, under the ID by which the client knows the request.
-  byte[] as(String id, PinRequest request) {
-    Map<Cid, Pin> pins = pins(List.of(request));
-    return Json.document(json -> write(id, request, pins, json));
-  }
-
   /// `PinResults`
   void results(Listing page, JsonWriter json) {
     json.beginObject()
@@ -91,10 +85,6 @@ final class PinStatusJson {
   }
 
   private void write(PinRequest request, Map<Cid, Pin> pins, JsonWriter json) {
-    write(request.id().toString(), request, pins, json);
-  }
-
-  private void write(String id, PinRequest request, Map<Cid, Pin> pins, JsonWriter json) {
     Pin pin = pins.get(request.cid());
     Outages outages = service.outages();
     PinStatus status = request.status();
@@ -103,31 +93,19 @@ final class PinStatusJson {
       status = outages.status(pin);
       error = outages.reasons(pin).limit(ERRORS_MAX).collect(Collectors.joining("; "));
     }
-    write(id, request, pin, status, error, json);
+    write(request, pin, status, error, json);
   }
 
   /// `PinStatus` of a request that was removed because of its owner's byte quota.
   byte[] one(QuotaFailures.Failed failed) {
     return Json.document(
-        json ->
-            write(
-                failed.request().id().toString(),
-                failed.request(),
-                null,
-                PinStatus.FAILED,
-                failed.reason(),
-                json));
+        json -> write(failed.request(), null, PinStatus.FAILED, failed.reason(), json));
   }
 
   private void write(
-      String id,
-      PinRequest request,
-      @Nullable Pin pin,
-      PinStatus status,
-      String error,
-      JsonWriter json) {
+      PinRequest request, @Nullable Pin pin, PinStatus status, String error, JsonWriter json) {
     json.beginObject()
-        .text("requestid", id)
+        .text("requestid", request.id().toString())
         .text("status", status.word())
         .text("created", created(request))
         .beginObject("pin");

@@ -173,8 +173,7 @@ public final class PinningApi {
       return;
     }
     exchange.mayBeKept(ReadCache.ofPin(request.cid()));
-    exchange.json(
-        json.as(RequestId.parse(text).isPresent() ? request.id().toString() : text, request));
+    exchange.json(json.one(request));
   }
 
   private void replace(Exchange exchange) {

@@ -19,7 +19,8 @@ class ClusterIdsTest {
       Cid replaced = TestPinning.cid("replaced");
       api.restore(Instant.EPOCH, List.of(removed, replaced));
       String path = "/pins/" + removed;
-      assertEquals(removed.toString(), api.get(path).expect(200).text("requestid"));
+      String own = api.get(path).expect(200).text("requestid");
+      api.get("/pins/" + own).expect(200);
       api.handle(TestPinning.request("bob", "DELETE", path).finish()).expect(404);
       api.delete(path).expect(202);
       api.get(path).expect(404);
