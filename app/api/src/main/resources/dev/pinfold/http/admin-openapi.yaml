@@ -749,10 +749,9 @@ paths:
               properties:
                 label:
                   type: string
-                  pattern: "^([A-Za-z0-9._@-]{1,64}|[A-Za-z0-9._:-]{1,128})$"
                   description: |-
-                    The person or program that uses the token, in up to 64 characters. For the permission
-                    `peer`, the peer's ID.
+                    The person or program that uses the token, in 1 to 64 letters, digits and the
+                    characters `._@-`. For the permission `peer`, the peer's ID.
                 right:
                   enum: [read, pin, administer, peer, join]
                   description: |-

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "Example:",
-      "  pinfold backup allow-timeline 5f0c2a9e41d7b386 --config /etc/pinfold/pinfold.yaml",
+      "  pinfold backup allow-timeline 5f0c2a9e41d7b386 --config pinfold.yaml",
       "Stop the other server first. Its later changes are then no longer in the latest restore point."
     })
 final class AllowTimelineCommand implements Callable<Integer> {
