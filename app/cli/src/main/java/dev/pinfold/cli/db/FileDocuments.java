@@ -1,5 +1,6 @@
 package dev.pinfold.cli.db;
 
+import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.Input;
@@ -28,6 +29,9 @@ final class FileDocuments implements Importer.Source {
 
   /// The database's maximum document size.
   private static final int DOCUMENT_BYTES_MAX = 16 << 20;
+
+  /// Storing a document takes up to about 64 bytes of memory per value.
+  private static final long VALUES_MAX = MemoryPool.ofProcess().capacity() / 64;
 
   /// Error codes that affect one document rather than the whole file.
   private static final Set<String> BROKEN = Set.of(JsonDocuments.TOO_LONG, JsonDocuments.CUT_OFF);
@@ -150,7 +154,28 @@ final class FileDocuments implements Importer.Source {
                 "a document must be a JSON object such as {\"name\": \"Ann\"}, but found "
                     + begin.strip()));
       }
+      if (bytes.length > 2 * VALUES_MAX && separators(bytes) > VALUES_MAX) {
+        throw new ProblemException(
+            Problem.of(
+                    Problem.Kind.LIMIT,
+                    "document_too_large",
+                    "the document has too many values for the heap; raise -Xmx in PINFOLD_JAVA_OPTS")
+                .with("allowed", VALUES_MAX));
+      }
       return ExtendedJson.plain(bytes);
+    }
+
+    /// Counts the commas outside strings.
+    private static long separators(byte[] json) {
+      long commas = 0;
+      boolean inString = false;
+      boolean escaped = false;
+      for (byte b : json) {
+        inString ^= b == '"' && !escaped;
+        escaped = b == '\\' && !escaped;
+        commas += b == ',' && !inString ? 1 : 0;
+      }
+      return commas;
     }
   }
 

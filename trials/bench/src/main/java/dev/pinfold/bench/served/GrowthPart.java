@@ -21,6 +21,13 @@ final class GrowthPart {
 
   static void run(Plan plan, Path data, Report report) throws IOException, InterruptedException {
     try (ServerProcess server = ServerProcess.start(plan, data)) {
+      RawHttp.ask(
+              server.adminPort(),
+              "POST",
+              "/v1/owners",
+              "",
+              "{\"name\":\"" + GrowingInput.OWNER + "\"}")
+          .orThrow();
       String token = server.token(GrowingInput.OWNER);
       for (GrowingInput input : GrowingInput.ALL) {
         int port =
