@@ -65,7 +65,7 @@ final class GrowthPart {
       long start = System.nanoTime();
       GrowingInput.Response response = GrowingInput.send(port, request);
       fastest = Math.min(fastest, (System.nanoTime() - start) / 1e6);
-      if (response.status() == 0 || response.status() == 500) {
+      if (response.status() == 0 || response.tail().contains("internal error")) {
         throw new IllegalStateException("the request failed: " + response);
       }
     }
