@@ -11,6 +11,7 @@ import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinBatches;
+import dev.pinfold.pins.service.AdmissionPreview;
 import dev.pinfold.pins.service.Owner;
 import dev.pinfold.pins.service.PinService;
 import dev.pinfold.pins.service.PinService.Imported;
@@ -34,6 +35,7 @@ final class ImportStep {
   private final PinService service;
   private final Supplier<@Nullable Owner> owner;
   private final boolean dryRun;
+  private final AdmissionPreview preview;
   private final Clock clock;
 
   /// @param owner supplies the current state of the owner; null in a dry run if it does not exist
@@ -43,6 +45,7 @@ final class ImportStep {
     this.service = service;
     this.owner = owner;
     this.dryRun = dryRun;
+    this.preview = service.preview();
     this.clock = clock;
   }
 
@@ -125,11 +128,16 @@ final class ImportStep {
       }
     }
     if (dryRun || whose == null) {
-      restored.forEach(i -> results[i] = Result.of(Effect.IMPORTED));
-      mirrored.forEach(i -> results[i] = Result.of(Effect.IMPORTED));
+      restored.forEach(
+          i -> results[i] = predict(whose, entries.get(i), present.get(i) != null, true));
       wanted.forEach(
-          i -> results[i] = Result.of(present.get(i) == null ? Effect.IMPORTED : Effect.UNCHANGED));
-      released.forEach(i -> results[i] = Result.of(Effect.REMOVED));
+          i -> results[i] = predict(whose, entries.get(i), present.get(i) != null, false));
+      for (int i : released) {
+        preview.release();
+        results[i] = Result.of(Effect.REMOVED);
+      }
+      mirrored.forEach(
+          i -> results[i] = predict(whose, entries.get(i), present.get(i) != null, true));
       return List.of(results);
     }
     run(
@@ -159,6 +167,16 @@ final class ImportStep {
         results,
         places -> service.mirror(whose, places.stream().map(i -> pin(entries.get(i))).toList()));
     return List.of(results);
+  }
+
+  /// Returns the result that a pin or change entry would have.
+  /// @param replaces whether the entry replaces an existing request
+  private Result predict(@Nullable Owner whose, Listed entry, boolean exists, boolean replaces) {
+    AdmissionPreview.Verdict verdict = preview.want(whose, cid(entry), exists);
+    Problem rejection = verdict.rejection();
+    return new Result(
+        replaces || verdict.isNew() ? Effect.IMPORTED : Effect.UNCHANGED,
+        rejection == null ? null : new Outcome.Refused(rejection));
   }
 
   /// Returns whether the source has changed a pin's peers, which are not part of its spec.

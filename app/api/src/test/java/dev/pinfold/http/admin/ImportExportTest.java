@@ -417,6 +417,24 @@ class ImportExportTest {
     assertEquals(400, server.post(IMPORT + "&dry-run=maybe", "").status());
   }
 
+  @Test
+  void aDryRunPredictsRepetitionsAndTheQuota() {
+    server.post(IMPORT, TestServer.cid("old"));
+    assertEquals(200, server.patch("/v1/owners/alice", "{\"pins_max\":4}").status());
+    String list =
+        String.join(
+            "\n",
+            List.of("a", "a", "old", "b", "c", "d", "e").stream().map(TestServer::cid).toList());
+    for (String dry : List.of("&dry-run=true", "")) {
+      Answer answer = server.post(IMPORT + dry, list);
+      checkEnd(answer, 7, 3, 2);
+      assertEquals(2, last(answer).path("unchanged").asInt(), dry);
+      JsonNode refused = answer.lines().getFirst().path("refused");
+      assertEquals(6, refused.path("line").asInt(), dry);
+      assertEquals("quota_exceeded", refused.path("reason").asText(), dry);
+    }
+  }
+
   private static String change(Object before, Object after) {
     return "{\"before\":" + before + ",\"after\":" + after + "}\n";
   }

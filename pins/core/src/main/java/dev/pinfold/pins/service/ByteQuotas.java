@@ -126,7 +126,10 @@ public final class ByteQuotas {
   ///
   /// @param more the bytes that did not fit; 0 if unknown
   public Problem reject(Owner owner, long more) {
-    long used = report(owner);
+    return exceeded(owner, report(owner), more);
+  }
+
+  Problem exceeded(Owner owner, long used, long more) {
     return Problem.of(
             Problem.Kind.LIMIT,
             "quota_exceeded",

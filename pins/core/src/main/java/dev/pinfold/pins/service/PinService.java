@@ -88,6 +88,11 @@ public final class PinService {
     filter = chosen;
   }
 
+  /// Starts a prediction of which requests would be rejected, for a dry run.
+  public AdmissionPreview preview() {
+    return new AdmissionPreview(store, quotas, byteQuotas, filter);
+  }
+
   /// Checks a path before a daemon resolves it.
   ///
   /// @throws ProblemException the rejection of the [filter][#filter]
@@ -239,29 +244,39 @@ public final class PinService {
   /// Applies the submissions that fit into the owner's quota. Updates of existing requests and
   /// repeated operations succeed even if the quota is used up.
   private List<Outcome> applyWithinQuota(Owner owner, List<Submission> submissions) {
-    return byteQuotas.admit(owner, submissions, 0, fitting -> applyWithinPinQuota(owner, fitting));
+    // The filter comes first, so that rejected content takes no part of a quota.
+    return filtered(
+        submissions,
+        allowed ->
+            byteQuotas.admit(owner, allowed, 0, fitting -> applyWithinPinQuota(owner, fitting)));
   }
 
   private List<Outcome> applyWithinPinQuota(Owner owner, List<Submission> submissions) {
     int granted = quotas.reserve(owner, submissions.size());
     try {
       if (granted == submissions.size()) {
-        return apply(submissions);
+        return write(submissions);
       }
       List<Submission> fitting = new ArrayList<>(submissions.size());
       List<Submission> others = new ArrayList<>();
       boolean[] fits = new boolean[submissions.size()];
       int free = granted;
+      Set<Cid> keyed = new HashSet<>();
       for (int i = 0; i < fits.length; i++) {
         Submission submission = submissions.get(i);
-        boolean makes = submission.command() instanceof Command.Want want && !changes(owner, want);
-        fits[i] = !makes || free > 0;
-        if (makes && fits[i]) {
-          free--;
+        fits[i] = true;
+        // A keyed request that repeats an earlier one of the batch changes it, and needs no room.
+        if (submission.command() instanceof Command.Want want
+            && !(want.keyed() && keyed.contains(want.cid()))
+            && !changes(owner, want)) {
+          fits[i] = free-- > 0;
+          if (fits[i] && want.keyed()) {
+            keyed.add(want.cid());
+          }
         }
         (fits[i] ? fitting : others).add(submission);
       }
-      Iterator<Outcome> applied = apply(fitting).iterator();
+      Iterator<Outcome> applied = write(fitting).iterator();
       Iterator<Outcome> refused = withoutRoom(owner, others).iterator();
       List<Outcome> outcomes = new ArrayList<>(fits.length);
       for (boolean fit : fits) {
@@ -616,12 +631,19 @@ public final class PinService {
     return pinned.sum();
   }
 
-  /// Applies the commands that pass the content filter. Every change to a pin comes through here.
+  /// Applies the commands that pass the content filter.
   List<Outcome> apply(List<Submission> submissions) {
+    return filtered(submissions, this::write);
+  }
+
+  /// Passes on the commands that the content filter admits. Every change to a pin comes through
+  /// here.
+  private List<Outcome> filtered(
+      List<Submission> submissions, Function<List<Submission>, List<Outcome>> next) {
     ContentFilter current = filter;
     return current == null
-        ? write(submissions)
-        : submit(submissions, submission -> admit(current, submission), this::write);
+        ? next.apply(submissions)
+        : submit(submissions, submission -> admit(current, submission), next);
   }
 
   /// Retentions are exempt, so that an owner can replace rejected content.
