@@ -1410,7 +1410,11 @@ paths:
       parameters:
         - name: errors
           in: query
-          description: Add a failing peer's `error` to each request that is not pinned.
+          description: Add a failing peer's `error` to each request that is not pinned, and `retrying` where it applies.
+          schema: {type: boolean, default: false}
+        - name: sizes
+          in: query
+          description: Add `size_bytes` to each request whose size is known.
           schema: {type: boolean, default: false}
         - $ref: "#/components/parameters/filterOwner"
         - $ref: "#/components/parameters/filterStatus"
@@ -1479,6 +1483,44 @@ paths:
                   exact:
                     type: boolean
                     description: False if more requests match than were counted.
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/pins/retrying:
+    get:
+      operationId: listRetryingPins
+      tags: [pins]
+      summary: Count and list the requests that are still queued or pinning after a failed attempt
+      description: |-
+        The server examines up to 1,000 pins with a failed placement, and finds about 10,000 requests at most.
+      parameters:
+        - $ref: "#/components/parameters/filterOwner"
+        - name: limit
+          in: query
+          description: The page size. With 0, only the counts are returned.
+          schema: {type: integer, minimum: 0, maximum: 100, default: 25}
+        - name: cursor
+          in: query
+          description: The `next` value of the previous page.
+          schema: {type: string}
+      responses:
+        "200":
+          description: The counts by status, and a page of the requests, newest first.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [queued, pinning, exact, pins, next]
+                properties:
+                  queued: {type: integer}
+                  pinning: {type: integer}
+                  exact:
+                    type: boolean
+                    description: False if the server stopped at one of its limits.
+                  pins:
+                    type: array
+                    items:
+                      $ref: "#/components/schemas/Request"
+                  next: {type: [string, "null"]}
         default:
           $ref: "#/components/responses/Problem"
   /v1/pins/{cid}:
@@ -1691,7 +1733,7 @@ paths:
           schema: {type: boolean, default: false}
         - name: dry-run
           in: query
-          description: Report what would be imported without changing anything.
+          description: Report what would be imported without changing anything. Quotas and the denylist apply.
           schema: {type: boolean, default: false}
         - name: Content-Encoding
           in: header
@@ -2421,6 +2463,8 @@ paths:
                         cid:
                           $ref: "#/components/schemas/Cid"
                         name: {type: string}
+                        status:
+                          $ref: "#/components/schemas/PinStatus"
                         matching: {type: integer}
                         peer:
                           $ref: "#/components/schemas/PeerId"
@@ -2775,6 +2819,38 @@ paths:
                   waiting: {type: array, items: {type: integer}}
                   failed: {type: array, items: {type: integer}}
                   pinned: {type: array, items: {type: integer}}
+        default:
+          $ref: "#/components/responses/Problem"
+  /v1/server:
+    get:
+      operationId: describeServer
+      tags: [pinset]
+      summary: Get the server's version, uptime, store type and disk use
+      description: In a cluster, the leader responds.
+      responses:
+        "200":
+          description: The description.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [version, uptime_seconds, store, data_bytes, disk_bytes, disk_free_bytes, pinning_url]
+                properties:
+                  version:
+                    type: [string, "null"]
+                    description: Null if the server does not run from its jars.
+                  uptime_seconds: {type: integer}
+                  store: {enum: [embedded, replicated, cql]}
+                  data_bytes:
+                    type: integer
+                    description: The total length of the files in the data directory.
+                  disk_bytes:
+                    type: integer
+                    description: The capacity of the data directory's file system.
+                  disk_free_bytes: {type: integer}
+                  pinning_url:
+                    type: [string, "null"]
+                    description: The listen address of the Pinning Service API. Null if it is disabled or has a random port.
         default:
           $ref: "#/components/responses/Problem"
   /v1/alerts:
@@ -3931,6 +4007,14 @@ components:
           type: array
           items: {type: string}
         priority: {enum: [critical, high, normal, low]}
+        error:
+          type: string
+          description: A failing peer's error. Only in lists.
+        retrying:
+          const: true
+          description: Present if the request is still queued or pinning after a failed attempt. Only in lists.
+        size_bytes:
+          $ref: "#/components/schemas/SizeBytes"
     Pin:
       type: object
       description: A CID that is requested, or that peers still have to unpin.

@@ -32,7 +32,8 @@ public final class Parts {
         new BackupPart(),
         new FeedsPart(),
         new DenylistPart(),
-        new WebhooksPart());
+        new WebhooksPart(),
+        new ServerInfoPart());
   }
 
   /// Applies the parts' restrictions on pins to the services of an offline command.

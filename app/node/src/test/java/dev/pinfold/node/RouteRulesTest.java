@@ -79,6 +79,7 @@ class RouteRulesTest {
         admin GET /v1/owners/{name}/webhooks/{id}/deliveries
         admin GET /v1/pins
         admin GET /v1/pins/count
+        admin GET /v1/pins/retrying
         admin GET /v1/pins/{cid}
         admin GET /v1/pins/{cid}/events
         admin GET /v1/search

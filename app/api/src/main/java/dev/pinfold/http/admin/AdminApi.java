@@ -80,6 +80,7 @@ public final class AdminApi {
           .add("GET /v1/pins", OWNER_READ, FOLLOWER, a -> a.pins::list)
           .add("GET /v1/placements", READ, RETRY, a -> a.pins::unsettled)
           .add("GET /v1/pins/count", OWNER_READ, FOLLOWER, a -> a.pins::count)
+          .add("GET /v1/pins/retrying", OWNER_READ, RETRY, a -> a.retrying::list)
           .add("GET /v1/pins/{cid}", OWNER_READ, FOLLOWER, a -> a.pins::get)
           .add("GET /v1/pins/{cid}/events", OWNER_READ, FOLLOWER, a -> a.pins::events)
           .add("POST /v1/pins/{cid}/recover", OWNER_PIN, ONCE, NONE, a -> a.pins::recover)
@@ -141,6 +142,7 @@ public final class AdminApi {
   private final AgentResource agent;
   private final ScrubResource scrubs;
   private final PinsResource pins;
+  private final RetryingResource retrying;
   private final OwnedPinsResource owned;
   private final BulkResource bulk;
   private final ImportResource imports;
@@ -188,6 +190,7 @@ public final class AdminApi {
         new AgentResource(services.work(), services.collections(), services.peers(), store, clock);
     this.scrubs = new ScrubResource(services.peers());
     this.pins = new PinsResource(services);
+    this.retrying = new RetryingResource(services);
     this.owned = new OwnedPinsResource(service, ownerList, clock);
     this.bulk = new BulkResource(service, ownerList, clock);
     this.imports = new ImportResource(service, ownerList, importOwner, clock, audit);

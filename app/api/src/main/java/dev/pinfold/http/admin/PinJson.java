@@ -44,8 +44,8 @@ final class PinJson {
 
   /// Writes requests. During an outage, reads their pins to find those that no live daemon holds.
   ///
-  /// @param errors a peer's error to show, by CID
-  void requests(List<PinRequest> requests, Map<Cid, String> errors, JsonWriter json) {
+  /// @param details the additional fields to show, by CID
+  void requests(List<PinRequest> requests, Map<Cid, PinDetails> details, JsonWriter json) {
     Outages outages = service.outages();
     for (int from = 0; from < requests.size(); from += PinStreams.PINS) {
       List<PinRequest> some =
@@ -53,11 +53,14 @@ final class PinJson {
       Map<Cid, Pin> unavailable = outages.isEmpty() ? Map.of() : unavailable(some, outages);
       for (PinRequest request : some) {
         Pin pin = unavailable.get(request.cid());
+        PinDetails more = details.getOrDefault(request.cid(), PinDetails.NONE);
         if (pin == null) {
-          request(request, errors.getOrDefault(request.cid(), ""), json);
+          request(request, more, json);
         } else {
           request(
-              request.with(outages.status(pin)), outages.reasons(pin).findFirst().orElse(""), json);
+              request.with(outages.status(pin)),
+              more.withError(outages.reasons(pin).findFirst().orElse("")),
+              json);
         }
       }
     }
@@ -76,8 +79,7 @@ final class PinJson {
         .collect(Collectors.toMap(Pin::cid, pin -> pin));
   }
 
-  /// @param error a peer's error for the pin; empty to omit it
-  private void request(PinRequest request, String error, JsonWriter json) {
+  private void request(PinRequest request, PinDetails details, JsonWriter json) {
     json.beginObject()
         .text("id", request.id().toString())
         .text("owner", owners.nameOf(request.owner()))
@@ -87,8 +89,14 @@ final class PinJson {
         .number("version", request.version())
         .bool("keyed", request.keyed());
     spec(request.spec(), json);
-    if (!error.isEmpty()) {
-      json.text("error", error);
+    if (!details.error().isEmpty()) {
+      json.text("error", details.error());
+    }
+    if (details.retrying()) {
+      json.bool("retrying", true);
+    }
+    if (details.size() > 0) {
+      json.number("size_bytes", details.size());
     }
     json.endObject();
   }
@@ -133,7 +141,7 @@ final class PinJson {
         .texts("allocations", pin.allocations());
     placements(pin, outages, scrubs, json);
     json.number("request_count", pin.requests().size()).beginArray("requests");
-    requests.forEach(request -> request(request.with(status), "", json));
+    requests.forEach(request -> request(request.with(status), PinDetails.NONE, json));
     json.endArray().endObject();
   }
 
@@ -142,6 +150,7 @@ final class PinJson {
     json.beginObject()
         .text("cid", pin.cid().toString())
         .text("name", pin.spec().name())
+        .text("status", pin.status().word())
         .number("matching", matching.size())
         .text("peer", matching.getFirst().getKey())
         .name("placement");

@@ -7,8 +7,6 @@ import dev.pinfold.http.exchange.PinStreams;
 import dev.pinfold.http.json.Json;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
-import dev.pinfold.model.PinRequest;
-import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.pins.PinEvent;
@@ -23,14 +21,12 @@ import dev.pinfold.pins.service.RequestSearch;
 import dev.pinfold.pins.service.Scrubs;
 import dev.pinfold.pins.service.Services;
 import java.util.EnumSet;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 
 /// Serves the routes that list, show and recover pins.
@@ -71,16 +67,18 @@ final class PinsResource {
 
   void list(Exchange exchange) {
     Parameters parameters =
-        Parameters.of(exchange, RequestFilter.parameters("limit", "cursor", "errors"));
+        Parameters.of(exchange, RequestFilter.parameters("limit", "cursor", "errors", "sizes"));
     RequestQuery query = RequestFilter.read(Scope.of(exchange, owners), parameters);
     exchange.hold(PinStreams.HELD_BYTES);
     int limit = (int) parameters.number("limit", PAGE, 1, PAGE_MAX);
     RequestPage page = page(query, limit, parameters.text("cursor"));
-    Map<Cid, String> errors = parameters.flag("errors") ? errors(page.requests()) : Map.of();
+    Map<Cid, PinDetails> details =
+        PinDetails.read(
+            store, page.requests(), parameters.flag("errors"), parameters.flag("sizes"));
     exchange.json(
         json -> {
           json.beginObject().beginArray("pins");
-          pins.requests(page.requests(), errors, json);
+          pins.requests(page.requests(), details, json);
           json.endArray().text("next", page.next()).endObject();
         });
   }
@@ -91,23 +89,6 @@ final class PinsResource {
     }
     RequestSearch.Page page = search.list(query, limit, RequestFilter.behind(cursor));
     return new RequestPage(page.requests(), page.next() == null ? null : page.next().toString());
-  }
-
-  /// Returns one peer error for each unpinned request that has a failed placement.
-  private Map<Cid, String> errors(List<PinRequest> requests) {
-    Map<Cid, String> errors = new HashMap<>();
-    requests.stream()
-        .filter(request -> request.status() != PinStatus.PINNED)
-        .map(PinRequest::cid)
-        .gather(Gatherers.windowFixed(PinStreams.PINS))
-        .flatMap(cids -> store.pins(cids).stream())
-        .filter(Objects::nonNull)
-        .forEach(
-            pin ->
-                pin.placements().values().stream()
-                    .filter(placement -> placement.status() == PlacementStatus.FAILED)
-                    .forEach(placement -> errors.putIfAbsent(pin.cid(), placement.error())));
-    return errors;
   }
 
   /// Lists the pins that have unfinished placements.

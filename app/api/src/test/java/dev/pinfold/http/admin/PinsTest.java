@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.http.MemoryTransport;
+import dev.pinfold.http.auth.Principal;
+import dev.pinfold.http.auth.Right;
 import dev.pinfold.model.Cid;
 import dev.pinfold.pins.Command;
 import java.net.URLEncoder;
@@ -54,6 +56,61 @@ class PinsTest {
   private void pin(String name, String metadata) {
     String body = "{\"name\":\"%s\",\"metadata\":%s}".formatted(name, metadata);
     assertEquals(200, server.put("/v1/owners/alice/pins/" + TestServer.cid(name), body).status());
+  }
+
+  /// Acknowledges the work of the peer `p1` on one CID.
+  private void acknowledge(String cid, String fields) {
+    long epoch = server.get("/v1/pins/" + cid).json().at("/placements/p1/epoch").asLong();
+    String line = "{\"cid\":\"%s\",\"epoch\":%d,%s}".formatted(cid, epoch, fields);
+    assertEquals(200, server.post("/v1/peers/p1/acks", line).status());
+  }
+
+  @Test
+  void countsAndListsTheRetryingRequestsOfTheCaller() {
+    for (String name : List.of("first", "second", "untouched")) {
+      pin(name, "{}");
+    }
+    server.put("/v1/owners/bob/pins/" + TestServer.cid("first"), "{}");
+    for (String name : List.of("first", "second")) {
+      acknowledge(TestServer.cid(name), "\"state\":\"failed\",\"error\":\"no provider\"");
+    }
+    JsonNode all = server.get("/v1/pins/retrying?owner=*&limit=0").json();
+    assertEquals(
+        "{\"queued\":3,\"pinning\":0,\"exact\":true,\"pins\":[],\"next\":null}", all.toString());
+    assertEquals(
+        2, server.get("/v1/pins?owner=alice&errors=true").json().findValues("retrying").size());
+
+    server.askAs(new Principal("alice", Right.READ, true));
+    JsonNode page = server.get("/v1/pins/retrying?owner=*&limit=1").json();
+    assertEquals(2, page.path("queued").asInt());
+    assertEquals("second", page.at("/pins/0/name").asText());
+    assertEquals("no provider", page.at("/pins/0/error").asText());
+    page = server.get("/v1/pins/retrying?owner=*&cursor=" + page.path("next").asText()).json();
+    assertEquals(List.of("first"), page.findValuesAsText("name"));
+    assertTrue(page.path("next").isNull());
+    assertNotEquals(200, server.get("/v1/pins/retrying?owner=bob").status());
+  }
+
+  @Test
+  void knownSizesAreListedOnRequestAndCountInTheDryRunOfAnImport() {
+    List<String> cids = List.of(TestServer.cid("first"), TestServer.cid("second"));
+    for (String cid : cids) {
+      server.put("/v1/owners/alice/pins/" + cid, "{}");
+      acknowledge(cid, "\"state\":\"pinned\",\"size_bytes\":600");
+    }
+    pin("unknown", "{}");
+    assertEquals(List.of(), server.get("/v1/pins?owner=alice").json().findValues("size_bytes"));
+    assertEquals(
+        List.of("600", "600"),
+        server.get("/v1/pins?owner=alice&sizes=true").json().findValuesAsText("size_bytes"));
+
+    server.patch("/v1/owners/bob", "{\"bytes_max\":1000}");
+    for (String dry : List.of("&dry-run=true", "")) {
+      List<JsonNode> lines =
+          server.post("/v1/import?owner=bob" + dry, String.join("\n", cids)).lines();
+      assertEquals("quota_exceeded", lines.getFirst().at("/refused/reason").asText(), dry);
+      assertEquals(1, lines.getLast().path("imported").asInt(), dry);
+    }
   }
 
   @Test

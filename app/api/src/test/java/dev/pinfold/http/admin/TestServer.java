@@ -127,6 +127,9 @@ final class TestServer implements AutoCloseable {
         // The tests of app/node call these routes. Here they are only declared.
         .and(WebhooksResource.ROUTES.bind(new WebhooksResource(null, owners, audit)))
         .and(DenylistResource.ROUTES.bind(new DenylistResource(null, services, audit)))
+        .and(
+            ServerResource.ROUTES.bind(
+                new ServerResource(null, () -> "embedded", Path.of(""), null)))
         .and(FeedsResource.ROUTES.bind(new FeedsResource(List::of, services, audit)));
   }
 
