@@ -24,7 +24,7 @@ run(['nginx', '-e', 'stderr', '-p', directory, '-c', 'nginx.conf'], 'nginx.log')
 await eventually('nginx listens', () => fetch(url).catch(error => error), answer => answer.ok)
 
 const tab = await Tab.open(url)
-const buttons = async other => new Set(await other.page.locator('main button').allInnerTexts())
+const buttons = async other => new Set(await other.page.locator('main button:not(.cid)').allInnerTexts())
 
 await check('a wrong token is refused, and the right one leads where the link went', async () => {
   await tab.visit('peers')
@@ -77,7 +77,7 @@ await check('an owner has what is his, also at one request a second, until his t
   await server.ask('PATCH', 'owners/bob', { requests_per_second: 1 })
   await tab.signIn(await server.token('bob'))
   await tab.sees('Page not found')
-  same(await tab.page.locator('header nav a').allInnerTexts(), ['Overview', 'Pins', 'Jobs'])
+  same(await tab.page.locator('header nav a').allInnerTexts(), ['Overview', 'Pins', 'Upload', 'Jobs', 'Usage', 'Webhooks'])
   await tab.follow('Overview')
   await tab.sees('3 of 100,000 pins used.')
   await tab.sees(REASON, tab.row('archive.tar'))

@@ -1,8 +1,8 @@
 // Checks each page with axe-core and saves screenshots: three widths, both themes, both languages.
 
-import axe from 'axe-core'
-import { check, cidOf, equal, same } from '../shared/checks.mjs'
+import { check, cidOf, equal } from '../shared/checks.mjs'
 import { end, Tab } from './browser.js'
+import { judge } from './judge.js'
 import { NAMES, Server, TOKEN } from './server.js'
 
 const server = await Server.filled(['--set', 'backup.to=archive'])
@@ -12,7 +12,8 @@ await server.ask('POST', 'tokens', { label: 'grafana', right: 'read' })
 const hers = await server.token('alice')
 
 const PLACES = {
-  ...Object.fromEntries(['overview', 'pins', 'work', 'jobs', 'import', 'peers', 'owners', 'tokens', 'system', 'events'].map(name => [name, name])),
+  ...Object.fromEntries(['overview', 'pins', 'upload', 'import', 'work', 'jobs', 'owners', 'usage', 'webhooks', 'denylist', 'peers', 'tokens', 'system', 'events']
+    .map(name => [name, name])),
   filters: 'pins?tags=odd&status=failed',
   pin: `pin?cid=${cidOf('archive.tar')}`,
   'long-name': `pin?cid=${cidOf(NAMES[3])}`,
@@ -30,18 +31,9 @@ const ANSWERS = {
   move: { from: 'embedded', to: 'cql', phase: 'ready', serving: 'embedded', paused: false, pins: 67, copied: 67, compared: 67, differing: 0, failure: null }
 }
 
-const judge = ({ page }, name) => check(name, async () => {
-  await page.screenshot({ path: `pictures/${name}.png`, fullPage: true, caret: 'initial' })
-  const { violations } = await page.evaluate(() => window.axe.run({ preload: false, rules: { 'target-size': { enabled: true } } }))
-  same(violations.map(({ id, nodes }) => `${id}: ${nodes[0].html} ${nodes[0].failureSummary}`), [])
-  same(await page.locator('html, .card, dialog').evaluateAll(all => all.filter(one => one.scrollWidth > one.clientWidth).map(one => one.innerText)), [])
-  equal((await page.locator('body').innerText()).match(/undefined|NaN|\bnull\b|\bfalse\b|\[object/), null)
-})
-
 for (const [width, colorScheme, locale] of [[1280, 'light', 'en-US'], [768, 'dark', 'ru-RU'], [360, 'light', 'ru-RU']]) {
   const tab = await Tab.open(server.url, null, { viewport: { width, height: 800 }, colorScheme, locale })
   await tab.sees(locale === 'ru-RU' ? 'Войти' : 'Sign in')
-  await tab.page.evaluate(axe.source)
   await judge(tab, `${width}-sign-in`)
   await tab.signIn(TOKEN)
   for (const [name, place] of Object.entries(PLACES)) {

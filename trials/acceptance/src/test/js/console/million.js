@@ -33,6 +33,7 @@ await check('a page of them is drawn, and one is found', async () => {
 await check('a job begins', async () => {
   await tab.visit('pins')
   await tab.press('Remove')
+  await tab.field('Type 1000000').fill('1000000')
   await tab.confirm('Remove: 1,000,000 pins', 'Remove')
   await tab.sees('Running')
   await tab.context.close()

@@ -12,6 +12,7 @@ import { cidOf, ok } from '../shared/checks.mjs'
 export const [directory, ...pinfold] = process.argv.slice(2)
 export const TOKEN = 'token-of-the-operator'
 export const REASON = 'no provider was found within 10m0s'
+const SIZE = 25 * 2 ** 20
 
 /** What people call their pins, and what must stay text. */
 export const NAMES = [
@@ -50,12 +51,12 @@ export async function freePort () {
 export class Server {
   #words
 
-  static async start ({ name = 'server', open = false, options = [] } = {}) {
+  static async start ({ name = 'server', open = false, attempts = 1, options = [] } = {}) {
     const server = Object.assign(new Server(), { name, url: `http://127.0.0.1:${await freePort()}/` })
     writeFileSync(`${directory}/token`, TOKEN, { mode: 0o600 })
     server.#words = [
       ...pinfold, 'serve', '--json', '--data', name, '--admin-listen', new URL(server.url).host,
-      '--cluster-listen', '127.0.0.1:0', '--pinning-listen', '127.0.0.1:0', '--set', 'retry.attempts=1',
+      '--cluster-listen', '127.0.0.1:0', '--pinning-listen', `127.0.0.1:${await freePort()}`, '--set', `retry.attempts=${attempts}`,
       ...(open ? [] : ['--set', 'admin.token-file=token']), ...options
     ]
     await server.restart()
@@ -96,12 +97,12 @@ export class Server {
   async work (peer, state = () => 'pinned') {
     const items = await this.ask('GET', `peers/${peer}/work?max=1000`)
     await this.ask('POST', `peers/${peer}/acks`, items.map(({ cid, epoch, action }) => (
-      { cid, epoch, state: action === 'pin' ? state(cid) : 'unpinned', error: state(cid) === 'failed' ? REASON : null })))
+      { cid, epoch, state: action === 'pin' ? state(cid) : 'unpinned', error: state(cid) === 'failed' ? REASON : null, size_bytes: state(cid) === 'pinned' ? SIZE : 0 })))
   }
 
   /** Two peers, 64 pins of alice and 3 of bob; of each owner one has failed. */
-  static async filled (options = []) {
-    const server = await Server.start({ options: ['--set', 'heartbeat=10m', ...options] })
+  static async filled (options = [], { attempts } = {}) {
+    const server = await Server.start({ attempts, options: ['--set', 'heartbeat=10m', ...options] })
     await server.beat('a')
     await server.beat('b', { free_bytes: 1e9 })
     const photos = Array.from({ length: 60 }, (_, n) => `photo-${n}.jpg`)

@@ -116,6 +116,10 @@ await check('thousands are added and changed, and those that are chosen removed'
   await tab.field('Select this page').check()
   await tab.field('Select bulk 1999').uncheck()
   await tab.press('Remove')
+  await tab.field('Type 24').fill('25')
+  await tab.press('Remove')
+  await tab.sees('The confirmation does not match.')
+  await tab.field('Type 24').fill('24')
   await tab.confirm('Remove: 24 pins', 'Remove')
   await tab.sees('24 done.')
   equal(await server.count('owner=bob&tag=ones'), 1087)
@@ -151,7 +155,7 @@ await check('an owner gets a quota and a token, loses that, and takes over from 
   await tab.sees('5,000')
   await tab.press('New token')
   await tab.confirm('New token', 'Create')
-  await tab.press('Copy')
+  await tab.press('Copy', page.getByRole('dialog', { name: 'Token', exact: true }))
   const headers = { Authorization: `Bearer ${await page.evaluate(() => navigator.clipboard.readText())}` }
   const status = async () => (await fetch(`${server.addresses.pinning}/pins`, { headers })).status
   equal(await status(), 200)

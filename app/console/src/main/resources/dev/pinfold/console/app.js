@@ -13,13 +13,18 @@ const PAGES = new Map(Object.entries({
   overview: { ofOwners: true },
   pins: { ofOwners: true },
   pin: { ofOwners: true, under: 'pins' },
+  upload: { ofOwners: true },
+  import: {},
   work: {},
   jobs: { ofOwners: true },
-  import: {},
-  peers: {},
-  peer: { under: 'peers' },
   owners: {},
   owner: { under: 'owners' },
+  usage: { ofOwners: true },
+  webhooks: { ofOwners: true },
+  webhook: { ofOwners: true, under: 'webhooks' },
+  denylist: {},
+  peers: {},
+  peer: { under: 'peers' },
   tokens: {},
   system: {},
   events: {}
@@ -61,6 +66,9 @@ function draw (page, title, content) {
   const main = document.createElement('main')
   render(content, main)
   render(frame(page, main), document.body)
+  // On narrow screens the menu scrolls sideways.
+  const current = document.querySelector('header [aria-current=page]')
+  current?.parentElement.scrollTo(current.offsetLeft - (innerWidth - current.offsetWidth) / 2, 0)
   document.title = `${title} · Pinfold`
 }
 

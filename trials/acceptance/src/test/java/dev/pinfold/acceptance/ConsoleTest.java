@@ -1,9 +1,12 @@
 package dev.pinfold.acceptance;
 
+import dev.pinfold.systems.Kubo;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,6 +21,18 @@ class ConsoleTest {
   @ParameterizedTest
   @ValueSource(strings = {"use.js", "access.js", "trouble.js", "looks.js", "million.js"})
   void itsChecksPass(String script) throws Exception {
+    run(script);
+  }
+
+  @Test
+  void theBusinessPagesWork() throws Exception {
+    try (Kubo daemon = Kubo.start()) {
+      Files.writeString(directory.resolve("ipfs-api"), daemon.api().toString());
+      run("business.js");
+    }
+  }
+
+  private void run(String script) throws Exception {
     List<Object> arguments = new ArrayList<>(List.of(directory));
     arguments.addAll(PinfoldCommand.of(List.of()).command());
     new NodeScript(NpmProject.ensure("console"), script).run(arguments.toArray());

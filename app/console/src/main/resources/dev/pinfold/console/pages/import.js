@@ -1,22 +1,19 @@
-import { html, render } from '../lit-html/lit-html.js'
-import { ask, may, Problem, query } from '../core/api.js'
+import { html } from '../lit-html/lit-html.js'
+import { may, Problem, query } from '../core/api.js'
 import { link } from '../core/place.js'
 import { number, t } from '../core/text.js'
-import { button, card, chips, command, facts, heading, pairs, quiet, trouble } from '../parts/bits.js'
+import { card, chips, command, facts, heading, pairs, quiet, trouble } from '../parts/bits.js'
 import { area, field, form, submit } from '../parts/form.js'
 import { ownerField } from '../parts/owner-field.js'
 import { table } from '../parts/table.js'
+import { drop, Transfer } from '../parts/transfer.js'
 import { eventList } from './events.js'
 
-/** Shows the running or most recent import. The element is retained while the user visits other pages. */
-const status = Object.assign(document.createElement('div'), { role: 'status' })
-let isRunning = false
-
-addEventListener('beforeunload', event => isRunning && event.preventDefault())
+const transfer = new Transfer({ busy: 'too_many_imports', stopped: t('import.stopped') })
 
 function report (told, { dry, owner }) {
   const last = told.at(-1)
-  const refusals = told.slice(0, -1).map(({ refused }, id) => ({ ...refused, id }))
+  const refusals = told.slice(0, -1).map(({ refused }, id) => ({ ...refused, code: refused.reason, id }))
   return card(dry ? t('import.checked') : t('import.ended'), html`
     ${last.done ? '' : html`<p class="notice">${t('import.broken', last)} ${trouble(last)}</p>`}
     ${last.unused_columns ? html`<p class="notice">${t('import.unnamed', { columns: last.unused_columns.join(', ') })}</p>` : ''}
@@ -28,33 +25,15 @@ function report (told, { dry, owner }) {
       [t('import.form'), chips(Object.keys(last.forms))]
     ])}
     ${refusals.length ? table(refusals, [[t('import.line'), ({ line }) => number(line)], [t('details'), trouble, 'wide']]) : ''}
-    ${last.refused > refusals.length ? quiet(t('more', { count: last.refused - refusals.length })) : ''}`,
+    ${last.refused > refusals.length ? quiet(t('more', { count: last.refused - refusals.length })) : ''}
+    ${dry ? quiet(t('import.limits')) : ''}`,
   dry ? '' : html`<a href=${link('pins', { owner })}>${t('show.all')}</a>`)
 }
 
-async function run (typed) {
-  if (isRunning) throw new Problem(0, { code: 'too_many_imports' })
+function run (typed) {
   if (Boolean(typed.file.name) === Boolean(typed.list.trim())) throw new Problem(0, { code: 'file_or_list' })
-  const control = new AbortController()
-  const progress = share => render(
-    card(t('import.running'), html`<progress aria-label=${t('progress')} value=${share}></progress>`, button(t('stop'), () => control.abort())), status)
-  isRunning = true
-  progress(0)
-  try {
-    const target = `import?${query({ owner: typed.owner, 'dry-run': typed.dry, summary: true })}`
-    render(report(await ask('POST', target, { body: typed.file.name ? typed.file : typed.list, signal: control.signal, progress }), typed), status)
-  } catch (problem) {
-    render(html`<p class="notice">${control.signal.aborted ? t('import.stopped') : trouble(problem)}</p>`, status)
-  } finally {
-    isRunning = false
-    dispatchEvent(new Event('changed'))
-  }
-}
-
-function drop (event) {
-  if (!event.dataTransfer.types.includes('Files')) return
-  event.preventDefault()
-  if (event.type === 'drop') event.currentTarget.querySelector('[type=file]').files = event.dataTransfer.files
+  const target = `import?${query({ owner: typed.owner, 'dry-run': typed.dry, summary: true })}`
+  return transfer.run(target, typed.file.name ? typed.file : typed.list, told => report(told, typed))
 }
 
 const upload = () => html`
@@ -68,10 +47,10 @@ const upload = () => html`
         <button name="dry" value="true">${t('import.check')}</button>${submit(t('import.run'))}<button type="reset">${t('clear')}</button>
       </div>`, run)}
   </section>
-  ${status}`
+  ${transfer.status}`
 
 export default ({ cursor }) => html`
   ${heading(t('import'))}
   ${may('pin') ? upload() : ''}
   ${card(t('import.commands'), [command`pinfold import FILE`, command`pinfold import --from http://OLD:9094 --follow`])}
-  ${card(t('import.past'), eventList({ kind: 'import_begun,import_ended', cursor }))}`
+  ${card(t('import.past'), eventList({ kind: 'import_begun,import_ended', cursor }, t('import.none')))}`

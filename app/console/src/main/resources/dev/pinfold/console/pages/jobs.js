@@ -1,7 +1,8 @@
 import { html, nothing } from '../lit-html/lit-html.js'
 import { change, path, query } from '../core/api.js'
+import { link } from '../core/place.js'
 import { t, word } from '../core/text.js'
-import { ago, badge, button, heading, pinLink, reason, trouble } from '../parts/bits.js'
+import { ago, badge, button, heading, next, pinLink, reason, trouble } from '../parts/bits.js'
 import { conditions, pinCount } from '../parts/job.js'
 import { live } from '../parts/live.js'
 import { actions, PAGE, pager, table } from '../parts/table.js'
@@ -25,7 +26,7 @@ const view = page => [table(page.jobs, [
   [t('who'), job => job.caller],
   [t('when'), job => ago(job.begun)],
   actions(job => job.state === 'running' ? button(t('stop'), () => change('POST', path`jobs/${job.id}/stop`), { right: 'pin' }) : '')
-], t('jobs.none')), pager(page.next)]
+], next(t('jobs.none'), t('jobs.first'), link('pins'))), pager(page.next)]
 
 export default ({ cursor }) => html`
   ${heading(t('jobs'))}

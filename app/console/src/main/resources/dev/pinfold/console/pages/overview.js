@@ -1,34 +1,59 @@
 import { html } from '../lit-html/lit-html.js'
 import { isOperator, path, session } from '../core/api.js'
 import { link } from '../core/place.js'
-import { t, word } from '../core/text.js'
-import { badge, card, heading, peerLink, peerStatus, pinLink, quiet, reason, room } from '../parts/bits.js'
+import { number, size, t, word } from '../core/text.js'
+import { card, heading, next, ownerLink, peerLink, peerStatus, pinLink, quiet, reason, room, stored } from '../parts/bits.js'
 import { live } from '../parts/live.js'
 import { plot } from '../parts/plot.js'
-import { alertList, FAILING, failures, retryButton, statusTiles, tile, WAITING, workTable } from '../parts/summaries.js'
+import { alertList, FAILING, failures, requestBadge, retryButton, retryingOf, statusTiles, tile, WAITING, workTable } from '../parts/summaries.js'
 import { actions, table } from '../parts/table.js'
 
 const all = (page, values) => html`<a href=${link(page, values)}>${t('show.all')}</a>`
 
-const counts = whole => html`
+const OWNERS_READ = 100
+const OWNERS_SHOWN = 5
+
+const total = (bytes, pins, more) => html`
+  <div class="total">
+    <b>${size(bytes)}</b>
+    ${pins ? html`<p class="quiet">${t('pins.count', { count: pins })}. ${t('storage.about')}</p>` : next(t('pins.empty'), t('pins.first'), link('pins'))}
+    ${more}
+  </div>`
+
+function largestOwners (page) {
+  const largest = page.owners.toSorted((a, b) => b.bytes - a.bytes).slice(0, OWNERS_SHOWN)
+  return [table(largest, [
+    [t('owner'), owner => ownerLink(owner.name), 'wide'],
+    [t('pins'), owner => number(owner.requests.total), 'figure'],
+    [t('used'), stored, 'figure']
+  ], next(t('owners.none'), t('owner.create'), link('owners'))), page.next ? quiet(t('storage.partial', { count: OWNERS_READ })) : '']
+}
+
+const storage = () => card(t('storage.used'), html`
+  <div class="storage">
+    ${live('overview', whole => total(whole.bytes, whole.pins))}
+    ${live(`owners?counts=true&limit=${OWNERS_READ}`, largestOwners, { seconds: 10 })}
+  </div>`, html`<a href=${link('usage')}>${t('usage.monthly')}</a>`)
+
+const counts = ([whole, retrying]) => html`
   <div class="tiles">
-    ${whole.requests ? statusTiles(whole.requests) : [
+    ${whole.requests ? statusTiles(whole.requests, retrying) : [
       tile(t('pins'), whole.pins, link('pins')),
       tile(t('copies.waiting'), whole.placements.pin_queued + whole.placements.pinning, link('work', { status: WAITING })),
       tile(t('copies.failed'), failures(whole.placements), link('work', { status: FAILING }), 'failed')
     ]}
-    ${tile(t('rate'), whole.pinned_per_second, link('work', { status: WAITING }))}
-    ${tile(t('peers.alive', { all: whole.peers }), whole.peers_alive, link('peers'))}
+    ${tile(t('peers.alive'), whole.peers_alive, link('peers'), '', ` / ${number(whole.peers)}`)}
   </div>`
 
-function plots ({ at_ms: times, pins, waiting, failed, pinned }) {
+function plots ({ at_ms: times, pins, waiting, failed, pinned }, span) {
+  const options = { clock: span === 'day' ? { weekday: 'short', hour: 'numeric' } : { timeStyle: 'short' } }
   const rates = pinned.map((sum, i) => i ? 1000 * (sum - pinned[i - 1]) / Math.max(1000, times[i] - times[i - 1]) : 0)
   return html`
-    <div class="columns">
-      ${plot(t('pins'), link('pins'), times, pins)}
-      ${plot(t('rate'), link('work', { status: 'pinning' }), times, rates)}
-      ${plot(t('copies.waiting'), link('work', { status: WAITING }), times, waiting)}
-      ${plot(t('copies.failed'), link('work', { status: FAILING }), times, failed)}
+    <div class="plots">
+      ${plot(t('pins'), link('pins'), times, pins, options)}
+      ${plot(t('rate'), link('work', { status: 'pinning' }), times, rates, options)}
+      ${plot(t('copies.waiting'), link('work', { status: WAITING }), times, waiting, options)}
+      ${plot(t('copies.failed'), link('work', { status: FAILING }), times, failed, options)}
     </div>`
 }
 
@@ -38,14 +63,15 @@ const peers = page => table(page.peers, [
   [t('peer'), peer => peerLink(peer.id, peer.name), 'wide'],
   [t('status'), peerStatus],
   [t('room'), ({ ipfs }) => room(ipfs.repo_bytes, ipfs.free_bytes)]
-])
+], next(t('peers.none'), t('peer.add'), link('peers')))
 
 const ofOperator = span => html`
-  ${live('overview', counts)}
+  ${storage()}
+  ${live(['overview', retryingOf()], counts)}
   ${card(t('alerts'), live('alerts', alerts => alertList(alerts, 4)))}
   ${card(t('failures'), live(`placements?status=${FAILING}&limit=5`, ({ pins }) => workTable(pins, t('failures.none'))),
     all('work', { status: FAILING }))}
-  ${card(t('history'), live(`history?span=${span}`, plots, { seconds: 15 }), ['hour', 'day'].map(one =>
+  ${card(t('history'), live(`history?span=${span}`, samples => plots(samples, span), { seconds: 15 }), ['hour', 'day'].map(one =>
     html`<a class="button" href=${link('overview', { span: one })} aria-current=${one === span}>${word('span', one)}</a>`))}
   <div class="halves">
     ${card(t('pinning'), live('placements?status=pinning&limit=5', pinning), all('work', { status: WAITING }))}
@@ -55,15 +81,18 @@ const ofOperator = span => html`
 /** An owner's pins with a given status. Polled less often, because each poll counts against the owner's rate limit. */
 const hers = (title, status, empty) => card(title, live(`pins?owner=*&errors=true&limit=5&status=${status}`, ({ pins }) => table(pins, [
   [t('pin'), pinLink, 'wide'],
-  [t('status'), request => [badge(request.status), reason(request.error)], 'wide'],
+  [t('status'), request => [requestBadge(request), reason(request.error)], 'wide'],
   actions(request => request.error && retryButton(request.cid))
 ], empty), { seconds: 10 }), all('pins', { status }))
 
 const ofOwner = name => html`
-  ${live(path`owners/${name}`, owner => html`
+  ${live([path`owners/${name}`, retryingOf(name)], ([owner, retrying]) => html`
     ${owner.suspended ? html`<p class="notice">${t('problem.owner_suspended')}</p>` : ''}
-    <div class="tiles">${statusTiles(owner.requests)}</div>
-    ${owner.pins_max ? quiet(t('quota.used', { used: owner.requests.total, most: owner.pins_max })) : ''}`, { seconds: 10 })}
+    ${card(t('storage.used'), total(owner.bytes, owner.requests.total, html`
+      ${owner.bytes_max ? html`<p>${stored(owner)}</p>` : ''}
+      ${owner.pins_max ? html`<p>${t('quota.used', { used: owner.requests.total, most: owner.pins_max })}</p>` : ''}`),
+    html`<a href=${link('usage')}>${t('usage.monthly')}</a>`)}
+    <div class="tiles">${statusTiles(owner.requests, retrying)}</div>`, { seconds: 10 })}
   ${hers(t('failures'), 'failed', t('failures.none'))}
   ${hers(t('pinning'), 'queued,pinning', t('pinning.none'))}`
 

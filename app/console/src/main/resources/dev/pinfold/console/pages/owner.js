@@ -1,12 +1,12 @@
 import { html } from '../lit-html/lit-html.js'
-import { change, path, Problem } from '../core/api.js'
+import { change, path } from '../core/api.js'
 import { link } from '../core/place.js'
 import { t } from '../core/text.js'
 import { button, card, facts, heading, ownerLink, quiet, text, time } from '../parts/bits.js'
-import { dialog, field, tick } from '../parts/form.js'
+import { dialog, tick, typedDialog } from '../parts/form.js'
 import { live } from '../parts/live.js'
 import { ownerField } from '../parts/owner-field.js'
-import { statusTiles } from '../parts/summaries.js'
+import { retryingOf, statusTiles } from '../parts/summaries.js'
 import { tokenCard } from '../parts/tokens.js'
 import { figures, quota, quotaFields } from './owners.js'
 
@@ -15,22 +15,20 @@ const edit = owner => dialog(t('quota'), [quotaFields(owner), tick('suspended', 
   act: typed => change('PATCH', path`owners/${owner.name}`, { ...quota(typed), suspended: Boolean(typed.suspended) })
 })
 
-const remove = ({ name, requests }) => dialog(t('owner.remove'), html`
+const remove = ({ name, requests }) => typedDialog(t('owner.remove'), html`
   <p>${t('owner.warning', { count: requests.total })}</p>
-  ${ownerField('', { name: 'to', label: t('owner.heir') })}
-  ${field('name', t('owner.confirm', { name }), '', { required: true })}`, {
+  ${ownerField('', { name: 'to', label: t('owner.heir') })}`, {
+  phrase: name,
   label: t('action.remove'),
-  kind: 'danger',
   act (typed) {
-    if (typed.name !== name) throw new Problem(0, { code: 'other_name' })
     return typed.to
       ? change('POST', path`owners/${name}/hand-over`, { to: typed.to })
       : change('DELETE', path`owners/${name}?with-pins=${requests.total > 0}`)
   }
 })
 
-const view = owner => html`
-  <div class="tiles">${statusTiles(owner.requests, owner.name)}</div>
+const view = ([owner, retrying]) => html`
+  <div class="tiles">${statusTiles(owner.requests, retrying, owner.name)}</div>
   ${card(t('quota'), facts([
     ...figures().map(([name, figure]) => [name, figure(owner)]),
     [t('created'), time(owner.created)],
@@ -41,6 +39,6 @@ const view = owner => html`
   ])}`
 
 export default ({ name }) => html`
-  ${heading(text(name), html`<a href=${link('events', { owner: name })}>${t('events')}</a>`)}
-  ${live(path`owners/${name}`, view, { absent: quiet(t('problem.owner_not_found')) })}
+  ${heading(text(name), ['usage', 'webhooks', 'events'].map(page => html`<a href=${link(page, { owner: name })}>${t(page)}</a>`))}
+  ${live([path`owners/${name}`, retryingOf(name)], view, { absent: quiet(t('problem.owner_not_found')) })}
   ${tokenCard(t('tokens'), name)}`

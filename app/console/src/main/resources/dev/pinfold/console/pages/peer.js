@@ -1,8 +1,8 @@
 import { html } from '../lit-html/lit-html.js'
 import { change, path } from '../core/api.js'
 import { go } from '../core/place.js'
-import { size, t } from '../core/text.js'
-import { button, card, chips, copyable, facts, heading, pairs, quiet, text, time } from '../parts/bits.js'
+import { number, size, t } from '../core/text.js'
+import { ago, button, card, chips, copyable, facts, heading, pairs, peerName, pinLink, quiet, text, time } from '../parts/bits.js'
 import { dialog } from '../parts/form.js'
 import { propose } from '../parts/job.js'
 import { live } from '../parts/live.js'
@@ -18,7 +18,7 @@ const remove = id => dialog(t('peer.remove'), html`<p>${t('peer.warning')}</p>`,
   }
 })
 
-const view = peer => card(text(peer.name || t('unnamed')), facts([
+const view = peer => card(text(peerName(peer.id, peer.name)), facts([
   ...figures().map(([name, figure]) => [name, figure(peer)]),
   [t('used'), size(peer.ipfs.repo_bytes)],
   [t('tags'), pairs(peer.tags)],
@@ -27,7 +27,21 @@ const view = peer => card(text(peer.name || t('unnamed')), facts([
   [t('peer.joined'), time(peer.joined)]
 ]), failures(peer.placements) ? button(t('retry.all'), () => propose({ action: 'retry', failing: true, peer: peer.id }), { right: 'pin' }) : '')
 
+const DAMAGED_SHOWN = 10
+
+const scrubView = scrub => facts([
+  [t('status'), scrub.started ? [t('scrub.running'), ' ', ago(scrub.started)] : scrub.requested ? t('scrub.requested') : t('scrub.idle')],
+  [t('scrub.verified'), scrub.verified ? ago(scrub.verified) : t('scrub.never')],
+  [t('scrub.checked'), `${t('pins.count', { count: scrub.pins })}, ${size(scrub.bytes)}`],
+  [t('scrub.repaired'), number(scrub.repaired)],
+  [t('scrub.damaged'), [number(scrub.damaged), scrub.damaged_cids.slice(0, DAMAGED_SHOWN).map(cid => html`<p>${pinLink({ cid })}</p>`)]]
+])
+
+const scrubCard = id => card(t('scrub'), live(path`peers/${id}/scrub`, scrubView, { seconds: 5, absent: '' }),
+  button(t('scrub.now'), () => change('POST', path`peers/${id}/scrub`), { right: 'administer' }))
+
 export default ({ id }) => html`
   ${heading(t('peer'), button(t('peer.remove'), () => remove(id), { right: 'administer' }))}
   ${copyable(id)}
-  ${live(path`peers/${id}`, view, { absent: quiet(t('peer.unknown')) })}`
+  ${live(path`peers/${id}`, view, { absent: quiet(t('peer.unknown')) })}
+  ${scrubCard(id)}`

@@ -19,7 +19,7 @@ export const figures = () => [
   [t('observed'), peer => ago(peer.seen)]
 ]
 
-const view = page => [table(page.peers, [[t('peer'), peer => peerLink(peer.id, peer.name)], ...figures()]), pager(page.next)]
+const view = page => [table(page.peers, [[t('peer'), peer => peerLink(peer.id, peer.name)], ...figures()], t('peers.empty')), pager(page.next)]
 
 export default ({ cursor }) => html`
   ${heading(t('peers'))}

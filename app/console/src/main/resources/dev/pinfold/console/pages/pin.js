@@ -3,10 +3,10 @@ import { repeat } from '../lit-html/directives/repeat.js'
 import { path } from '../core/api.js'
 import { link } from '../core/place.js'
 import { number, size, t, word } from '../core/text.js'
-import { ago, badge, button, card, chips, copyable, facts, heading, ownerLink, pairs, peerLink, quiet, text, time } from '../parts/bits.js'
+import { ago, badge, button, card, chips, copyable, facts, gatewayLink, heading, ownerLink, pairs, peerLink, quiet, text, time } from '../parts/bits.js'
 import { live } from '../parts/live.js'
 import { changeRequest, removeRequest } from '../parts/pin-forms.js'
-import { explanation, hasFailed, retryButton } from '../parts/summaries.js'
+import { explanation, failingStatus, hasFailed, retryButton } from '../parts/summaries.js'
 import { actions, PAGE, table } from '../parts/table.js'
 
 const PLACEMENTS_MAX = 200
@@ -36,9 +36,10 @@ const requestView = request => html`
 
 const placementTable = (cid, placements) => [table(placements.slice(0, PLACEMENTS_MAX), [
   [t('peer'), ({ id }) => peerLink(id)],
-  [t('status'), one => html`${badge(one.status)} <bdi class="reason">${explanation(one)}</bdi>`, 'wide'],
+  [t('status'), one => html`${badge(one.status === 'pin_error' && one.due ? 'retrying' : one.status)} <bdi class="reason">${explanation(one)}</bdi>`, 'wide'],
   [t('attempts'), ({ attempts }) => number(attempts)],
-  [t('observed'), ({ observed }) => ago(observed)],
+  [t('observed'), ({ observed }) => ago(observed), 'minor'],
+  [t('scrub.verified'), ({ verified }) => ago(verified)],
   [t('due'), one => hasFailed(one) ? one.due ? ago(one.due) : t('due.never') : '–'],
   actions(one => hasFailed(one) ? retryButton(cid, { peer: one.id }) : '')
 ], t('placements.none')), placements[PLACEMENTS_MAX] && quiet(t('more', { count: placements.length - PLACEMENTS_MAX }))]
@@ -46,13 +47,14 @@ const placementTable = (cid, placements) => [table(placements.slice(0, PLACEMENT
 function view (pin) {
   const placements = Object.entries(pin.placements).map(([id, one]) => ({ id, ...one })).sort((a, b) => hasFailed(b) - hasFailed(a))
   const failed = placements.find(hasFailed)
+  const status = placements.some(one => one.status === 'pin_error') ? failingStatus(pin.status) : pin.status
   return html`
     ${failed && html`<div class="notice bar">
       <span><b>${t('pin.failed')}</b> ${text(failed.error)}</span>${retryButton(pin.cid, { kind: 'primary' })}
     </div>`}
     <section class="card">
       ${facts([
-        [t('status'), badge(pin.released ? 'unpinning' : pin.status)],
+        [t('status'), badge(pin.released ? 'unpinning' : status)],
         [t('size'), pin.size_bytes > 0 && size(pin.size_bytes)],
         [t('mode'), !pin.released && word('mode', pin.mode)],
         [t('updated'), ago(pin.updated)]
@@ -71,7 +73,7 @@ const eventTable = ({ events }) => table(events, [
 ])
 
 export default ({ cid }) => html`
-  ${heading(t('pin'))}
+  ${heading(t('pin'), live('uploads', ({ gateway_url: url }) => url ? gatewayLink(`${url}/${path`ipfs/${cid}`}`) : '', { seconds: 300 }))}
   ${copyable(cid)}
   ${live(path`pins/${cid}`, view, { absent: quiet(t('problem.not_pinned')) })}
   ${card(t('events'), live(path`pins/${cid}/events`, eventTable, { seconds: 5 }))}`

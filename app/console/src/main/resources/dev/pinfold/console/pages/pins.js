@@ -1,14 +1,14 @@
 import { html } from '../lit-html/lit-html.js'
 import { isOperator, may, query } from '../core/api.js'
 import { go, link } from '../core/place.js'
-import { t, word } from '../core/text.js'
-import { badge, button, chips, heading, ownerLink, pinLink, reason, time } from '../parts/bits.js'
+import { size, t, word } from '../core/text.js'
+import { button, cidButton, heading, next, ownerLink, quiet, reason, time } from '../parts/bits.js'
 import { area, choice, field, form, instant, lines, localTime, pair, submit } from '../parts/form.js'
 import { pinCount, propose } from '../parts/job.js'
 import { live } from '../parts/live.js'
 import { ownerField } from '../parts/owner-field.js'
 import { addPins, bare, changeMany, priorities } from '../parts/pin-forms.js'
-import { retryButton, STATUSES } from '../parts/summaries.js'
+import { requestBadge, retryButton, retryingOf, STATUSES } from '../parts/summaries.js'
 import { actions, PAGE, pager, table } from '../parts/table.js'
 
 const CID = /^(Qm\w{44}|ba[a-z2-7]{48,}|[kz][a-zA-Z\d]{45,}|f01[\da-f]{64,})$/
@@ -60,8 +60,15 @@ const bulk = (label, selection) => html`
     ${button(t('action.remove'), () => propose({ action: 'remove', ...selection }))}
   </div>`
 
-/** Creates the list view. It stops refreshing while pins are selected, so that all selected pins stay visible. */
-function list (filter) {
+const nameCell = ({ cid, name, error }) =>
+  html`<a href=${link('pin', { cid })} title=${name}><bdi class="clamp">${name.trim() ? name : t('unnamed')}</bdi></a>${reason(error)}`
+
+/**
+ * Creates the list view. It stops refreshing while pins are selected, so that all selected pins stay visible.
+ *
+ * @param {string | undefined} filter selects the same pins for a job; undefined if no filter does
+ */
+function list (filter, empty) {
   const chosen = new Set()
   let page
   return (newest, draw) => {
@@ -75,35 +82,59 @@ function list (filter) {
     }
     const selection = chosen.size ? [t('chosen', { count: chosen.size }), { requests: [...chosen] }] : [t('matching'), { filter }]
     return html`
-      ${may('pin') && page.pins.length ? bulk(...selection) : ''}
+      ${may('pin') && page.pins.length && (filter || chosen.size) ? bulk(...selection) : ''}
       ${table(page.pins, [
         may('pin') && [
           html`<span class="unseen">${t('choose')}</span>${box(t('choose.all'), page.pins)}`,
           request => box(`${t('choose')} ${request.name || request.cid}`, [request]),
           'box'
         ],
-        [t('pin'), request => [pinLink(request), ' ', chips(request.tags.slice(0, 3))], 'wide'],
-        [t('status'), request => [badge(request.status), reason(request.error)]],
+        [t('name'), nameCell, 'wide'],
+        page.pins.some(request => request.tags.length) && [t('tags'), request => request.tags.join(', '), 'tags minor'],
+        ['CID', request => cidButton(request.cid), 'bare'],
+        [t('size'), request => request.size_bytes ? size(request.size_bytes) : '–', 'figure bare'],
+        [t('status'), requestBadge],
         isOperator() && [t('owner'), request => ownerLink(request.owner)],
-        [t('created'), request => time(request.created)],
+        [t('created'), request => time(request.created), 'minor'],
         actions(request => request.error && retryButton(request.cid))
-      ], t('pins.none'))}
+      ], empty)}
       ${pager(page.next)}`
   }
 }
 
-/** Shows a count only if the server maintains one. Other counts need a scan; a job reports its own count. */
-const count = filter => [...new URLSearchParams(filter).keys()].every(name => ['owner', 'status'].includes(name))
-  ? live(`pins/count?${filter}`, ({ count, exact }) => html`<h2>${pinCount(count, exact)}</h2>`, { seconds: 5 })
-  : html`<a href=${link('pins')}>${t('search.clear')}</a>`
+const isCounted = filter => [...new URLSearchParams(filter).keys()].every(name => ['owner', 'status'].includes(name))
 
-export default values => {
-  const filter = filterOf(values)
-  return html`
-    ${heading(t('pins'), button(t('pins.add'), () => addPins(values.owner), { right: 'pin', kind: 'primary' }))}
-    ${search(values)}
-    <section class="card">
-      ${count(filter)}
-      ${live(`pins?${filter}&${query({ errors: true, limit: PAGE, cursor: values.cursor })}`, list(filter), { seconds: 5 })}
-    </section>`
+/** Shows a count only if the server maintains one. Other counts need a scan; a job reports its own count. */
+function count (filter, { owner, status = '' }) {
+  if (!isCounted(filter)) return html`<a href=${link('pins')}>${t('search.clear')}</a>`
+  const waiting = status.split(',').filter(one => ['queued', 'pinning'].includes(one))
+  const targets = [`pins/count?${filter}`, ...waiting.length ? [retryingOf(owner)] : []]
+  return live(targets, ([{ count, exact }, retrying]) => {
+    const among = waiting.reduce((sum, one) => sum + retrying[one], 0)
+    return html`<h2>${pinCount(count, exact)}${among ? t('retrying.among', { count: among }) : ''}</h2>`
+  }, { seconds: 5 })
 }
+
+function matching (filter, values) {
+  const empty = filter === filterOf({ owner: values.owner })
+    ? next(t('pins.start'), t('upload.first'), link('upload', { owner: values.owner }))
+    : next(t('pins.none'), t('pins.all'), link('pins'))
+  return [
+    count(filter, values),
+    live(`pins?${filter}&${query({ errors: true, sizes: true, limit: PAGE, cursor: values.cursor })}`, list(filter, empty), { seconds: 5 })
+  ]
+}
+
+/** The server finds retrying pins through their failed replicas, so only the owner filter applies. */
+function retrying (filter, { owner, cursor }) {
+  const rows = list(undefined, next(t('retrying.none'), t('pins.all'), link('pins')))
+  return live(retryingOf(owner, { limit: PAGE, cursor }), (page, draw) => html`
+    <h2>${pinCount(page.queued + page.pinning, page.exact)}</h2>
+    ${isCounted(filter) ? '' : quiet(t('retrying.filters'))}
+    ${rows(page, draw)}`, { seconds: 5 })
+}
+
+export default values => html`
+  ${heading(t('pins'), button(t('pins.add'), () => addPins(values.owner), { right: 'pin', kind: 'primary' }))}
+  ${search(values)}
+  <section class="card dense">${(values.status === 'retrying' ? retrying : matching)(filterOf(values), values)}</section>`

@@ -1,11 +1,19 @@
 // Read-only system status. Changes are made on the command line.
 
-import { html } from '../lit-html/lit-html.js'
-import { number, size, t, word } from '../core/text.js'
-import { ago, badge, card, chips, command, facts, heading, quiet, reason, room, text, time } from '../parts/bits.js'
+import { html, render } from '../lit-html/lit-html.js'
+import { duration, number, size, t, word } from '../core/text.js'
+import { ago, badge, card, chips, command, facts, heading, reason, room, text, time } from '../parts/bits.js'
 import { live } from '../parts/live.js'
 import { alertList } from '../parts/summaries.js'
 import { table } from '../parts/table.js'
+
+const serverView = server => facts([
+  [t('server.version'), server.version ?? t('server.unpackaged')],
+  [t('server.uptime'), duration(server.uptime_seconds)],
+  [t('server.store'), word('store', server.store)],
+  [t('server.data'), size(server.data_bytes)],
+  [t('server.disk'), room(server.disk_bytes - server.disk_free_bytes, server.disk_free_bytes)]
+])
 
 const backupView = ({ backup, restored }) => html`
   ${backup ? [
@@ -17,7 +25,7 @@ const backupView = ({ backup, restored }) => html`
       [t('backup.verified'), ago(backup.verified?.at)]
     ]),
     command`pinfold backup verify`
-  ] : [quiet(t('backup.none')), command`pinfold serve --set backup.to=DIRECTORY`]}
+  ] : html`<p>${t('backup.none')}</p>`}
   ${restored && facts([[t('backup.restored'), time(restored.moment)], [t('backup.unpins'), restored.unpins_held && number(restored.unpins_waiting)]])}
   ${restored?.unpins_held ? command`pinfold backup release-unpins` : ''}`
 
@@ -86,20 +94,39 @@ const feedsView = ({ feeds }) => [
     [t('name'), feed => feed.name],
     [t('status'), feed => [word('feed', feed.state), reason(feed.failure)], 'wide'],
     [t('backup.lag'), feed => t('seconds', { count: Math.floor(feed.lag_ms / 1000) })]
-  ], t('feeds.none')),
+  ]),
   command`pinfold feed --help`
 ]
 
-const part = (title, target, view, none, how) => card(title, live(target, view, { seconds: 5, absent: [quiet(none), how] }))
+/** The optional features. A feature is unused if its route responds with 404 or `isUsed` returns false. */
+const features = () => [
+  { title: t('backup'), target: 'backup', view: backupView, isUsed: one => one.backup || one.restored, how: 'pinfold serve --set backup.to=DIRECTORY' },
+  { title: t('members'), target: 'cluster', view: membersView, how: 'pinfold cluster --help' },
+  { title: t('feeds'), target: 'feeds', view: feedsView, isUsed: one => one.feeds.length, how: 'pinfold feed --help' },
+  { title: t('move'), target: 'move', view: moveView, how: 'pinfold migrate --to cql --dry-run' },
+  { title: t('volumes'), target: 'volumes', view: volumesView, how: 'pinfold zfs plan' },
+  { title: t('shards'), target: 'shards?limit=25', view: shardsView, how: 'pinfold cluster shards --help' }
+]
+
+/** Renders a card for each feature in use, and one list of the others. Each is polled alone, so that each can fail alone. */
+function featureCards () {
+  const all = features()
+  const others = document.createElement('div')
+  function show (feature, answer) {
+    feature.isUnused = !answer || !(feature.isUsed ?? Boolean)(answer)
+    const unused = all.filter(one => one.isUnused).map(one => [one.title, html`<code>${one.how}</code>`])
+    render(unused.length ? card(t('features.unused'), facts(unused)) : '', others)
+    return feature.isUnused ? html`<span class="unused"></span>` : feature.view(answer)
+  }
+  return [all.map(feature => html`<div class="feature">
+    ${card(feature.title, live(feature.target, answer => show(feature, answer), { seconds: 5, absent: () => show(feature) }))}
+  </div>`), others]
+}
 
 export default () => html`
   ${heading(t('system'))}
-  ${card(t('alerts'), [live('alerts', alerts => alertList(alerts)), command`pinfold doctor`])}
   <div class="halves">
-    ${card(t('backup'), live('backup', backupView, { seconds: 5 }))}
-    ${card(t('feeds'), live('feeds', feedsView, { seconds: 5 }))}
-    ${part(t('members'), 'cluster', membersView, t('members.none'), command`pinfold cluster --help`)}
-    ${part(t('move'), 'move', moveView, t('move.none'), command`pinfold migrate --to cql --dry-run`)}
-    ${part(t('volumes'), 'volumes', volumesView, t('volumes.none'), command`pinfold zfs plan`)}
+    ${card(t('server'), live('server', serverView, { seconds: 15 }))}
+    ${card(t('alerts'), [live('alerts', alerts => alertList(alerts)), command`pinfold doctor`])}
   </div>
-  ${part(t('shards'), 'shards?limit=25', shardsView, t('shards.none'), command`pinfold cluster shards --help`)}`
+  ${featureCards()}`

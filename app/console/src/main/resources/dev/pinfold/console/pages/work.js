@@ -2,7 +2,7 @@ import { html } from '../lit-html/lit-html.js'
 import { query } from '../core/api.js'
 import { link } from '../core/place.js'
 import { t } from '../core/text.js'
-import { button, heading, peerLink } from '../parts/bits.js'
+import { button, heading, next, peerLink } from '../parts/bits.js'
 import { propose } from '../parts/job.js'
 import { live } from '../parts/live.js'
 import { FAILING, WAITING, workTable } from '../parts/summaries.js'
@@ -17,6 +17,6 @@ export default ({ status = FAILING, peer, cursor }) => {
       ${kinds.map(([kind, label]) => html`<a class="button" href=${link('work', { status: kind, peer })} aria-current=${kind === status}>${label}</a>`)}
     </div>
     <section class="card">
-      ${live(`placements?${query({ status, peer, cursor, limit: PAGE })}`, page => [workTable(page.pins), pager(page.next)])}
+      ${live(`placements?${query({ status, peer, cursor, limit: PAGE })}`, page => [workTable(page.pins, next(t('work.none'), t('work.pins'), link('pins'))), pager(page.next)])}
     </section>`
 }

@@ -12,6 +12,9 @@ export const text = value => html`<bdi>${value}</bdi>`
 
 export const quiet = words => html`<p class="quiet">${words}</p>`
 
+/** Renders an empty state with a link to the next step. */
+export const next = (words, label, href) => html`<p class="quiet">${words} <a href=${href}>${label}</a></p>`
+
 export const time = value => value ? html`<time datetime=${value} title=${value}>${date(value)}</time>` : '–'
 
 export const ago = value => value ? html`<time datetime=${value} title=${date(value)}>${distance(value)}</time>` : '–'
@@ -27,12 +30,15 @@ export const pinLink = ({ cid, name }) => html`
 
 export const ownerLink = name => name && isOperator() ? html`<a href=${link('owner', { name })}>${name}</a>` : name
 
+/** An agent that has no name of its own uses its peer ID, which is too long to show. */
+export const peerName = (id, name) => !name || /^\w{40,}$/.test(name) ? short(name || id) : name
+
 const peerNames = new Map()
 
 /** <pf-peer>: shows a peer's name, or its ID until the name has loaded. */
 customElements.define('pf-peer', class extends HTMLElement {
   set peer (id) {
-    const draw = name => this.title === id && render(text(name || short(id)), this)
+    const draw = name => this.title === id && render(text(peerName(id, name)), this)
     this.title = id
     draw()
     if (!peerNames.has(id)) peerNames.set(id, ask('GET', path`peers/${id}`))
@@ -42,7 +48,7 @@ customElements.define('pf-peer', class extends HTMLElement {
 
 export function peerLink (id, name) {
   if (!id || !isOperator()) return id && short(id)
-  return html`<a href=${link('peer', { id })}>${name ? text(name) : html`<pf-peer .peer=${id}></pf-peer>`}</a>`
+  return html`<a href=${link('peer', { id })}>${name ? text(peerName(id, name)) : html`<pf-peer .peer=${id}></pf-peer>`}</a>`
 }
 
 export const peerStatus = peer => badge(!peer.alive ? 'silent' : peer.ipfs.up ? 'up' : 'daemon_down')
@@ -50,6 +56,14 @@ export const peerStatus = peer => badge(!peer.alive ? 'silent' : peer.ipfs.up ? 
 export const room = (used, free) => used >= 0 && free >= 0
   ? html`<progress aria-label=${t('used')} max=${used + free} value=${used}></progress> ${t('free', { size: size(free) })}`
   : t('free', { size: size(free) })
+
+/** Renders an owner's stored bytes against its quota. */
+export const stored = ({ bytes, bytes_max: max }) => max
+  ? html`<progress aria-label=${t('used')} max=${max} value=${bytes}></progress> ${t('part.of', { part: size(bytes), whole: size(max) })}`
+  : size(bytes)
+
+/** Renders a link to content on the IPFS gateway, which is another origin. */
+export const gatewayLink = url => html`<a href=${url} target="_blank" rel="noopener noreferrer">${t('gateway.open')}</a>`
 
 export const heading = (title, ...actions) =>
   html`<div class="bar"><h1 tabindex="-1">${title}</h1>${actions}</div>`
@@ -97,14 +111,20 @@ export function button (label, act, { right = 'read', kind = '' } = {}) {
   return may(right) ? html`<button type="button" class=${kind} @click=${press}>${label}</button>` : ''
 }
 
-export function copyable (value) {
-  // navigator.clipboard is unavailable on pages served without TLS.
-  function copy (pressed) {
-    getSelection().selectAllChildren(pressed.previousElementSibling)
-    if (document.execCommand('copy')) say(t('copied'))
-  }
-  return html`<div class="copyable"><code>${value}</code>${button(t('copy'), copy)}</div>`
+// navigator.clipboard is unavailable on pages served without TLS.
+function copy (value, pressed) {
+  const source = Object.assign(document.createElement('code'), { className: 'unseen', textContent: value })
+  pressed.after(source)
+  getSelection().selectAllChildren(source)
+  if (document.execCommand('copy')) say(t('copied'))
+  source.remove()
 }
+
+export const copyable = value => html`<div class="copyable"><code>${value}</code>${button(t('copy'), pressed => copy(value, pressed))}</div>`
+
+/** Renders a shortened CID as a button that copies all of it. */
+export const cidButton = cid => html`<button type="button" class="cid" title=${cid} aria-label="${t('copy')} ${short(cid)}"
+  @click=${event => copy(cid, event.currentTarget)}>${short(cid)}</button>`
 
 /** The base URL of the admin API, for use in example commands. */
 export const address = () => new URL('.', location).href.replace(/\/$/, '')

@@ -1,13 +1,14 @@
 // Forms, on a page or in a dialog.
 
 import { html, nothing, render } from '../lit-html/lit-html.js'
+import { Problem } from '../core/api.js'
 import { t } from '../core/text.js'
 import { trouble } from './bits.js'
 
 const labelled = (label, control, hint) => html`<label>${label} ${control} ${hint && html`<small>${hint}</small>`}</label>`
 
-export const field = (name, label, value = '', { type = 'text', required, hint, min = nothing, list = nothing } = {}) =>
-  labelled(label, html`<input name=${name} type=${type} value=${value} min=${min} list=${list} ?required=${required}
+export const field = (name, label, value = '', { type = 'text', required, hint, multiple, min = nothing, step = nothing, list = nothing } = {}) =>
+  labelled(label, html`<input name=${name} type=${type} value=${value} min=${min} step=${step} list=${list} ?required=${required} ?multiple=${multiple}
     dir="auto" autocomplete=${type === 'password' ? 'current-password' : 'off'} autocapitalize="off" spellcheck="false">`, hint)
 
 export const area = (name, label, value = '', { required, hint, rows = 2 } = {}) =>
@@ -76,3 +77,14 @@ export function dialog (title, content, { label, act, kind } = {}) {
     resolve(shown.returnValue === 'done')
   }))
 }
+
+/** Shows a dialog for a destructive action, which runs only after the user has typed `phrase`. */
+export const typedDialog = (title, content, { phrase, label, act }) =>
+  dialog(title, [content, field('confirmation', t('confirm.type', { phrase: String(phrase) }), '', { required: true })], {
+    label,
+    kind: 'danger',
+    act (typed) {
+      if (typed.confirmation.trim() !== String(phrase)) throw new Problem(0, { code: 'not_confirmed' })
+      return act(typed)
+    }
+  })

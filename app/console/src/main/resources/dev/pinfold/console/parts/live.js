@@ -1,4 +1,4 @@
-// <pf-live>: a page section that polls one API resource. If a poll fails or is slow, it shows the
+// <pf-live>: a page section that polls API resources. If a poll fails or is slow, it shows the
 // last response and its age.
 
 import { html, render } from '../lit-html/lit-html.js'
@@ -10,9 +10,10 @@ const SLOW_MS = 3_000
 const PAUSE_MS_MAX = 300_000
 
 /**
- * @param {string} target the API path and query
+ * @param {string | string[]} target the API path and query; with several, `view` receives an array of responses
  * @param {(answer: any, draw: () => void) => unknown} view
- * @param {{seconds?: number, absent?: unknown}} options the polling interval, and the content to show after a 404
+ * @param {{seconds?: number, absent?: unknown}} options the polling interval, and the content to show after a 404 or a
+ *   function that returns it
  */
 export const live = (target, view, options) =>
   html`<pf-live .source=${{ target, view, seconds: 3, ...options }}></pf-live>`
@@ -51,7 +52,9 @@ customElements.define('pf-live', class extends HTMLElement {
     this.#stop()
     if (document.hidden) return
     const reading = this.#reading = { since: Date.now(), control: new AbortController() }
-    const { answer, problem } = await ask('GET', this.source.target, { signal: reading.control.signal })
+    const { target } = this.source
+    const get = one => ask('GET', one, { signal: reading.control.signal })
+    const { answer, problem } = await (Array.isArray(target) ? Promise.all(target.map(get)) : get(target))
       .then(answer => ({ answer }), problem => ({ problem }))
     if (reading !== this.#reading) return
     const isAbsent = problem?.status === 404 && problem.code !== 'no_answer' && 'absent' in this.source
@@ -66,11 +69,12 @@ customElements.define('pf-live', class extends HTMLElement {
 
   #draw = () => {
     const last = this.#last
+    const { view, absent } = this.source
     const why = this.#problem ? trouble(this.#problem) : this.#isSlow() && t('live.slow')
     this.ariaBusy = !last && !this.#problem
     render(html`
       ${why ? html`<p class="notice"><span role="status">${why}</span> ${last && t('live.age', { age: distance(last.at) })}</p>` : ''}
       ${last || why ? '' : html`<p class="quiet">${t('live.loading')}</p>`}
-      ${last && (last.isAbsent ? this.source.absent : this.source.view(last.answer, this.#draw))}`, this)
+      ${last && (!last.isAbsent ? view(last.answer, this.#draw) : typeof absent === 'function' ? absent() : absent)}`, this)
   }
 })

@@ -3,20 +3,36 @@
 import { html } from '../lit-html/lit-html.js'
 import { change, path, query } from '../core/api.js'
 import { link } from '../core/place.js'
-import { number, t, word } from '../core/text.js'
+import { component, number, t, word } from '../core/text.js'
 import { badge, button, peerLink, pinLink, quiet, reason, say, text } from './bits.js'
 import { actions, table } from './table.js'
 
-export const STATUSES = ['pinned', 'pinning', 'queued', 'failed']
+export const STATUSES = ['pinned', 'pinning', 'queued', 'retrying', 'failed']
 export const FAILING = 'pin_error,unpin_error'
 export const WAITING = 'pin_queued,pinning'
 
-export const tile = (label, count, href, status) => html`
-  <a class="tile" href=${href} data-status=${count ? status : ''}><span>${label}</span> <b>${number(count)}</b></a>`
+export const tile = (label, count, href, status, suffix = '') => html`
+  <a class="tile" href=${href} data-status=${count ? status : ''}><span>${label}</span> <b>${number(count)}${suffix}</b></a>`
 
-/** Renders request counts by status, for one owner or for all. */
-export const statusTiles = (counts, owner) =>
-  STATUSES.map(status => tile(word('status', status), counts[status], link('pins', { owner, status }), status))
+/** The API target that counts and lists the retrying requests of one owner or of all. */
+export const retryingOf = (owner, page = { limit: 0 }) => `pins/retrying?${query({ owner: owner || '*', ...page })}`
+
+/** Renders request counts by status, for one owner or for all. The API counts a retrying request as queued or pinning. */
+export function statusTiles (stored, retrying, owner) {
+  const counts = {
+    ...stored,
+    queued: Math.max(0, stored.queued - retrying.queued),
+    pinning: Math.max(0, stored.pinning - retrying.pinning),
+    retrying: retrying.queued + retrying.pinning
+  }
+  return STATUSES.map(status =>
+    tile(word('status', status), counts[status], link('pins', { owner, status }), status, status === 'retrying' && !retrying.exact ? '+' : ''))
+}
+
+export const requestBadge = request => badge(request.retrying ? 'retrying' : request.status)
+
+/** Returns the status under which a pin with a failed replica is counted. */
+export const failingStatus = status => ({ pinned: 'degraded', failed: 'failed' })[status] ?? 'retrying'
 
 export const failures = counts => counts.pin_error + counts.unpin_error
 
@@ -33,7 +49,8 @@ export const retryButton = (cid, { peer, kind } = {}) => button(t('action.retry'
 /** Renders pins with pending or failed work on a peer. */
 export const workTable = (pins, empty) => table(pins, [
   [t('pin'), pinLink, 'wide'],
-  [t('status'), ({ placement }) => [badge(placement.status), reason(explanation(placement))], 'wide'],
+  [t('status'), ({ status, placement }) =>
+    [badge(placement.status === 'pin_error' ? failingStatus(status) : placement.status), reason(explanation(placement))], 'wide'],
   [t('peer'), pin => [peerLink(pin.peer), pin.matching > 1 ? ` +${pin.matching - 1}` : '']],
   actions(pin => hasFailed(pin.placement) ? retryButton(pin.cid) : '')
 ], empty)
@@ -41,7 +58,7 @@ export const workTable = (pins, empty) => table(pins, [
 function alertItem ({ source, name, subject, message }) {
   const ofPeers = source === 'peers'
   return html`<li>
-    ${ofPeers && subject ? peerLink(subject) : html`<a href=${link(ofPeers ? 'peers' : 'system')}>${t(source)}</a>`}:
+    ${ofPeers && subject ? peerLink(subject) : html`<a href=${link(['peers', 'webhooks', 'denylist'].includes(source) ? source : 'system')}>${component(source)}</a>`}:
     ${word('alert', name, message ? '' : name)} ${ofPeers ? '' : text(subject)} ${text(message)}
   </li>`
 }

@@ -15,7 +15,7 @@ export const PAGE = 25
  * @param {Array<false | [heading: unknown, cell: (row: any) => unknown, kind?: string]>} columns
  */
 export function table (rows, columns, empty = t('nothing')) {
-  if (!rows.length) return quiet(empty)
+  if (!rows.length) return typeof empty === 'string' ? quiet(empty) : empty
   const shown = columns.filter(Boolean)
   const cells = row => shown.map(([name, cell, kind]) =>
     html`<td class=${kind} data-name=${typeof name === 'string' ? name : ''}>${cell(row)}</td>`)

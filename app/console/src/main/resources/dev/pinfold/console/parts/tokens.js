@@ -1,13 +1,28 @@
 // Token management for one owner or, if no owner is given, for operators.
 
 import { html } from '../lit-html/lit-html.js'
-import { change, path } from '../core/api.js'
+import { ask, change, path } from '../core/api.js'
 import { here } from '../core/place.js'
 import { t, word } from '../core/text.js'
-import { button, card, copyable, text, time } from './bits.js'
+import { address, button, card, command, copyable, quiet, text, time } from './bits.js'
 import { choice, dialog, field, instant } from './form.js'
 import { live } from './live.js'
 import { actions, PAGE, pager, table } from './table.js'
+
+/** Returns the address of the Pinning Service API as this browser would reach it. */
+async function pinningUrl () {
+  // The token is shown only once, so it must be shown even if this request fails.
+  const { pinning_url: url } = await ask('GET', 'server').catch(() => ({}))
+  return url?.replace(/\/\/(0\.0\.0\.0|\[::\])(?=:)/, `//${location.hostname}`) ?? 'PINNING_API_URL'
+}
+
+/** Renders the command that puts a new token to use. */
+async function howToUse ({ token, right }, owner) {
+  if (owner) {
+    return [html`<p>${t('token.use')}</p>`, command`ipfs pin remote service add pinfold ${await pinningUrl()} ${token}`, quiet(t('token.address'))]
+  }
+  return right === 'join' ? [html`<p>${t('token.join')}</p>`, command`pinfold agent --server ${address()} --join-token-file join.token`] : ''
+}
 
 async function create (target, owner) {
   const rights = owner ? ['pin', 'read'] : ['read', 'pin', 'administer', 'join', 'peer']
@@ -22,7 +37,7 @@ async function create (target, owner) {
       made = await change('POST', target, { label, right, expires_at: instant(expires) })
     }
   })
-  if (made) await dialog(t('token'), html`<p>${t('token.once')}</p>${copyable(made.token)}`)
+  if (made) await dialog(t('token'), html`<p>${t('token.once')}</p>${copyable(made.token)}${await howToUse(made, owner)}`)
 }
 
 const revoke = token => dialog(t('token.revoke'), html`<p><b>${text(token.label || token.id)}</b></p><p>${t('token.warning')}</p>`, {
@@ -37,7 +52,7 @@ function list ({ tokens }) {
     [t('created'), token => time(token.created)],
     [t('expires'), token => time(token.expires_at)],
     actions(token => button(t('token.revoke'), () => revoke(token), { right: 'administer' }))
-  ]), pager(left[PAGE] && left[PAGE - 1].id)]
+  ], t('tokens.none')), pager(left[PAGE] && left[PAGE - 1].id)]
 }
 
 export function tokenCard (title, owner) {
