@@ -85,7 +85,10 @@ class PeerCheckTest {
       ListenAddress listen = new ListenAddress("127.0.0.1", server.adminUri().getPort());
       Endpoint endpoint = new Endpoint("admin", true, listen, null);
       assertEquals(
-          List.of("WARNING peers: no peers are registered, so nothing can be pinned"),
+          List.of(
+              "WARNING peers: no peers are registered, so nothing can be pinned",
+              "WARNING backup: no continuous backup covers the pins",
+              "OK webhooks: no alert is firing"),
           lines(
               examine(
                   config,
