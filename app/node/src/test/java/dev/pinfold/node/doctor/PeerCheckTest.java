@@ -25,6 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 class PeerCheckTest {
 
+  private static final String NO_BACKUP = "WARNING backup: no continuous backup covers the pins";
+
   @TempDir Path directory;
 
   private static List<String> lines(List<Finding> findings) {
@@ -87,21 +89,24 @@ class PeerCheckTest {
       assertEquals(
           List.of(
               "WARNING peers: no peers are registered, so nothing can be pinned",
-              "WARNING backup: no continuous backup covers the pins",
+              NO_BACKUP,
               "OK webhooks: no alert is firing"),
           lines(
               examine(
                   config,
                   new AdminConfig(endpoint, new Secret("a-token"), Duration.ofDays(1), null))));
       assertEquals(
-          List.of("WARNING peers: the running server rejected the token in admin.token-file"),
+          List.of(
+              "WARNING peers: the running server rejected the token in admin.token-file",
+              NO_BACKUP),
           lines(
               examine(
                   config,
                   new AdminConfig(endpoint, new Secret("another"), Duration.ofDays(1), null))));
       assertEquals(
           List.of(
-              "WARNING peers: the running server requires a token, but admin.token-file is not set"),
+              "WARNING peers: the running server requires a token, but admin.token-file is not set",
+              NO_BACKUP),
           lines(examine(config, new AdminConfig(endpoint, null, Duration.ofDays(1), null))));
     }
   }
