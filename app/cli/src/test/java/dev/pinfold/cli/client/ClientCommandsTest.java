@@ -222,7 +222,7 @@ class ClientCommandsTest {
     assertEquals("1.1.6\n", ok("--enc=text", "version"));
     assertEquals("{\"version\":\"1.1.6\"}\n", ok("--enc", "json", "version"));
     assertEquals("", ok("recover"));
-    assertEquals("freespace\nping\n", ok("health", "metrics"));
+    assertEquals("freespace\nping\npinqueue\n", ok("health", "metrics"));
     assertEquals(2, ok("health", "metrics", "freespace").lines().count());
     assertEquals("", ok("health", "alerts"));
     assertEquals(2, ok("ipfs", "gc").lines().count());
