@@ -43,7 +43,9 @@ final class Answers {
       String lost =
           now == null
               ? "there is none"
-              : lost(StatusOfPins.without(question, then), StatusOfPins.without(question, now));
+              : lost(
+                  StatusOfPins.without(question, StatusOfPins.withRunningAttempt(then)),
+                  StatusOfPins.without(question, now));
       if (!lost.isEmpty()) {
         differences.add(question + ": " + lost);
       }

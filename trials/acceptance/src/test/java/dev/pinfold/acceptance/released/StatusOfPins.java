@@ -29,6 +29,17 @@ final class StatusOfPins {
         : question.contains("status=") || question.contains("/pins?filter=");
   }
 
+  /// Corrects a released response, whose `attempt_count` omitted the attempt in progress.
+  static JsonNode withRunningAttempt(JsonNode released) {
+    JsonNode corrected = released.deepCopy();
+    for (JsonNode peer : corrected.path("peer_map")) {
+      if (List.of("pinning", "unpinning").contains(peer.path("status").asText())) {
+        ((ObjectNode) peer).put("attempt_count", peer.path("attempt_count").asInt() + 1);
+      }
+    }
+    return corrected;
+  }
+
   /// An answer without it. Of requests by status there is the sum.
   static JsonNode without(String question, JsonNode answer) {
     if (!(answer instanceof ObjectNode)) {
