@@ -21,7 +21,7 @@ final class StoredUsage {
     Map<String, Usage> expected = new TreeMap<>();
     for (JsonNode owner : get(server, "/v1/owners").path("owners")) {
       String name = owner.path("name").asText();
-      JsonNode requests = get(server, "/v1/pins?limit=1000&owner=" + name).path("requests");
+      JsonNode requests = get(server, "/v1/pins?limit=1000&owner=" + name).path("pins");
       for (String cid :
           requests.valueStream().map(one -> one.path("cid").asText()).distinct().toList()) {
         long size = get(server, "/v1/pins/" + cid).path("size_bytes").asLong();
