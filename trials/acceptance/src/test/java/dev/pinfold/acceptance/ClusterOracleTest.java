@@ -53,6 +53,8 @@ class ClusterOracleTest {
               "\"delegates\":\\[[^]]*]", "\"delegates\":[]",
               "\"info\":\\{\"source\":[^}]*},", "",
               "\"requestid\":\"[^\"]*\"", "\"requestid\":ID"),
+          "pinning-size",
+          Map.of("\"info\":\\{\"dag_size\":\"\\d+\"},", ""),
           "pinning-errors",
           Map.of("\\{\"error\":\\{.*", "ERROR"),
           "proxy-names",
