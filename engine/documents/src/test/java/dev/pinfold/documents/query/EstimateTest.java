@@ -141,6 +141,9 @@ class EstimateTest {
   /// The token speaks of the order of an index that is no longer worth its while.
   @Test
   void pagesGoOnWhenTheirRangeGrows() {
+    // Estimates of entries in memory are random within a factor of three, which can change the
+    // plan.
+    database.compact();
     Query query = Query.where("{\"n\":{\"$lt\":100}}").limitedTo(500);
     assertEquals("index", docs.explain(query, false).plan());
     Page page = docs.find(query);
@@ -149,6 +152,7 @@ class EstimateTest {
     for (int i = 0; i < 9_000; i++) {
       docs.put("more" + i, "{\"n\":50}".getBytes(UTF_8));
     }
+    database.compact();
     assertEquals("scan", docs.explain(query, false).plan());
     String token = page.nextPageToken();
     while (token != null) {
