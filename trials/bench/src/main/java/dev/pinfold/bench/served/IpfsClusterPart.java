@@ -67,15 +67,18 @@ final class IpfsClusterPart {
       return;
     }
     ServerProcess.archiveClasses(plan);
-    if (part == Part.IPFS_CLUSTER) {
-      compare(part, "", roundPins, 1, false, this::small);
-      oneProcess();
-      return;
+    switch (part) {
+      case IPFS_CLUSTER -> {
+        compare(part, "", roundPins, 1, false, this::small);
+        oneProcess();
+      }
+      case IPFS_CLUSTER_WRITES -> {
+        compare(part, "one peer: ", 0, 1, false, this::accept);
+        compare(part, "three peers: ", 0, 3, false, this::accept);
+        compare(part, "Cluster batches: ", 0, 1, true, this::accept);
+      }
+      default -> compare(part, "", manyPins, 1, false, this::large);
     }
-    compare(part, "one peer: ", 0, 1, false, this::accept);
-    compare(part, "three peers: ", 0, 3, false, this::accept);
-    compare(part, "Cluster batches: ", 0, 1, true, this::accept);
-    compare(part, "", manyPins, 1, false, this::large);
   }
 
   private void compare(
@@ -220,7 +223,11 @@ final class IpfsClusterPart {
     writeState(state);
     figures.put("import, seconds", system.importState(state));
     Files.delete(state);
-    double[] restarts = {system.restart(), system.restart(), system.restart()};
+    double[] restarts = new double[3];
+    for (int i = 0; i < restarts.length; i++) {
+      restarts[i] = system.restart();
+      Thread.sleep(SETTLE);
+    }
     figures.put(RESTART, median(restarts));
     try (Stream<Path> files = Files.walk(system.data())) {
       figures.put("disk, MiB", files.mapToLong(file -> file.toFile().length()).sum() / 1048576.0);

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -169,7 +170,7 @@ final class IpfsClusterSystem implements PinningSystem {
   }
 
   @Override
-  public double restart() throws IOException {
+  public double restart() throws IOException, InterruptedException {
     stop();
     long start = System.nanoTime();
     start();
@@ -181,15 +182,18 @@ final class IpfsClusterSystem implements PinningSystem {
     return new ProcessBuilder(CTL, "--host", address(clusterPort()), "pin", "ls", cid);
   }
 
-  private void stop() {
-    processes.forEach(Process::destroy);
-    processes.forEach(process -> process.onExit().join());
+  /// A peer can ignore a signal that arrives just after its start, so the signal is repeated.
+  private void stop() throws InterruptedException {
+    for (Process process : processes) {
+      do {
+        process.destroy();
+      } while (!process.waitFor(20, TimeUnit.SECONDS));
+    }
     processes.clear();
   }
 
   @Override
   public void close() {
-    processes.forEach(Process::destroyForcibly);
-    stop();
+    processes.forEach(process -> process.destroyForcibly().onExit().join());
   }
 }

@@ -49,7 +49,7 @@ record Plan(
 
       Parts: import load post post-loaded waking growth lists export start disk memory backup cluster (needs etcd)
       shards console (needs chromedriver) search feeds sinks caches drivers pinning (the last four need micromamba)
-      ipfs-cluster ipfs-cluster-large (need IPFS Cluster and a loopback-only network namespace).
+      ipfs-cluster ipfs-cluster-writes ipfs-cluster-large (need IPFS Cluster and a network namespace).
       The default is all parts.
         --pins N       pins in the large data set (10,000,000; with --quick 50,000)
         --small N      pins in the small data set (100,000; with --quick 10,000)
@@ -88,6 +88,7 @@ record Plan(
     GROWTH,
     PINNING,
     IPFS_CLUSTER,
+    IPFS_CLUSTER_WRITES,
     IPFS_CLUSTER_LARGE,
     POST,
     POST_LOADED;

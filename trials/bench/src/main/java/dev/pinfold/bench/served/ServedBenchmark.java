@@ -77,7 +77,8 @@ public final class ServedBenchmark {
       case CACHES -> new CachesPart(plan, sets, report).run();
       case DRIVERS -> new DriversPart(plan, sets, report).run();
       case PINNING -> PinningPart.run(plan, sets, report);
-      case IPFS_CLUSTER, IPFS_CLUSTER_LARGE -> new IpfsClusterPart(plan, sets, report).run(part);
+      case IPFS_CLUSTER, IPFS_CLUSTER_WRITES, IPFS_CLUSTER_LARGE ->
+          new IpfsClusterPart(plan, sets, report).run(part);
       case GROWTH -> GrowthPart.run(plan, sets.empty("growth"), report);
       case WAKING -> {
         for (int peers : List.of(20, 200)) {
