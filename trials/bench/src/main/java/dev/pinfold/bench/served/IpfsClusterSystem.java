@@ -182,7 +182,7 @@ final class IpfsClusterSystem implements PinningSystem {
     return new ProcessBuilder(CTL, "--host", address(clusterPort()), "pin", "ls", cid);
   }
 
-  /// A peer can ignore a signal that arrives just after its start, so the signal is repeated.
+  /// A peer can hang while it shuts down, so the signal is repeated.
   private void stop() throws InterruptedException {
     for (Process process : processes) {
       do {
