@@ -302,9 +302,12 @@ public final class KuboClient implements AutoCloseable {
     return stats.stream().map(one -> number(one.path("Size"))).toList();
   }
 
-  /// Returns the size of a local block.
-  long blockSize(String cid) {
-    return number(call(RpcCall.of("block/stat").with("offline", "true").arg(cid)).path("Size"));
+  /// Returns the size of a local pin: its whole DAG if it is recursive, and otherwise its root
+  /// block.
+  long pinSize(String cid, boolean recursive) {
+    return recursive
+        ? dagSizes(List.of(cid)).getFirst()
+        : number(call(RpcCall.of("block/stat").with("offline", "true").arg(cid)).path("Size"));
   }
 
   /// Returns the stored bytes of a block, which the daemon does not check against the CID.

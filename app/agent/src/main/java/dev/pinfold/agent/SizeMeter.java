@@ -155,9 +155,7 @@ final class SizeMeter {
 
   private void measureAlone(Unsized pin) throws InterruptedException {
     try {
-      String cid = pin.cid();
-      report(
-          pin, pin.recursive() ? daemon.dagSizes(List.of(cid)).getFirst() : daemon.blockSize(cid));
+      report(pin, daemon.pinSize(pin.cid(), pin.recursive()));
     } catch (ProblemException e) {
       if (Thread.interrupted()) {
         throw (InterruptedException) new InterruptedException().initCause(e);

@@ -6,7 +6,6 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Executes a [Run] on the daemon and reports its result. Thread-safe.
@@ -215,9 +214,7 @@ final class Worker {
   /// sees the pin as complete. Returns null if that fails.
   private @Nullable Long measure(WorkItem item) {
     try {
-      return item.recursive()
-          ? daemon.dagSizes(List.of(item.cid())).getFirst()
-          : daemon.blockSize(item.cid());
+      return daemon.pinSize(item.cid(), item.recursive());
     } catch (ProblemException e) {
       LOG.log(Level.DEBUG, "cannot measure a pin now; retrying later: cid=" + item.cid(), e);
       return null;
