@@ -168,7 +168,7 @@ final class PinJson {
             (peer, placement) ->
                 placement(
                     outages.placement(peer, placement),
-                    scrubs.of(peer).verified(placement),
+                    scrubs.verified(peer, placement),
                     json.name(peer)));
     json.endObject();
   }

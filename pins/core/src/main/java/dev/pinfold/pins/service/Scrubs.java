@@ -48,18 +48,7 @@ public final class Scrubs {
       @Nullable Instant started,
       @Nullable Instant verified,
       @Nullable Instant finished,
-      Report report) {
-
-    /// Returns a time at or after which all blocks of a placement on this peer were found intact,
-    /// or null if no complete pass has covered it.
-    public @Nullable Instant verified(Placement placement) {
-      return verified != null
-              && placement.status() == PlacementStatus.PINNED
-              && placement.observed().isBefore(verified)
-          ? verified
-          : null;
-    }
-  }
+      Report report) {}
 
   private final Registry registry;
   private final Clock clock;
@@ -72,6 +61,16 @@ public final class Scrubs {
   /// Returns a peer's record, which is empty if it has never reported.
   public State of(String peer) {
     return decode(registry.get(KIND, peer));
+  }
+
+  /// Returns a time at or after which all blocks of a peer's placement were found intact, or null
+  /// if no complete pass has covered it.
+  public @Nullable Instant verified(String peer, Placement placement) {
+    if (placement.status() != PlacementStatus.PINNED) {
+      return null;
+    }
+    Instant verified = of(peer).verified();
+    return verified != null && placement.observed().isBefore(verified) ? verified : null;
   }
 
   /// Returns the records of the first `max` peers that have one.
