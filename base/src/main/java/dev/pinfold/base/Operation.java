@@ -76,12 +76,12 @@ public class Operation {
   /// the previous document. It may wait for memory, and throws if none becomes available.
   public void reserveDocument(long bytes) {}
 
-  /// Reserves heap for a buffer until [#release], and returns whether there was room.
+  /// Reserves heap for a buffer until [#release], and returns whether enough was available.
   public boolean tryReserve(long bytes) {
     return true;
   }
 
-  /// Reserves heap for a buffer until [#release], and throws if there is no room.
+  /// Reserves heap for a buffer until [#release], and throws if too little is available.
   public void reserve(long bytes) {}
 
   /// Releases bytes that [#reserve] or [#tryReserve] granted.

@@ -265,7 +265,7 @@ public final class PinService {
       for (int i = 0; i < fits.length; i++) {
         Submission submission = submissions.get(i);
         fits[i] = true;
-        // A keyed request that repeats an earlier one of the batch changes it, and needs no room.
+        // A keyed request that repeats an earlier one of the batch changes it, and uses no quota.
         if (submission.command() instanceof Command.Want want
             && !(want.keyed() && keyed.contains(want.cid()))
             && !changes(owner, want)) {
