@@ -5,6 +5,7 @@ import dev.pinfold.cql.session.Breaking;
 import dev.pinfold.cql.session.Consistency;
 import dev.pinfold.cql.session.Contact;
 import dev.pinfold.cql.session.CqlConfig;
+import dev.pinfold.cql.session.Credentials;
 import dev.pinfold.cql.session.Load;
 import dev.pinfold.cql.session.Patience;
 import dev.pinfold.cql.session.SerialConsistency;
@@ -20,7 +21,26 @@ public final class Configs {
   /// All nodes of a ring, with the defaults but for patience: rings share a machine with much else.
   public static CqlConfig of(Ring ring, String keyspace) {
     CqlConfig config = CqlConfig.of(contacts(ring), keyspace);
-    return with(config, patient());
+    return with(ring.nodes().isEmpty() ? given(config, ring) : config, patient());
+  }
+
+  /// A given cluster may have several data centres, and may require a login.
+  private static CqlConfig given(CqlConfig config, Ring ring) {
+    String user = System.getProperty("pinfold.cassandra.user");
+    return new CqlConfig(
+        config.hosts(),
+        config.keyspace(),
+        ring.dataCentre(),
+        config.consistency(),
+        config.serial(),
+        config.patience(),
+        config.load(),
+        config.breaking(),
+        config.slowness(),
+        user == null
+            ? null
+            : new Credentials(user, System.getenv().getOrDefault("CQL_PASSWORD", "")),
+        null);
   }
 
   public static List<Contact> contacts(Ring ring) {

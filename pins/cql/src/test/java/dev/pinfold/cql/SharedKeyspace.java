@@ -1,5 +1,6 @@
 package dev.pinfold.cql;
 
+import com.datastax.oss.driver.api.core.cql.SimpleStatement;
 import com.datastax.oss.driver.api.core.cql.Statement;
 import dev.pinfold.cassandra.Ring;
 import dev.pinfold.cql.schema.Replication;
@@ -25,8 +26,20 @@ public final class SharedKeyspace {
     private static CqlConfig make() {
       Ring ring = Ring.shared(1);
       CqlConfig config = Configs.of(ring, "tests_" + ProcessHandle.current().pid());
-      Schema.apply(config, new Replication(Map.of(ring.dataCentre(), 1)));
+      int replicas = Integer.getInteger("pinfold.cassandra.replicas", 1);
+      Schema.apply(config, new Replication(Map.of(ring.dataCentre(), replicas)));
+      if (ring.nodes().isEmpty()) {
+        // A given cluster outlives the tests.
+        Runtime.getRuntime().addShutdownHook(new Thread(Holder::drop, "drop test keyspace"));
+      }
       return config;
+    }
+
+    private static void drop() {
+      CQL.session()
+          .execute(
+              SimpleStatement.newInstance("DROP KEYSPACE " + CONFIG.keyspace())
+                  .setExecutionProfileName(CqlSessions.SCHEMA_PROFILE));
     }
   }
 

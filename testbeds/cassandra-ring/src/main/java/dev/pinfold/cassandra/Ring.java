@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -36,8 +37,10 @@ public final class Ring implements AutoCloseable {
   private static final long PAUSE_MILLIS = 100;
   private static final String SUPERUSER_MADE = "Created default superuser role";
 
-  private final LoopbackBlock block;
+  private final @Nullable LoopbackBlock block;
   private final List<RingNode> nodes;
+  private final List<InetSocketAddress> contactPoints;
+  private final String dataCentre;
   private final RingOptions options;
   private final @Nullable Certificates certificates;
   private final Thread closeAtExit;
@@ -49,8 +52,21 @@ public final class Ring implements AutoCloseable {
       @Nullable Certificates certificates) {
     this.block = block;
     this.nodes = List.copyOf(nodes);
+    this.contactPoints = nodes.stream().map(RingNode::address).toList();
+    this.dataCentre = nodes.getFirst().place().dataCentre();
     this.options = options;
     this.certificates = certificates;
+    this.closeAtExit = new Thread(this::end, "end of a ring");
+  }
+
+  /// A ring without processes of its own.
+  Ring(GivenCluster given) {
+    this.block = null;
+    this.nodes = List.of();
+    this.contactPoints = given.contactPoints();
+    this.dataCentre = given.dataCentre();
+    this.options = RingOptions.defaults();
+    this.certificates = null;
     this.closeAtExit = new Thread(this::end, "end of a ring");
   }
 
@@ -101,6 +117,9 @@ public final class Ring implements AutoCloseable {
   /// ends it. It has one data centre and no log-in, and syncs its commit log periodically; for runs
   /// of many minutes `-Dpinfold.cassandra.optimized=true` gives it the optimizing compiler and a
   /// larger heap. Its logs are in `target/rings`, of the root for a ring of one.
+  ///
+  /// With `-Dpinfold.cassandra.hosts=HOST:PORT,...`, the ring of one is that running cluster
+  /// instead, and [#nodes()] is empty. `-Dpinfold.cassandra.dc` names its data centre.
   ///
   /// Tests use keyspaces of their own in it, whose names no other module uses. One that kills or
   /// pauses nodes takes a larger ring, or its own, and calls [#heal()] when it is done.
@@ -264,21 +283,25 @@ public final class Ring implements AutoCloseable {
   }
 
   LoopbackBlock block() {
-    return block;
+    return Objects.requireNonNull(block, "a given cluster has no address block");
   }
 
   /// Where clients reach the nodes.
   public List<InetSocketAddress> contactPoints() {
-    return nodes.stream().map(RingNode::address).toList();
+    return contactPoints;
   }
 
   /// The data centre of the first node, which is that of all unless the options say otherwise.
   public String dataCentre() {
-    return nodes.getFirst().place().dataCentre();
+    return dataCentre;
   }
 
   /// A node; the first is 0.
   public RingNode node(int index) {
+    if (nodes.isEmpty()) {
+      throw new IllegalStateException(
+          "This test controls a node's process. Run it without -D" + GivenCluster.HOSTS + ".");
+    }
     return nodes.get(index);
   }
 
@@ -368,7 +391,9 @@ public final class Ring implements AutoCloseable {
       for (RingNode node : nodes) {
         node.deleteData();
       }
-      block.close();
+      if (block != null) {
+        block.close();
+      }
     } catch (IOException e) {
       throw new UncheckedIOException("What the ring leaves could not be deleted", e);
     }

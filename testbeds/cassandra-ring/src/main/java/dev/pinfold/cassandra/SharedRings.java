@@ -49,6 +49,10 @@ final class SharedRings {
   }
 
   private static Ring start(int nodes) {
+    Optional<GivenCluster> given = nodes == 1 ? GivenCluster.find() : Optional.empty();
+    if (given.isPresent()) {
+      return new Ring(given.get());
+    }
     RingOptions options = RingOptions.defaults().withCommitLogSync(CommitLogSync.PERIODIC);
     if (Boolean.getBoolean(OPTIMIZED)) {
       options = options.withOptimizingCompiler().withHeapMegabytes(2_048);
