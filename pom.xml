@@ -55,6 +55,8 @@
     <module>feeds/analytics</module>
     <module>feeds/databases</module>
     <module>feeds/caches</module>
+    <module>feeds/bigquery</module>
+    <module>feeds/snowflake</module>
     <module>feeds/verify</module>
     <module>app/files</module>
     <module>app/http</module>
@@ -108,6 +110,10 @@
     <lucene.version>10.5.1</lucene.version>
     <algolia.version>4.36.2</algolia.version>
     <duckdb.version>2.0.0.1</duckdb.version>
+    <bigquery.version>v2-rev20260731-2.0.0</bigquery.version>
+    <google-api-client.version>2.9.4</google-api-client.version>
+    <google-auth.version>1.60.0</google-auth.version>
+    <snowflake.version>4.4.1</snowflake.version>
     <mongodb.version>5.15.0</mongodb.version>
     <!-- These three: releases on the Netty that the driver of CQL takes. -->
     <neo4j-driver.version>5.28.5</neo4j-driver.version>
@@ -393,6 +399,21 @@
         <artifactId>s3</artifactId>
         <version>${aws.version}</version>
         <!-- Java's own client of HTTP will do. -->
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>sts</artifactId>
+        <version>${aws.version}</version>
         <exclusions>
           <exclusion>
             <groupId>software.amazon.awssdk</groupId>

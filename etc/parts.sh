@@ -31,6 +31,7 @@ run_part() {
       "$root/dev" package "$(uname -m)" && "$root/dev" publish "$root/target/repository" &&
         maven verify "${common[@]}" -pl trials/acceptance -am -Dtests.groups=packages -Dtests.excludedGroups=long "$@"
       ;;
+    feeds) maven verify "${common[@]}" -Pdrivers -Dtests.groups=feeds -Dtests.excludedGroups=long "$@" ;;
     lengths) maven verify "${common[@]}" -Dtests.groups=lengths -Dtests.atLength=true -Djqwik.tries.default=20000 "$@" ;;
     long) maven verify "${common[@]}" -Dtests.groups=long -Dtests.excludedGroups=none "$@" ;;
     *) maven verify "${common[@]}" -Dtests.groups="$part" -Dtests.excludedGroups=long "$@" ;;
