@@ -80,7 +80,7 @@ final class MemoryLimitsTest {
         "{$project: {r: {$let: {vars: {a: @, b: @, c: @, d: @}, in: 1}}}}",
         "{$project: {r: {$size: {$map: {input: [1, 2, 3, 4], in: @}}}}}",
         "{$set: {a: @}}, {$set: {b: @}}, {$set: {c: @}}, {$set: {d: @}}",
-        "{$group: {_id: {$mod: ['$_id', 5]}, a: {$last: {$cond: [{$lt: ['$_id', 5]}, 0, @]}}}}",
+        "{$group: {_id: 1, a: {$push: @}}}",
         "{$lookup: {from: 'c', as: 'o', let: {a: @, b: @, c: @, d: @}, pipeline: []}}",
         "{$match: {a: {$in: [/a{1000}b{1000}/, /c{1000}d{1000}/, /e{1000}f{1000}/]}}}"
       })

@@ -58,6 +58,9 @@ final class Request implements AutoCloseable {
     this.command = command;
     this.database = command.text("$db");
     this.memory = server.memoryBudget(account);
+    if (command.has("allowDiskUse") && !command.flag("allowDiskUse")) {
+      memory.files().forbid();
+    }
     this.autoCommit = new AutoCommitWorkspace(server.store, null);
     this.workspace = autoCommit;
     this.limits = new RequestLimits(server, account, memory, exchange);

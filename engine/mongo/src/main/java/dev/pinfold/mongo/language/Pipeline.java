@@ -6,19 +6,22 @@ import dev.pinfold.mongo.values.Fields;
 import dev.pinfold.mongo.values.Numbers;
 import dev.pinfold.mongo.values.Values;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
 
-/// Runs an aggregation pipeline. Documents are streamed, and those that a stage must buffer count
-/// against the context's memory budget.
+/// Runs an aggregation pipeline. Documents are streamed. Those that a stage must buffer count
+/// against the context's memory budget, and sorts and groups continue on disk.
 ///
 /// @param collections reads the collections of the same database by name
 public record Pipeline(
@@ -47,10 +50,18 @@ public record Pipeline(
     if (begins(rest, "$sort")) {
       sort = argument(rest.getFirst()).asDocument();
       rest = rest.subList(1, rest.size());
-    } else if (begins(rest, "$count")
-        || (begins(rest, "$group")
-            && Grouping.isOrderless(argument(rest.getFirst()).asDocument()))) {
+    } else if (isOrderless(rest)) {
       sort = null;
+    }
+    BsonDocument facets =
+        sort != null && begins(rest, "$facet")
+            ? Facets.unordered(argument(rest.getFirst()).asDocument(), sort)
+            : null;
+    if (facets != null) {
+      Sorting _ = new Sorting(Objects.requireNonNull(sort), context);
+      sort = null;
+      rest = new ArrayList<>(rest);
+      rest.set(0, Values.document("$facet", facets));
     }
     return new Split(
         new Selection(
@@ -69,7 +80,15 @@ public record Pipeline(
     return rest.apply(source).onClose(source::close);
   }
 
-  private static boolean begins(List<BsonValue> stages, String name) {
+  /// Returns whether the result of stages is independent of the order of their input.
+  static boolean isOrderless(List<BsonValue> stages) {
+    return begins(stages, "$count")
+        || begins(stages, "$sortByCount")
+        || (begins(stages, "$group")
+            && Grouping.isOrderless(argument(stages.getFirst()).asDocument()));
+  }
+
+  static boolean begins(List<BsonValue> stages, String name) {
     return !stages.isEmpty() && Values.onlyName(stages.getFirst()).equals(name);
   }
 
@@ -78,7 +97,7 @@ public record Pipeline(
   }
 
   /// Returns how many input documents the stages need at most.
-  private static long wanted(List<BsonValue> stages) {
+  static long wanted(List<BsonValue> stages) {
     boolean skips = begins(stages, "$skip");
     List<BsonValue> rest = stages.subList(skips ? 1 : 0, stages.size());
     long sum =
@@ -95,22 +114,33 @@ public record Pipeline(
     Code.FAILED_TO_PARSE.unless(
         total(stages, 0) <= ALL_STAGES_MAX,
         "a pipeline and its sub-pipelines can have at most " + ALL_STAGES_MAX + " stages together");
-    List<Stage> all =
-        IntStream.range(0, stages.size())
-            .mapToObj(
-                at ->
-                    stage(
-                        Values.onlyName(stages.get(at)),
-                        argument(stages.get(at)),
-                        stages.subList(at + 1, stages.size())))
-            .toList();
+    return chain(each(stages, (_, stage) -> stage));
+  }
+
+  /// Compiles each stage, and passes it with its name through a function.
+  private List<Stage> each(List<BsonValue> stages, BiFunction<String, Stage, Stage> adapt) {
+    return IntStream.range(0, stages.size())
+        .mapToObj(
+            at -> {
+              String name = Values.onlyName(stages.get(at));
+              return adapt.apply(
+                  name,
+                  stage(name, argument(stages.get(at)), stages.subList(at + 1, stages.size())));
+            })
+        .toList();
+  }
+
+  /// Returns a stage that runs stages in turn. Closing its output closes the output of each.
+  static Stage chain(List<Stage> stages) {
     return source -> {
-      Operation.progress((1L + all.size()) * Operation.STEP);
+      Operation.progress((1L + stages.size()) * Operation.STEP);
+      List<Stream<BsonDocument>> outputs = new ArrayList<>(stages.size());
       Stream<BsonDocument> documents = source;
-      for (Stage stage : all) {
+      for (Stage stage : stages) {
         documents = stage.apply(documents);
+        outputs.add(documents);
       }
-      return documents;
+      return documents.onClose(() -> outputs.forEach(Stream::close));
     };
   }
 
@@ -136,26 +166,26 @@ public record Pipeline(
 
   private Stage stage(String name, BsonValue given, List<BsonValue> rest) {
     return switch (name) {
-      case "$match" -> new Selection(given.asDocument(), null, Selection.ALL, context)::matching;
-      case "$sort" ->
-          documents -> new Sorting(given.asDocument(), context).first(wanted(rest), documents);
-      case "$skip" -> documents -> documents.skip(Numbers.count(given));
+      case "$match" -> {
+        Predicate<BsonDocument> matches = new Filters(context).compile(given);
+        yield documents ->
+            documents.filter(
+                document -> {
+                  Operation.progress(Operation.STEP);
+                  return matches.test(document);
+                });
+      }
+      case "$sort" -> new Sorting(given.asDocument(), context).first(wanted(rest));
+      case "$skip" -> new Facets.Window(Numbers.count(given), Selection.ALL);
       case "$limit" -> {
         Code.BAD_VALUE.unless(Numbers.count(given) > 0, "$limit must be positive");
-        yield documents -> documents.limit(Numbers.count(given));
+        yield new Facets.Window(0, Numbers.count(given));
       }
-      case "$count" ->
-          documents ->
-              LongStream.of(documents.count())
-                  .filter(count -> count > 0)
-                  .mapToObj(count -> new BsonDocument(Values.text(given), Numbers.narrow(count)));
+      case "$count" -> count(Values.text(given));
       case "$group" -> new Grouping(given.asDocument(), context);
       case "$sortByCount" ->
-          compile(
-              List.of(
-                  Values.document(
-                      "$group", Values.document("_id", given, "count", Values.document("$sum", 1))),
-                  Values.document("$sort", Values.document("count", -1))));
+          new Grouping(Values.document("_id", given, "count", Values.document("$sum", 1)), context)
+              .followedBy(new Sorting(Values.document("count", -1), context).first(wanted(rest)));
       case "$unwind" ->
           new Unwinding(
               Fields.of(
@@ -205,30 +235,39 @@ public record Pipeline(
     };
   }
 
+  private static BlockingStage count(String field) {
+    return () ->
+        new BlockingStage.Run() {
+          private long count;
+
+          @Override
+          public void add(BsonDocument document) {
+            count++;
+          }
+
+          @Override
+          public Stream<BsonDocument> results() {
+            return Stream.ofNullable(
+                count == 0 ? null : new BsonDocument(field, Numbers.narrow(count)));
+          }
+        };
+  }
+
   /// Samples by sorting on a random key.
   private Stage sample(long size) {
-    Sorting byChance = new Sorting(Values.document("key", 1), context);
-    return documents ->
-        byChance
-            .first(
-                size,
-                documents.map(
-                    document ->
-                        Values.document(
-                            "key", ThreadLocalRandom.current().nextLong(), "of", document)))
-            .map(drawn -> drawn.getDocument("of"));
+    return new Sorting(Values.document("key", 1), context)
+        .first(size)
+        .around(
+            document ->
+                Values.document("key", ThreadLocalRandom.current().nextLong(), "of", document),
+            drawn -> drawn.map(each -> each.getDocument("of")));
   }
 
   private Stage facet(BsonDocument facets) {
-    return documents -> {
-      List<BsonDocument> all = documents.map(context.memory()::hold).toList();
-      BsonDocument made = new BsonDocument();
-      facets.forEach(
-          (name, stages) ->
-              made.put(
-                  name, Expressions.array(compile(stages.asArray()).apply(all.stream()), context)));
-      return Stream.of(made);
-    };
+    Code.FAILED_TO_PARSE.unless(!facets.isEmpty(), "$facet requires at least one sub-pipeline");
+    Map<String, List<Stage>> branches = new LinkedHashMap<>();
+    facets.forEach((name, stages) -> branches.put(name, each(stages.asArray(), Facets::ofBranch)));
+    return new Facets(branches, context);
   }
 
   private UnaryOperator<BsonDocument> lookup(Fields given) {

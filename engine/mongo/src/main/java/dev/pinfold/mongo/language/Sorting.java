@@ -1,27 +1,30 @@
 package dev.pinfold.mongo.language;
 
 import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.ExternalSort;
 import dev.pinfold.mongo.values.MemoryBudget;
 import dev.pinfold.mongo.values.Numbers;
+import dev.pinfold.mongo.values.SortKey;
 import dev.pinfold.mongo.values.Values;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonNumber;
 import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
 
-/// A stable in-memory sort. A missing value sorts as null. An array sorts as its smallest element,
+/// A stable sort. A missing value sorts as null. An array sorts as its smallest element,
 /// or as its largest in a descending sort.
 public final class Sorting {
-  private static final int KEYS_MAX = 32;
+  static final int KEYS_MAX = 32;
+  private static final int FEW = 10_000;
 
-  private record Key(List<String> path, Comparator<BsonValue> order) {}
+  private record Key(List<String> path, Comparator<BsonValue> order, boolean descending) {}
 
-  private record Keyed(List<BsonValue> values, long number, BsonDocument document) {}
+  private record Keyed(List<BsonValue> values, long number, BsonDocument document, long bytes) {}
 
   private final List<Key> keys;
   private final KeyPaths paths;
@@ -31,7 +34,12 @@ public final class Sorting {
     Code.BAD_VALUE.unless(given.size() <= KEYS_MAX, "a sort has too many keys");
     this.keys =
         given.entrySet().stream()
-            .map(key -> new Key(Values.path(key.getKey()), directed(key.getValue(), context)))
+            .map(
+                key ->
+                    new Key(
+                        Values.path(key.getKey()),
+                        directed(key.getValue(), context),
+                        Numbers.real(key.getValue()) < 0))
             .toList();
     this.paths = KeyPaths.of(given);
     this.context = context;
@@ -68,6 +76,18 @@ public final class Sorting {
 
   private List<BsonValue> smallestKey(BsonDocument document) {
     List<BsonValue> smallest = new ArrayList<>(keys.size());
+    for (Key key : keys) {
+      BsonValue value = Values.at(document, key.path());
+      if (value.isArray() || Values.isMissing(value)) {
+        return smallestOfSeveral(document);
+      }
+      smallest.add(value);
+    }
+    return smallest;
+  }
+
+  private List<BsonValue> smallestOfSeveral(BsonDocument document) {
+    List<BsonValue> smallest = new ArrayList<>(keys.size());
     paths.forEach(
         document,
         false,
@@ -81,26 +101,91 @@ public final class Sorting {
     return smallest;
   }
 
-  /// Returns the first documents in sort order, keeping no others in memory.
+  /// Returns the first documents in sort order. The caller must close the stream.
   public Stream<BsonDocument> first(long wanted, Stream<BsonDocument> documents) {
-    TreeSet<Keyed> kept =
+    return first(wanted).apply(documents);
+  }
+
+  BlockingStage first(long wanted) {
+    return () -> new Run(wanted);
+  }
+
+  /// Keeps the first documents as objects while they are few, and then uses an [ExternalSort].
+  private final class Run implements BlockingStage.Run {
+    private final MemoryBudget memory = context.memory();
+    private final long wanted;
+    private final long bytesMax;
+    private final TreeSet<Keyed> kept =
         new TreeSet<>(
-            Comparator.comparing(Keyed::values, this::compare).thenComparingLong(Keyed::number));
-    AtomicLong numbers = new AtomicLong();
-    long entryBytes = MemoryBudget.FIELD_BYTES + (long) Long.BYTES * keys.size();
-    documents.forEachOrdered(
-        document -> {
-          context.memory().reserve(entryBytes);
-          kept.add(
-              new Keyed(
-                  smallestKey(document),
-                  numbers.incrementAndGet(),
-                  context.memory().hold(document)));
-          if (kept.size() > wanted) {
-            context.memory().release(kept.removeLast().document());
-            context.memory().release(entryBytes);
-          }
-        });
-    return kept.stream().map(Keyed::document);
+            Comparator.comparing(Keyed::values, Sorting.this::compare)
+                .thenComparingLong(Keyed::number));
+    private @Nullable ExternalSort external;
+
+    /// A key that enough earlier documents are not greater than.
+    private @Nullable List<BsonValue> cutoff;
+
+    private long count;
+    private long bytes;
+
+    Run(long wanted) {
+      this.wanted = wanted;
+      // Only the objects are pruned as documents arrive, which pays off for a small limit.
+      this.bytesMax = wanted <= FEW ? 3 * memory.bufferBytes() : memory.bufferBytes() / 2;
+    }
+
+    @Override
+    public void add(BsonDocument document) {
+      List<BsonValue> key = smallestKey(document);
+      if (wanted == 0 || (cutoff != null && compare(key, cutoff) >= 0)) {
+        return;
+      }
+      if (external == null) {
+        long size =
+            MemoryBudget.sizeOf(document)
+                + MemoryBudget.FIELD_BYTES
+                + (long) Long.BYTES * keys.size();
+        if (bytes + size <= bytesMax && memory.tryReserve(size)) {
+          keep(new Keyed(key, count++, document, size));
+          return;
+        }
+        external = new ExternalSort(memory, wanted);
+        while (!kept.isEmpty()) {
+          Keyed each = released(kept.removeFirst());
+          external.add(encode(each.values()), each.document());
+        }
+      }
+      external.add(encode(key), document);
+    }
+
+    private void keep(Keyed entry) {
+      bytes += entry.bytes();
+      kept.add(entry);
+      if (kept.size() > wanted) {
+        released(kept.removeLast());
+        cutoff = kept.last().values();
+      }
+    }
+
+    private Keyed released(Keyed entry) {
+      bytes -= entry.bytes();
+      memory.release(entry.bytes());
+      return entry;
+    }
+
+    private String encode(List<BsonValue> key) {
+      StringBuilder all = new StringBuilder();
+      for (int i = 0; i < keys.size(); i++) {
+        all.append(SortKey.of(key.get(i), context.collation(), keys.get(i).descending()));
+      }
+      return all.toString();
+    }
+
+    @Override
+    public Stream<BsonDocument> results() {
+      return external == null
+          ? LazyStreams.stream(
+              () -> kept.isEmpty() ? null : released(kept.removeFirst()).document())
+          : LazyStreams.stream(external::next).limit(wanted).onClose(external::close);
+    }
   }
 }

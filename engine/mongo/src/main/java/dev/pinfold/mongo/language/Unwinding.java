@@ -42,7 +42,11 @@ record Unwinding(Fields given, Context context) implements Pipeline.Stage {
             some = unwound(document, path).iterator();
             made.set(some);
           }
-          return some.hasNext() ? some.next() : null;
+          if (some.hasNext()) {
+            return some.next();
+          }
+          context.memory().release(held.getAndSet(0));
+          return null;
         });
   }
 

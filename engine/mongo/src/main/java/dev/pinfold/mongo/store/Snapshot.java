@@ -49,6 +49,9 @@ final class Snapshot implements AutoCloseable {
   /// Results up to this number are sorted by id, whichever index finds them.
   private static final int FEW = 100;
 
+  /// The largest limit for which the engine sorts without an index.
+  private static final int ENGINE_SORT_MAX = 1_000;
+
   /// A query with a small limit first tries this fraction of the collection in id order.
   private static final int EARLY_SHARE = 32;
 
@@ -126,12 +129,25 @@ final class Snapshot implements AutoCloseable {
     Stream<BsonDocument> documents = stream(found::next, found::close);
     Explanation plan = found.plan;
     plans.accept(plan);
+    if (sort != null && needsOwnSort(selection, plan)) {
+      documents.close();
+      Found unsorted = guarded(() -> new Found(namespace, new Query(filter, Sort.NONE, 0, null)));
+      return selection.among(stream(unsorted::next, unsorted::close));
+    }
     if (sort != null || selection.sort() == null) {
       return selection.matching(documents);
     }
     return selection.sorts()
         ? selection.among(documents)
         : inUsualOrder(namespace, selection, filter, plan, documents);
+  }
+
+  /// Returns whether a sort may become large. The engine's own sort knows neither `allowDiskUse`
+  /// nor the limit for temporary files.
+  private boolean needsOwnSort(Selection selection, Explanation plan) {
+    return !plan.sort().equals("by index")
+        && selection.wanted() > ENGINE_SORT_MAX
+        && (!sharded || !selection.context().memory().files().isAllowed());
   }
 
   private Pushdown pushdown(Namespace namespace, Selection selection, @Nullable Filter placement) {

@@ -29,6 +29,7 @@ public final class MemoryBudget implements AutoCloseable {
 
   private final MemoryPool pool;
   private final String user;
+  private final SpillFiles files;
 
   /// The bytes that are not drawn from the pool, so that small commands run even if it is full.
   private long allowance = STEP / 2;
@@ -37,8 +38,23 @@ public final class MemoryBudget implements AutoCloseable {
   private long drawn;
 
   public MemoryBudget(MemoryPool pool, String user) {
+    this(pool, user, new SpillFiles(user));
+  }
+
+  public MemoryBudget(MemoryPool pool, String user, SpillFiles files) {
     this.pool = pool;
     this.user = user;
+    this.files = files;
+  }
+
+  /// Returns the temporary files for data that exceeds this budget. They are closed with it.
+  public SpillFiles files() {
+    return files;
+  }
+
+  /// Returns the size at which a stage moves its buffer to the disk.
+  public long bufferBytes() {
+    return Math.min(BYTES_MAX, pool.shareMax()) / 8;
   }
 
   /// Estimates the heap size of a value. Stops counting above the limit of a budget.
@@ -214,5 +230,6 @@ public final class MemoryBudget implements AutoCloseable {
   public synchronized void close() {
     carried = 0;
     resetTo(0);
+    files.close();
   }
 }

@@ -1,0 +1,269 @@
+package dev.pinfold.mongo.values;
+
+import dev.pinfold.base.Operation;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.PriorityQueue;
+import org.bson.BsonBinaryReader;
+import org.bson.BsonBinaryWriter;
+import org.bson.BsonDocument;
+import org.bson.codecs.BsonDocumentCodec;
+import org.bson.codecs.DecoderContext;
+import org.bson.codecs.EncoderContext;
+import org.bson.io.BasicOutputBuffer;
+import org.jspecify.annotations.Nullable;
+
+/// A stable sort of documents by [SortKey]s. It keeps them encoded, writes sorted runs to a
+/// temporary file when its buffer is full, and merges the runs on reading.
+///
+/// For use by one thread at a time.
+public final class ExternalSort implements AutoCloseable {
+  /// MongoDB's limit for a stage that may not use the disk.
+  private static final long NO_DISK_BYTES_MAX = 100 << 20;
+
+  /// If less memory than this is available, the sort fails instead of writing tiny runs.
+  private static final int RUN_BYTES_MIN = 128 << 10;
+
+  private static final int ENTRY_BYTES = 72;
+  private static final int BLOCK_BYTES = 32 << 10;
+  private static final int ESCAPE = 0xFF;
+  private static final BsonDocumentCodec CODEC = new BsonDocumentCodec();
+  private static final EncoderContext ENCODING = EncoderContext.builder().build();
+  private static final DecoderContext DECODING = DecoderContext.builder().build();
+
+  /// @param prefix the first bytes of the key, which decide most comparisons without a cache miss
+  @SuppressWarnings("ArrayRecordComponent") // Entries are never tested for equality.
+  private record Entry(long prefix, byte[] key, byte[] value) implements Comparable<Entry> {
+    @Override
+    public int compareTo(Entry other) {
+      return prefix == other.prefix
+          ? Arrays.compareUnsigned(key, other.key)
+          : Long.compareUnsigned(prefix, other.prefix);
+    }
+
+    long bytes() {
+      return (long) ENTRY_BYTES + key.length + value.length;
+    }
+  }
+
+  private final MemoryBudget memory;
+  private final long wanted;
+  private final List<Run> runs = new ArrayList<>();
+  private final PriorityQueue<Run> merged =
+      new PriorityQueue<>(
+          (a, b) -> {
+            int order = Arrays.compareUnsigned(a.key, b.key);
+            return order != 0 ? order : Long.compare(a.end, b.end);
+          });
+  private final Deque<Entry> sorted = new ArrayDeque<>();
+  private List<Entry> buffer = new ArrayList<>();
+  private SpillFiles.@Nullable File file;
+  private long reserved;
+  private boolean reading;
+
+  /// @param wanted the maximum number of documents that the caller reads
+  public ExternalSort(MemoryBudget memory, long wanted) {
+    this.memory = memory;
+    this.wanted = wanted;
+  }
+
+  public void add(String sortKey, BsonDocument document) {
+    byte[] key = bytesOf(sortKey);
+    Entry entry =
+        new Entry(ByteBuffer.wrap(Arrays.copyOf(key, Long.BYTES)).getLong(), key, encode(document));
+    Operation.progress(Operation.STEP + entry.bytes());
+    if ((reserved >= RUN_BYTES_MIN && isFull()) || !memory.tryReserve(entry.bytes())) {
+      if (reserved >= RUN_BYTES_MIN || !memory.files().isAllowed()) {
+        spill();
+      }
+      memory.reserve(entry.bytes());
+    }
+    reserved += entry.bytes();
+    buffer.add(entry);
+  }
+
+  private boolean isFull() {
+    return memory.isShort()
+        || reserved
+            > (memory.files().isAllowed()
+                ? memory.bufferBytes()
+                : NO_DISK_BYTES_MAX + (long) ENTRY_BYTES * buffer.size());
+  }
+
+  /// Converts a key to bytes in the same order. Its characters are only slightly above 255.
+  private static byte[] bytesOf(String key) {
+    int length = key.length();
+    for (int at = 0; at < key.length(); at++) {
+      length += key.charAt(at) < ESCAPE ? 0 : 1;
+    }
+    byte[] bytes = new byte[length];
+    for (int at = 0, to = 0; at < key.length(); at++) {
+      char each = key.charAt(at);
+      bytes[to++] = (byte) Math.min(each, ESCAPE);
+      if (each >= ESCAPE) {
+        bytes[to++] = (byte) (each - ESCAPE);
+      }
+    }
+    return bytes;
+  }
+
+  private static byte[] encode(BsonDocument document) {
+    try (BasicOutputBuffer out = new BasicOutputBuffer(256);
+        BsonBinaryWriter writer = new BsonBinaryWriter(out)) {
+      CODEC.encode(writer, document, ENCODING);
+      return Arrays.copyOf(out.getInternalBuffer(), out.getPosition());
+    }
+  }
+
+  private static BsonDocument decode(byte[] bytes) {
+    Operation.progress(Operation.STEP + bytes.length);
+    try (BsonBinaryReader reader = new BsonBinaryReader(ByteBuffer.wrap(bytes))) {
+      return CODEC.decode(reader, DECODING);
+    }
+  }
+
+  private List<Entry> takeSorted() {
+    List<Entry> all = buffer;
+    buffer = new ArrayList<>();
+    all.sort(null);
+    Operation.check();
+    return all;
+  }
+
+  private void spill() {
+    SpillFiles.File out = file == null ? memory.files().create() : file;
+    file = out;
+    long start = out.size();
+    ByteBuffer block = ByteBuffer.allocate(BLOCK_BYTES);
+    List<Entry> all = takeSorted();
+    for (Entry entry : all.subList(0, (int) Math.min(wanted, all.size()))) {
+      Operation.progress(entry.bytes());
+      write(entry.key(), block, out);
+      write(entry.value(), block, out);
+    }
+    out.append(block.flip());
+    runs.add(new Run(out, start, out.size()));
+    release(reserved);
+  }
+
+  private static void write(byte[] bytes, ByteBuffer block, SpillFiles.File out) {
+    if (block.remaining() < Integer.BYTES) {
+      out.append(block.flip());
+      block.clear();
+    }
+    block.putInt(bytes.length);
+    for (int at = 0; at < bytes.length; ) {
+      if (!block.hasRemaining()) {
+        out.append(block.flip());
+        block.clear();
+      }
+      int count = Math.min(block.remaining(), bytes.length - at);
+      block.put(bytes, at, count);
+      at += count;
+    }
+  }
+
+  private void reserve(long bytes) {
+    memory.reserve(bytes);
+    reserved += bytes;
+  }
+
+  private void release(long bytes) {
+    memory.release(bytes);
+    reserved -= bytes;
+  }
+
+  /// Returns the next document in key order. After the last one, closes the sort and returns null.
+  public @Nullable BsonDocument next() {
+    if (!reading) {
+      reading = true;
+      if (file == null) {
+        sorted.addAll(takeSorted());
+      } else {
+        spill();
+        runs.forEach(Run::advance);
+      }
+    }
+    Entry entry = sorted.poll();
+    if (entry != null) {
+      release(entry.bytes());
+      return memory.carry(decode(entry.value()));
+    }
+    Run run = merged.poll();
+    if (run == null) {
+      close();
+      return null;
+    }
+    BsonDocument document = memory.carry(decode(run.read()));
+    run.advance();
+    return document;
+  }
+
+  @Override
+  public void close() {
+    buffer = new ArrayList<>();
+    sorted.clear();
+    merged.clear();
+    runs.clear();
+    release(reserved);
+    if (file != null) {
+      file.close();
+    }
+  }
+
+  /// A sorted part of the file. Only the key of its next entry is in memory.
+  private final class Run {
+    private final SpillFiles.File in;
+    private final long end;
+    private long position;
+    private ByteBuffer block = ByteBuffer.allocate(0);
+    private byte[] key = {};
+
+    Run(SpillFiles.File in, long start, long end) {
+      this.in = in;
+      this.position = start;
+      this.end = end;
+    }
+
+    /// Reads the next key, if there is one, and queues the run for the merge.
+    void advance() {
+      if (block.hasRemaining() || position < end) {
+        release(key.length);
+        key = read();
+        reserve(key.length);
+        merged.add(this);
+      }
+    }
+
+    byte[] read() {
+      return read(ByteBuffer.wrap(read(Integer.BYTES)).getInt());
+    }
+
+    private byte[] read(int length) {
+      byte[] bytes = new byte[length];
+      for (int at = 0; at < length; ) {
+        if (!block.hasRemaining()) {
+          fill();
+        }
+        int count = Math.min(block.remaining(), length - at);
+        block.get(bytes, at, count);
+        at += count;
+      }
+      return bytes;
+    }
+
+    private void fill() {
+      if (block.capacity() == 0) {
+        int size = Math.clamp(memory.bufferBytes() / runs.size(), 512, BLOCK_BYTES);
+        reserve(size);
+        block = ByteBuffer.allocate(size);
+      }
+      in.read(block.clear().limit((int) Math.min(block.capacity(), end - position)), position);
+      position += block.flip().remaining();
+    }
+  }
+}

@@ -1,0 +1,146 @@
+package dev.pinfold.mongo.values;
+
+import dev.pinfold.base.MemoryPool;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/// The temporary files of one command or cursor. A file loses its name when it is opened, so the
+/// operating system removes it even if the process is killed.
+///
+/// For use by one thread at a time.
+public final class SpillFiles implements AutoCloseable {
+  private static final long DISK_BYTES_MAX = 32L << 30;
+
+  /// The unit in which space is reserved, which also limits the number of open files.
+  private static final long STEP = 16 << 20;
+
+  /// The disk space that all users share, by the same rules as memory.
+  private static final class Shared {
+    static final MemoryPool DISK =
+        new MemoryPool(Math.min(DISK_BYTES_MAX, directory().toFile().getUsableSpace() / 2));
+  }
+
+  private final Supplier<MemoryPool> disk;
+  private final String user;
+  private final Set<File> open = new HashSet<>();
+  private boolean allowed = true;
+
+  SpillFiles(String user) {
+    this(() -> Shared.DISK, user);
+  }
+
+  /// @param disk returns the pool that accounts for the bytes on disk
+  public SpillFiles(Supplier<MemoryPool> disk, String user) {
+    this.disk = disk;
+    this.user = user;
+  }
+
+  private static Path directory() {
+    return Path.of(System.getProperty("java.io.tmpdir"));
+  }
+
+  /// Applies `allowDiskUse: false`.
+  public void forbid() {
+    allowed = false;
+  }
+
+  public boolean isAllowed() {
+    return allowed;
+  }
+
+  File create() {
+    Code.QUERY_EXCEEDED_MEMORY_LIMIT_NO_DISK_USE_ALLOWED.unless(
+        allowed,
+        "a sort or a group exceeded its memory limit and may not use the disk: pass allowDiskUse: true");
+    try {
+      File file =
+          new File(
+              FileChannel.open(
+                  Files.createTempFile(directory(), "pinfold-spill", ""),
+                  StandardOpenOption.READ,
+                  StandardOpenOption.WRITE,
+                  StandardOpenOption.DELETE_ON_CLOSE));
+      open.add(file);
+      return file;
+    } catch (IOException e) {
+      throw failed(e);
+    }
+  }
+
+  private static CommandException failed(IOException e) {
+    return Code.OUT_OF_DISK_SPACE.of(
+        "cannot use a temporary file in the server's java.io.tmpdir: " + e.getMessage());
+  }
+
+  @Override
+  public void close() {
+    if (!open.isEmpty()) {
+      List.copyOf(open).forEach(File::close);
+    }
+  }
+
+  /// A file that is appended to, and read at any position.
+  final class File {
+    private final FileChannel channel;
+    private long size;
+    private long reserved;
+
+    private File(FileChannel channel) {
+      this.channel = channel;
+    }
+
+    long size() {
+      return size;
+    }
+
+    void append(ByteBuffer bytes) {
+      for (; reserved < size + bytes.remaining(); reserved += STEP) {
+        Code.OUT_OF_DISK_SPACE.unless(
+            disk.get().tryReserve(user, STEP),
+            "sorts and groups exceeded the limit for temporary files: process less data at once, close idle cursors, or give the server a larger java.io.tmpdir");
+      }
+      try {
+        while (bytes.hasRemaining()) {
+          size += channel.write(bytes, size);
+        }
+      } catch (IOException e) {
+        throw failed(e);
+      }
+    }
+
+    /// Fills a buffer with the bytes from a position on.
+    void read(ByteBuffer into, long position) {
+      try {
+        for (long at = position; into.hasRemaining(); ) {
+          int count = channel.read(into, at);
+          if (count < 0) {
+            throw new EOFException("the file is truncated");
+          }
+          at += count;
+        }
+      } catch (IOException e) {
+        throw failed(e);
+      }
+    }
+
+    void close() {
+      if (open.remove(this)) {
+        disk.get().release(user, reserved);
+        try {
+          channel.close();
+        } catch (IOException e) {
+          throw failed(e);
+        }
+      }
+    }
+  }
+}
