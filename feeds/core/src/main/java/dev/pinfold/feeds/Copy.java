@@ -6,7 +6,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// A sink writer: reads and writes one copy of a feed's rows, and the progress stored with them. It
-/// is used by one thread and closed after any failure.
+/// is used by one thread. Unless it [#buffers], it may be called again after a failed write, to
+/// find
+/// the row that caused the failure. It is closed after any other failure.
 public interface Copy extends AutoCloseable {
   /// Returns the last saved progress, or null if none was saved or the sink has lost it.
   @Nullable String progress() throws IOException;
@@ -29,7 +31,7 @@ public interface Copy extends AutoCloseable {
 
   /// The reason why the sink rejected an item.
   ///
-  /// @param forGood true if the rejection is permanent, false if a retry may succeed
+  /// @param forGood true if the sink blames the item, false if a retry may succeed
   record Refusal(String reason, boolean forGood) {}
 
   /// The sink rejected a whole batch because of its content. The caller retries each half.

@@ -25,6 +25,10 @@ public record PinRow(
     List<PinEvent> events,
     IntFunction<String> owners)
     implements Row {
+  /// The only metadata key of a request that was truncated to limit the size of its row. Such a
+  /// request has no tags, and only the start of its name.
+  public static final String TRUNCATED = "pinfold:truncated";
+
   /// A request with the name of its owner.
   public record Owned(String owner, PinRequest request) {}
 
@@ -84,7 +88,10 @@ public record PinRow(
   public int weight() {
     long weight = PART_BYTES * (1L + requests.size() + pin.placements().size() + events.size());
     for (PinRequest request : requests) {
-      weight += request.spec().textLength();
+      weight += request.spec().heapBytes();
+    }
+    if (requests.size() != 1) {
+      weight += pin.spec().heapBytes();
     }
     return Math.clamp(weight, 0, Integer.MAX_VALUE);
   }

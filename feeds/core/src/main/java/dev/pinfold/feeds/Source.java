@@ -1,5 +1,6 @@
 package dev.pinfold.feeds;
 
+import dev.pinfold.base.MemoryPool;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -10,8 +11,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Safe for use by many threads.
 public interface Source {
-  /// The total row size at which a page or batch ends.
+  /// The upper limit of [#batchBytes].
   int BYTES_MAX = 8 << 20;
+
+  /// Returns the total row weight at which a page or batch ends.
+  static long batchBytes() {
+    return Math.min(BYTES_MAX, MemoryPool.batchBytes());
+  }
 
   /// Identifies the store, its timeline and the selected rows. A position is valid within one
   /// history only.

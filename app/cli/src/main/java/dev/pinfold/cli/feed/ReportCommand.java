@@ -19,6 +19,7 @@ import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.OutputFile;
 import dev.pinfold.cli.command.Table;
 import dev.pinfold.cli.server.NodeOptions;
+import dev.pinfold.feeds.PinRow;
 import dev.pinfold.feeds.RowJson;
 import dev.pinfold.feeds.analytics.ParquetFiles;
 import dev.pinfold.feeds.analytics.Report;
@@ -149,6 +150,9 @@ public final class ReportCommand implements Callable<Integer> {
       }
       noteCoverage(report, days.getLast());
       List<String> columns = report.ask(select);
+      if (sql != null) {
+        noteTruncation(report.truncatedRequests());
+      }
       if (toParquet()) {
         write(report);
       } else {
@@ -250,6 +254,20 @@ public final class ReportCommand implements Callable<Integer> {
               "warning: files of "
                   + report.lacking()
                   + " were deleted, so amounts for this period may be wrong; report a later month, or use --ledger");
+    }
+  }
+
+  /// Only a custom query can read names, tags and metadata.
+  private void noteTruncation(long requests) {
+    if (requests > 0) {
+      common
+          .output()
+          .note(
+              Json.object("truncated_requests", requests),
+              "warning: "
+                  + requests
+                  + " requests lack their tags, metadata and full name, because their CIDs have too many large requests; they have the metadata key "
+                  + PinRow.TRUNCATED);
     }
   }
 

@@ -127,7 +127,7 @@ public final class FeedWork implements Feeds, AutoCloseable {
 
   private synchronized @Nullable LuceneSink index(boolean isWanted) {
     if (index == null && !closed && (isWanted || pins.count() <= UNASKED_MAX)) {
-      index = new LuceneSink(indexDirectory());
+      index = new LuceneSink(indexDirectory(), pins);
       FeedPlan plan =
           new FeedPlan(
               FeedsConfig.INDEX,

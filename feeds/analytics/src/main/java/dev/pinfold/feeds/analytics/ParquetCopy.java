@@ -3,6 +3,7 @@ package dev.pinfold.feeds.analytics;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pinfold.base.Disk;
+import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.SipHash;
 import dev.pinfold.feeds.Batch;
 import dev.pinfold.feeds.Copy;
@@ -32,7 +33,8 @@ import org.jspecify.annotations.Nullable;
 /// Buffers rows as JSON lines, which DuckDB converts to a Parquet file on each save, at midnight,
 /// and when the buffer is full. For a full scan, it loads the keys and digests of all files once.
 final class ParquetCopy implements Copy {
-  private static final long LINES_BYTES_MAX = 256 << 20;
+  /// DuckDB converts the lines within its memory limit, and the file then passes through the heap.
+  private static final long LINES_BYTES_MAX = Math.min(256 << 20, MemoryPool.nativeBytes() / 16);
 
   /// How often an idle feed records how far its files reach.
   private static final Duration REACH_INTERVAL = Duration.ofMinutes(10);
@@ -70,6 +72,8 @@ final class ParquetCopy implements Copy {
     Disk.deleteTree(scratch);
     Files.createDirectories(scratch);
     this.duck = new Duck(scratch, 1);
+    // DuckDB can limit the bytes of a row group only without this guarantee.
+    duck.run("SET preserve_insertion_order = false");
   }
 
   @Override

@@ -181,7 +181,7 @@ final class ParquetHistory {
               + rows
               + " GROUP BY cid) USING (cid, stamp) WHERE NOT removed) TO "
               + Duck.literal(out)
-              + " (FORMAT parquet, COMPRESSION snappy, FILE_SIZE_BYTES '32MB')");
+              + " (FORMAT parquet, COMPRESSION snappy, ROW_GROUP_SIZE_BYTES '16MB', FILE_SIZE_BYTES '32MB')");
     }
     int count = 0;
     try (DirectoryStream<Path> parts = Files.newDirectoryStream(out)) {

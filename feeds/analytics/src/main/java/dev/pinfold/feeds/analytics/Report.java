@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.pinfold.base.Disk;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.feeds.PinRow;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -130,6 +131,16 @@ public final class Report implements Closeable {
     }
     duck.run("SET allowed_directories = [" + String.join(",", allowed) + "]");
     duck.run("SET enable_external_access = false; SET lock_configuration = true");
+  }
+
+  /// Returns the number of requests that are [truncated][PinRow#TRUNCATED] in any of the files.
+  public long truncatedRequests() throws IOException {
+    List<String> count = new ArrayList<>();
+    duck.each(
+        count::add,
+        "SELECT count(DISTINCT r.id) FROM (SELECT unnest(requests) AS r FROM changes WHERE len(requests) > 1) WHERE r.metadata[1].key = ?",
+        PinRow.TRUNCATED);
+    return Long.parseLong(count.getFirst());
   }
 
   /// The text of one of the [#QUESTIONS].

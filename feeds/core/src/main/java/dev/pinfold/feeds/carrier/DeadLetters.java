@@ -1,18 +1,23 @@
 package dev.pinfold.feeds.carrier;
 
+import dev.pinfold.base.Backoff;
 import dev.pinfold.feeds.RowJson;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 
-/// The rows that a sink has permanently rejected. Each is retried when it changes and on every
-/// check. Beyond a limit they are only counted, so invalid rows cannot stop a feed.
+/// The rows that a sink has rejected. Each is retried when it changes and on every check, and a
+/// sample is retried with a backoff. Beyond a limit they are only counted, so invalid rows cannot
+/// stop a feed.
 ///
 /// Used by one thread.
 final class DeadLetters {
   private static final String KIND = "refusals";
   private static final int LISTED_MAX = 1_000;
   private static final int REASON_MAX = 300;
+  private static final int RETRIED_MAX = 16;
+  private static final Duration RETRY_MAX = Duration.ofHours(1);
 
   /// @param reason the sink's
   record Entry(String key, String reason) {}
@@ -21,9 +26,11 @@ final class DeadLetters {
   record Stored(List<Entry> entries, long unlisted) {}
 
   private final Notes notes;
-  private final Map<String, Entry> listed = new LinkedHashMap<>();
+  private final SequencedMap<String, Entry> listed = new LinkedHashMap<>();
   private long unlisted;
   private boolean changed;
+  private int retries;
+  private long retriedMillis;
 
   /// One without rows, which replaces what is stored when it is saved.
   DeadLetters(Notes notes) {
@@ -45,7 +52,11 @@ final class DeadLetters {
     return json == null ? new Stored(List.of(), 0) : RowJson.read(json, Stored.class);
   }
 
-  void add(String key, String reason) {
+  /// @param confirmed false if the sink may be at fault, which resets the backoff
+  void add(String key, String reason, boolean confirmed) {
+    if (count() == 0 || (!confirmed && !listed.containsKey(key))) {
+      retries = 0;
+    }
     if (listed.size() < LISTED_MAX || listed.containsKey(key)) {
       int[] first = reason.codePoints().limit(REASON_MAX).toArray();
       listed.put(key, new Entry(key, new String(first, 0, first.length)));
@@ -59,9 +70,33 @@ final class DeadLetters {
     changed |= listed.remove(key) != null;
   }
 
+  boolean lists(String key) {
+    return listed.containsKey(key);
+  }
+
   /// Whether a row may be among them.
   boolean mayHave(String key) {
     return unlisted > 0 || listed.containsKey(key);
+  }
+
+  /// Returns the newest keys if a retry is due, and otherwise none. Call it at each heartbeat.
+  List<String> due(long nowMillis, Duration heartbeat) {
+    if (listed.isEmpty() || retriedMillis == 0) {
+      retriedMillis = nowMillis;
+      return List.of();
+    }
+    long delay = Backoff.delay(heartbeat, RETRY_MAX, retries / 2).toMillis();
+    if (Math.abs(nowMillis - retriedMillis) < Math.max(1, delay)) {
+      return List.of();
+    }
+    retriedMillis = nowMillis;
+    retries++;
+    return listed.sequencedKeySet().reversed().stream().limit(RETRIED_MAX).toList();
+  }
+
+  /// Returns whether some rows are only counted, so that only a full scan finds them.
+  boolean hasUnlisted() {
+    return unlisted > 0;
   }
 
   /// Prepares a walk, which meets all of them again.

@@ -1,6 +1,5 @@
 package dev.pinfold.feeds.carrier;
 
-import dev.pinfold.base.Backoff;
 import dev.pinfold.feeds.Batch;
 import dev.pinfold.feeds.Copy;
 import dev.pinfold.feeds.Pace;
@@ -10,17 +9,15 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.LockSupport;
 
-/// Writes rows to a sink. It sizes batches, assigns fencing tokens, and retries or dead-letters
-/// rejected items.
+/// Writes rows to a sink. It sizes batches, assigns fencing tokens, and dead-letters rejected
+/// items.
 ///
 /// Used by one thread.
 final class Delivery {
@@ -29,9 +26,10 @@ final class Delivery {
 
   private static final Duration QUICK = Duration.ofSeconds(1);
   private static final Duration SLOW = Duration.ofSeconds(5);
-  private static final Duration LATER = Duration.ofMillis(20);
-  private static final Duration LATER_MAX = Duration.ofSeconds(2);
-  private static final int IN_VAIN_MAX = 6;
+
+  /// After this many consecutive steps with a failed write, a row may be the cause and is searched
+  /// for.
+  private static final int FAILURES_UNEXAMINED = 3;
 
   private final Source source;
   private final Pace pace;
@@ -39,6 +37,8 @@ final class Delivery {
   private final LongAdder carried;
   private int size;
   private long stamp;
+  private int failures;
+  private boolean failed;
 
   Delivery(Source source, Pace pace, DeadLetters aside, LongAdder carried) {
     this.source = source;
@@ -62,6 +62,13 @@ final class Delivery {
     stamp = Math.max(Math.max(stamp, saved + STAMPS_UNSAVED), nowMillis * 1_000);
   }
 
+  /// Records the end of a step. A step is repeated as a whole, so only its success resets the
+  /// count.
+  void stepEnded(boolean succeeded) {
+    failures = succeeded ? 0 : failures + (failed ? 1 : 0);
+    failed = false;
+  }
+
   long nextStamp() {
     return ++stamp;
   }
@@ -76,7 +83,7 @@ final class Delivery {
       Map<String, Instant> removed = new LinkedHashMap<>();
       // What a commit has beyond a batch does not become a small batch of its own.
       int end = keys.size() - at < 2 * size ? keys.size() : at + size;
-      for (long bytes = 0; at < end && bytes < Source.BYTES_MAX; ) {
+      for (long bytes = 0; at < end && bytes < Source.batchBytes(); ) {
         for (Row row : source.read(keys.subList(at, end))) {
           String key = keys.get(at++);
           if (row == null) {
@@ -95,62 +102,32 @@ final class Delivery {
   ///
   /// @return the dead-lettered keys
   Set<String> write(Copy copy, List<Row> rows, Map<String, Instant> removed) throws IOException {
-    Batch batch = new Batch(rows, removed, nextStamp());
+    Batch batch = new Batch(rows, removed, 0);
+    if (batch.size() == 0) {
+      size = Math.min(pace.most(), 2 * size);
+      return Set.of();
+    }
     long start = System.nanoTime();
-    Map<String, String> refused = new LinkedHashMap<>();
-    insist(copy, batch, refused);
+    // A failure may have damaged the buffer of a buffering copy, so it gets no further writes.
+    boolean isolates =
+        !copy.buffers()
+            && (failures >= FAILURES_UNEXAMINED || batch.keys().stream().anyMatch(aside::lists));
+    failed = true;
+    BatchWriter.Rejected rejected =
+        new BatchWriter(source, copy, this::nextStamp, batch, isolates).write();
+    failed = false;
     long took = System.nanoTime() - start;
     if (took > SLOW.toNanos()) {
       shrink();
     } else if (took < QUICK.toNanos()) {
       size = Math.min(pace.most(), 2 * size);
     }
-    // Delete rejected rows: a missing row is better than a stale one that looks current.
-    Map<String, Instant> outdated = new LinkedHashMap<>();
-    refused.keySet().forEach(key -> outdated.put(key, Instant.now()));
-    insist(copy, new Batch(List.of(), outdated, nextStamp()), refused);
+    Map<String, String> refused = rejected.reasons();
     if (aside.count() > 0) {
-      batch.keys().forEach(aside::remove);
+      batch.keys().stream().filter(key -> !refused.containsKey(key)).forEach(aside::remove);
     }
-    refused.forEach(aside::add);
+    refused.forEach((key, reason) -> aside.add(key, reason, rejected.confirmed()));
     carried.add(batch.size() - refused.size());
     return refused.keySet();
-  }
-
-  private static void insist(Copy copy, Batch batch, Map<String, String> refused)
-      throws IOException {
-    Batch left = batch;
-    for (int inVain = 0; left.size() > 0; ) {
-      Map<String, String> later = new HashMap<>();
-      halving(copy, left)
-          .forEach(
-              (key, refusal) ->
-                  (refusal.forGood() ? refused : later).putIfAbsent(key, refusal.reason()));
-      if (later.isEmpty()) {
-        return;
-      }
-      inVain = later.size() == left.size() ? inVain + 1 : 0;
-      if (inVain > IN_VAIN_MAX) {
-        throw new IOException(later.values().iterator().next());
-      }
-      LockSupport.parkNanos(Backoff.delay(LATER, LATER_MAX, inVain).toNanos());
-      left = left.only(later.keySet());
-    }
-  }
-
-  private static Map<String, Copy.Refusal> halving(Copy copy, Batch batch) throws IOException {
-    try {
-      return copy.write(batch);
-    } catch (Copy.RefusedException e) {
-      List<String> keys = batch.keys();
-      if (keys.size() == 1) {
-        return Map.of(keys.getFirst(), new Copy.Refusal(String.valueOf(e.getMessage()), true));
-      }
-      int half = keys.size() / 2;
-      Map<String, Copy.Refusal> both =
-          new HashMap<>(halving(copy, batch.only(Set.copyOf(keys.subList(0, half)))));
-      both.putAll(halving(copy, batch.only(Set.copyOf(keys.subList(half, keys.size())))));
-      return both;
-    }
   }
 }

@@ -109,6 +109,17 @@ final class SinkSynchronizer {
   ///
   /// @return nanoseconds until more is
   long step(Copy copy, FeedCommands orders) throws IOException {
+    boolean succeeded = false;
+    try {
+      long wait = attempt(copy, orders);
+      succeeded = true;
+      return wait;
+    } finally {
+      delivery.stepEnded(succeeded);
+    }
+  }
+
+  private long attempt(Copy copy, FeedCommands orders) throws IOException {
     if (progress == null || !progress.history().equals(source.history())) {
       begin(copy, orders);
       return held ? plan.pace().heartbeat().toNanos() : 0;
@@ -259,6 +270,9 @@ final class SinkSynchronizer {
       throw new IOException(
           "the progress in the sink changed unexpectedly: the sink lost data, or another server writes to it");
     }
+    if (known().walk() == null) {
+      retryDeadLetters(copy, orders);
+    }
     if (!copy.buffers() && !behind && known().walk() == null) {
       Page<Row> some = source.page(spot, SPOT);
       List<Row> rows = some.items().stream().filter(row -> !aside.mayHave(row.key())).toList();
@@ -273,6 +287,22 @@ final class SinkSynchronizer {
     if (!known().equals(saved)) {
       save(copy, known());
     }
+  }
+
+  /// Retries some dead letters. If the sink accepts one, it was repaired, and all are retried.
+  private void retryDeadLetters(Copy copy, FeedCommands orders) throws IOException {
+    long before = aside.count();
+    delivery.carry(copy, asOfNow(aside.due(clock.millis(), plan.pace().heartbeat())));
+    if (aside.count() >= before) {
+      return;
+    }
+    if (aside.hasUnlisted()) {
+      beginCheck(copy, orders);
+    } else {
+      delivery.carry(copy, asOfNow(aside.recount()));
+    }
+    // The position does not cover these rows, so a buffering copy would lose them on close.
+    save(copy, known());
   }
 
   /// Saves the progress before the copy is closed, if the sink is still as it was left.

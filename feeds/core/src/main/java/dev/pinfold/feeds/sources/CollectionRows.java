@@ -55,7 +55,7 @@ public record CollectionRows(Database database, String collection) implements So
   public List<@Nullable Row> read(List<String> keys) {
     List<@Nullable Row> rows = new ArrayList<>();
     try (ReadView view = database.readView()) {
-      for (long bytes = 0; rows.size() < keys.size() && bytes < BYTES_MAX; ) {
+      for (long bytes = 0; rows.size() < keys.size() && bytes < Source.batchBytes(); ) {
         Row row = read(view, keys.get(rows.size()));
         rows.add(row);
         bytes += row == null ? 0 : row.weight();
@@ -85,7 +85,7 @@ public record CollectionRows(Database database, String collection) implements So
         Row row = new DocumentRow(cursor.id(), new String(cursor.json(), UTF_8));
         rows.add(row);
         bytes += row.weight();
-        if (rows.size() == max || bytes >= BYTES_MAX) {
+        if (rows.size() == max || bytes >= Source.batchBytes()) {
           return new Page<>(rows, row.key());
         }
       }

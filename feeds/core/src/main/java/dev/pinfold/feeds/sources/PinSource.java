@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -95,7 +96,7 @@ public final class PinSource implements Source {
       }
     }
     List<@Nullable Row> rows = new ArrayList<>(some.size());
-    for (long bytes = 0; rows.size() < some.size() && bytes < BYTES_MAX; ) {
+    for (long bytes = 0; rows.size() < some.size() && bytes < Source.batchBytes(); ) {
       String key = some.get(rows.size());
       Pin pin = pins.get(key);
       Row row = pin == null ? null : row(key, pin);
@@ -103,6 +104,14 @@ public final class PinSource implements Source {
       bytes += row == null ? 0 : row.weight();
     }
     return rows;
+  }
+
+  /// Returns a request of a row in full, reading it again if it was truncated. If it was removed
+  /// meanwhile, the argument is returned; that change is in the feed.
+  public PinRequest inFull(PinRequest request) {
+    return request.spec().metadata().containsKey(PinRow.TRUNCATED)
+        ? Objects.requireNonNullElse(store().request(request.id()), request)
+        : request;
   }
 
   private static Stream<Cid> cid(String key) {
@@ -128,7 +137,7 @@ public final class PinSource implements Source {
         Row row = row(pin.cid().toString(), pin);
         rows.add(row);
         bytes += row.weight();
-        if (rows.size() == max || bytes >= BYTES_MAX) {
+        if (rows.size() == max || bytes >= Source.batchBytes()) {
           return new Page<>(rows, row.key());
         }
       }
@@ -151,12 +160,8 @@ public final class PinSource implements Source {
               pin.status(),
               pin.version()));
     } else if (!pin.isReleased()) {
-      for (PinRequest request :
-          store().requests(pin.requests().stream().map(RequestRef::id).toList())) {
-        if (request != null) {
-          requests.add(request);
-        }
-      }
+      requests.addAll(
+          RowRequests.read(store(), pin.requests().stream().map(RequestRef::id).toList()));
     }
     requests.removeIf(request -> request.id().isRetention());
     return new PinRow(

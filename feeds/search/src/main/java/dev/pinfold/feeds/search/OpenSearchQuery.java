@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.feeds.PinRow;
 import dev.pinfold.feeds.RowJson;
 import dev.pinfold.feeds.sources.PinSource;
 import dev.pinfold.model.PinStatus;
@@ -87,26 +88,32 @@ record OpenSearchQuery(OpenSearchLink link, String alias, PinSource pins) implem
     IdRange range = IdRange.of(query, behind);
     all.add(
         where("range", "id", Map.of("gte", range.from().toString(), "lt", range.to().toString())));
+    List<Object> texts = new ArrayList<>();
     if (query.name() != null) {
       for (String part : query.name().parts()) {
-        all.add(
+        texts.add(
             part.codePointCount(0, part.length()) >= GRAM
                 ? where("match_phrase", "name.part", part)
                 : where(
                     "wildcard", "name.whole", "*" + part.replaceAll("[*?\\\\]", "\\\\$0") + "*"));
       }
     }
-    query.tags().forEach(tag -> all.add(where("term", "tags", tag)));
+    query.tags().forEach(tag -> texts.add(where("term", "tags", tag)));
     query
         .metadata()
         .forEach(
             (key, value) -> {
-              all.add(where("term", "metadata.key", key));
+              texts.add(where("term", "metadata.key", key));
               // As ignore_above in the mapping.
               if (value.length() <= 1_024) {
-                all.add(where("term", "metadata.value", value));
+                texts.add(where("term", "metadata.value", value));
               }
             });
+    if (!texts.isEmpty()) {
+      // Only the store can tell whether a truncated request matches.
+      Object truncated = where("term", "metadata.key", PinRow.TRUNCATED);
+      all.add(Map.of("bool", Map.of("should", List.of(all(texts), truncated))));
+    }
     if (!query.priorities().isEmpty()) {
       all.add(where("terms", "priority", query.priorities().stream().map(Priority::word).toList()));
     }

@@ -52,6 +52,12 @@ final class ClickHouseTest extends SinkContract {
     return true;
   }
 
+  @Override
+  AutoCloseable rejectAllRows(Flaky connection) throws IOException {
+    run("ALTER TABLE @_rows ADD CONSTRAINT broken CHECK removed = 1");
+    return () -> run("ALTER TABLE @_rows DROP CONSTRAINT broken");
+  }
+
   private Remote remote() {
     return new Remote(system.url("http", ""), "pinfold", Systems.SECRET, null);
   }

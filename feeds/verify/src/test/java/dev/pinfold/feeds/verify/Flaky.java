@@ -24,6 +24,9 @@ final class Flaky implements Sink {
   /// Rows that are refused for good.
   volatile Predicate<Row> poison = _ -> false;
 
+  /// Rows that make the whole write fail with an error that does not blame them.
+  volatile Predicate<Row> crashes = _ -> false;
+
   /// Asked before and after each write and save: whether the line breaks there.
   volatile BooleanSupplier breaks = () -> false;
 
@@ -68,6 +71,9 @@ final class Flaky implements Sink {
     public Map<String, Refusal> write(Batch batch) throws IOException {
       pass();
       sizes.add(batch.size());
+      if (batch.rows().stream().anyMatch(crashes)) {
+        throw new IOException("internal error");
+      }
       Map<String, Refusal> refusals = new HashMap<>();
       List<String> keys = batch.keys();
       for (int i = 1; refusesHalf && i < keys.size(); i += 2) {
@@ -76,6 +82,9 @@ final class Flaky implements Sink {
       batch.rows().stream()
           .filter(poison)
           .forEach(row -> refusals.put(row.key(), new Refusal("poison", true)));
+      if (refusals.size() == keys.size()) {
+        return refusals;
+      }
       refusals.putAll(
           copy.write(
               batch.only(

@@ -29,7 +29,7 @@ final class LuceneIndexTest extends WithPins {
 
   @BeforeEach
   void makeIndex() {
-    sink = new LuceneSink(directory.resolve("search"));
+    sink = new LuceneSink(directory.resolve("search"), pins.source);
     index = new LuceneIndex(pins.source, 0, () -> sink);
   }
 
@@ -59,6 +59,17 @@ final class LuceneIndexTest extends WithPins {
     serving.use(index);
     assertNotNull(index.list(ANY, 3, null));
     assertEquals(second, serving.pins().requests(ANY, 3, first.next()));
+  }
+
+  @Test
+  void findsRequestsThatAreTruncatedInTheirRow() throws Exception {
+    pins.crowd(1, 1, 20);
+    Feed feed = feed(pins.source, sink);
+    feed.start(() -> false);
+    awaitCurrent(feed);
+    assertEquals(1, pins.assertAnswers(index, Pins.ofCrowd(20)));
+    pins.crowd(1, 21, 21);
+    assertEquals(1, pins.assertAnswers(index, Pins.ofCrowd(21)));
   }
 
   @Test

@@ -57,6 +57,12 @@ final class MongoTest extends SinkContract {
     return true;
   }
 
+  @Override
+  AutoCloseable rejectAllRows(Flaky connection) {
+    run("{collMod: '" + name + "', validator: {absent: {$exists: true}}}");
+    return () -> run("{collMod: '" + name + "', validator: {}}");
+  }
+
   private void run(String command) {
     try (MongoClient client = MongoClients.create(system.url("mongodb", "").toString())) {
       client.getDatabase("feeds").runCommand(BsonDocument.parse(command));

@@ -1,5 +1,6 @@
 package dev.pinfold.feeds.verify;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -45,6 +46,13 @@ final class OpenSearchTest extends SinkContract {
     call(remote(), "DELETE", "/" + name + "-*", "");
   }
 
+  @Override
+  AutoCloseable rejectAllRows(Flaky connection) throws IOException {
+    String settings = "/" + name + "/_settings";
+    call(remote(), "PUT", settings, "{\"index.default_pipeline\": \"deleted\"}");
+    return () -> call(remote(), "PUT", settings, "{\"index.default_pipeline\": null}");
+  }
+
   private Remote remote() {
     return Remote.open(system.url("http", ""));
   }
@@ -75,6 +83,17 @@ final class OpenSearchTest extends SinkContract {
               sink.index(pins.source), i % 3 == 0 ? pins.query().withOwner(0) : pins.query());
     }
     assertTrue(found > 1_000, "only " + found);
+  }
+
+  @Test
+  void findsTruncatedRequests() {
+    pins.crowd(1, 1, 40);
+    OpenSearchSink sink = new OpenSearchSink(remote(), name, Row.Kind.PINS);
+    Feed feed = feed(pins.source, sink);
+    carry(feed);
+    // A check refreshes the index.
+    check(feed);
+    assertEquals(1, pins.assertAnswers(sink.index(pins.source), Pins.ofCrowd(40)));
   }
 
   @Test

@@ -33,6 +33,7 @@ import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -49,6 +50,8 @@ final class Pins implements AutoCloseable {
       List.of(
           "report", "Holiday", "2024", "a", "ОТЧЁТ", "日本", "İΣ", "😀", "it's", "\"q\"", "\\u0000",
           "$1", "%s", "*?", "\t", "=1+1", "';--");
+
+  private static final String LARGE_VALUE = "\1".repeat(28) + "v".repeat(28);
 
   private static final Allocator TWO_PEERS =
       new Allocator() {
@@ -131,6 +134,26 @@ final class Pins implements AutoCloseable {
 
   void want(int number, int owner, String name) {
     want(number, owner, new PinSpec.Builder().name(name));
+  }
+
+  /// Gives a CID one request of the largest size from each of the owners `first` to `last`.
+  void crowd(int number, int first, int last) {
+    Map<String, String> metadata = new HashMap<>();
+    for (int entry = 0; entry < 1_000; entry++) {
+      metadata.put("key-" + entry, LARGE_VALUE);
+    }
+    PinSpec.Builder spec = new PinSpec.Builder().name("large").metadata(metadata);
+    store
+        .apply(
+            IntStream.rangeClosed(first, last)
+                .mapToObj(owner -> Submission.of(wish(number, owner, spec)))
+                .toList())
+        .forEach(Outcome::orThrow);
+  }
+
+  /// Returns a query that matches the request of an owner in a [#crowd] by its metadata.
+  static RequestQuery ofCrowd(int owner) {
+    return RequestQuery.of(owner).withMetadata(Map.of("key-1", LARGE_VALUE, "key-2", LARGE_VALUE));
   }
 
   void release(int number, int owner) {
@@ -286,8 +309,7 @@ final class Pins implements AutoCloseable {
       behind = page.next();
     } while (behind != null);
     assertEquals(
-        IntStream.rangeClosed(1, 3)
-            .filter(owner -> query.owner() == 0 || owner == query.owner())
+        (query.owner() == 0 ? IntStream.rangeClosed(1, 3) : IntStream.of(query.owner()))
             .boxed()
             .flatMap(
                 owner -> store.requests(query.withOwner(owner), 1_000, null).requests().stream())

@@ -59,6 +59,12 @@ final class PostgresTest extends SinkContract {
     return true;
   }
 
+  @Override
+  AutoCloseable rejectAllRows(Flaky connection) throws SQLException {
+    run("ALTER TABLE pins ADD CONSTRAINT broken CHECK (false) NOT VALID");
+    return () -> run("ALTER TABLE pins DROP CONSTRAINT broken");
+  }
+
   private List<String> run(String sql) throws SQLException {
     return column(
         DriverManager.getConnection(

@@ -18,6 +18,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -39,6 +40,20 @@ final class ReportTest extends WithPins {
                     .map(JsonNode::asText)
                     .collect(Collectors.joining(" "))));
     return rows;
+  }
+
+  @Test
+  void billsTheOwnersOfTruncatedRequests() throws IOException {
+    pins.crowd(1, 1, 20);
+    pins.work(1, "north", 100, false);
+    Path lake = directory.resolve("crowded");
+    ParquetSink sink = ParquetTest.sink(lake, directory, Row.Kind.PINS);
+    carry(feed(pins.source, sink));
+    LocalDate day = LocalDate.ofInstant(pins.now, ZoneOffset.UTC);
+    try (Report report = Report.over(sink.files(), day, day)) {
+      assertEquals(List.of("20 2000"), answer(report, "SELECT count(*), sum(bytes) FROM daily"));
+      assertEquals(8, report.truncatedRequests());
+    }
   }
 
   @Test

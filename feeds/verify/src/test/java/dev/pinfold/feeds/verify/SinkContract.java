@@ -72,6 +72,13 @@ abstract class SinkContract extends WithPins {
     return true;
   }
 
+  /// Breaks the system so that it blames every written row but still accepts deletions, and returns
+  /// the repair. By default the connection to the system simulates that.
+  AutoCloseable rejectAllRows(Flaky connection) throws Exception {
+    connection.poison = _ -> true;
+    return () -> connection.poison = _ -> false;
+  }
+
   @BeforeAll
   void startSystem() throws IOException {
     system = start();
@@ -120,6 +127,80 @@ abstract class SinkContract extends WithPins {
     Feed feed = feed();
     assertEquals(this instanceof AlgoliaTest ? 2 : 0, carry(feed).refused());
     assertEquals(0, check(feed));
+  }
+
+  @Test
+  void noOwnersStallTheFeedWithLargeRequestsOnOneCid() throws Exception {
+    pins.want(1, 1, "small");
+    // As JSON, these requests have 90 MB.
+    pins.crowd(1, 2, 400);
+    pins.want(2, 1, "another pin");
+    Feed feed = feed();
+    if (this instanceof AlgoliaTest) {
+      assertEquals(1, carry(feed).refused());
+      assertSameLines(withoutPin(1, pins.lines()), lines());
+    } else {
+      assertEquals(0, carry(feed).refused());
+      assertEqual();
+    }
+    assertEquals(0, check(feed));
+  }
+
+  private static List<String> withoutPin(int number, List<String> lines) {
+    return lines.stream().filter(line -> !line.startsWith(Pins.cid(number).toString())).toList();
+  }
+
+  @Test
+  void noRowStallsTheFeedByCrashingItsWrite() throws Exception {
+    Flaky sink = new Flaky(sink(Row.Kind.PINS));
+    try (Copy copy = sink.open()) {
+      assumeFalse(
+          copy.buffers(), "it converts rows itself, and only their size can make that fail");
+    }
+    sink.crashes = row -> row.key().equals(Pins.cid(1).toString());
+    IntStream.range(0, 20).forEach(number -> pins.want(number, 1, "first"));
+    Feed feed = feed(pins.source, sink, Clock.systemUTC());
+    feed.start(() -> false);
+    awaitCurrent(feed);
+    assertEquals(
+        List.of(Pins.cid(1) + ": internal error"),
+        feed.refused().map(refused -> refused.key() + ": " + refused.reason()).toList());
+    assertSameLines(withoutPin(1, pins.lines()), lines());
+    sink.crashes = _ -> false;
+    await(feed, status -> status.refused() == 0);
+    feed.close();
+    assertEqual();
+  }
+
+  @Test
+  void aFaultOfTheSinkDeletesNoRowsWhenSomeChange() throws Exception {
+    survivesFault(20);
+  }
+
+  /// No unchanged row is left to test the sink with.
+  @Test
+  void aFaultOfTheSinkDeletesNoRowsWhenAllChange() throws Exception {
+    survivesFault(30);
+  }
+
+  private void survivesFault(int changed) throws Exception {
+    IntStream.range(0, 30).forEach(number -> pins.want(number, 1, "old"));
+    Flaky sink = new Flaky(sink(Row.Kind.PINS));
+    Feed before = feed(pins.source, sink, Clock.systemUTC());
+    carry(before);
+    List<String> old = pins.lines();
+    Feed feed = feed(pins.source, sink, Clock.systemUTC());
+    try (AutoCloseable _ = rejectAllRows(sink)) {
+      IntStream.range(0, changed).forEach(number -> pins.want(number, 1, "new"));
+      FeedStatus status = before.catchUp();
+      assertTrue(status.failure() != null || status.refused() == changed, status.toString());
+      assertSameLines(old, lines());
+    }
+    feed.start(() -> false);
+    awaitCurrent(feed);
+    await(feed, status -> status.refused() == 0);
+    feed.close();
+    assertEqual();
   }
 
   @Test

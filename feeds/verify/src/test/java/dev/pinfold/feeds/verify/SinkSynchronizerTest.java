@@ -14,18 +14,22 @@ import dev.pinfold.feeds.RowJson;
 import dev.pinfold.feeds.carrier.Feed;
 import dev.pinfold.feeds.carrier.FeedStatus;
 import dev.pinfold.feeds.search.lucene.LuceneSink;
+import dev.pinfold.model.PinRequest;
+import dev.pinfold.model.PinSpec;
+import dev.pinfold.model.RequestRef;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /// The mechanism, with the embedded index as its sink.
 final class SinkSynchronizerTest extends WithPins {
   private Flaky flaky() {
-    return new Flaky(new LuceneSink(directory.resolve("index")));
+    return new Flaky(new LuceneSink(directory.resolve("index"), pins.source));
   }
 
   private Set<String> alerts(Feed feed) {
@@ -131,7 +135,7 @@ final class SinkSynchronizerTest extends WithPins {
   void aRebuildNeedsTheYesTooIfTheSinkWasAwayAtFirst() throws IOException {
     heartbeat = Duration.ofSeconds(30);
     pins.change(50, 50);
-    LuceneSink index = new LuceneSink(directory.resolve("index"));
+    LuceneSink index = new LuceneSink(directory.resolve("index"), pins.source);
     carry(feed(pins.source, index));
     List<String> before = keys();
     pins.close();
@@ -151,7 +155,9 @@ final class SinkSynchronizerTest extends WithPins {
   void anIndexMakesTheDirectoriesAboveIt() {
     pins.want(1, 1, "one");
     assertEquals(
-        1, carry(feed(pins.source, new LuceneSink(directory.resolve("data/index")))).carried());
+        1,
+        carry(feed(pins.source, new LuceneSink(directory.resolve("data/index"), pins.source)))
+            .carried());
   }
 
   private List<String> keys() throws IOException {
@@ -178,6 +184,40 @@ final class SinkSynchronizerTest extends WithPins {
             .count());
     // The check of each day.
     pins.now = pins.now.plus(Duration.ofDays(1));
+    assertEquals(0, carry(feed).refused());
+    assertEqual();
+  }
+
+  @Test
+  void aLargeRowKeepsEveryRequestAndTruncatesOnlyTheLargest() {
+    pins.crowd(1, 2, 60);
+    pins.want(1, 61, new PinSpec.Builder().name("😀".repeat(200)).metadata(Map.of("a", "b")));
+    PinRow row = (PinRow) pins.source.page(null, 1).items().getFirst();
+    assertEquals(
+        row.pin().requests().stream().map(RequestRef::id).toList(),
+        row.requests().stream().map(PinRequest::id).toList());
+    assertTrue(row.json().length() < 4 << 20 && row.weight() < 5 << 20);
+    Map<Set<String>, Long> byKeys =
+        row.requests().stream()
+            .map(request -> request.spec().metadata().keySet())
+            .collect(Collectors.groupingBy(keys -> keys, Collectors.counting()));
+    assertEquals(1, byKeys.get(Set.of("a")));
+    assertEquals(47, byKeys.get(Set.of(PinRow.TRUNCATED)));
+    for (PinRequest request : row.requests()) {
+      assertEquals(pins.store().request(request.id()), pins.source.inFull(request));
+    }
+  }
+
+  @Test
+  void aFaultThatEndsDuringABatchDeletesNoRow() throws IOException {
+    pins.want(1, 1, "stays");
+    pins.want(2, 1, "old");
+    Flaky sink = flaky();
+    Feed feed = feed(pins.source, sink);
+    carry(feed);
+    pins.want(2, 1, "new");
+    sink.sizes.clear();
+    sink.poison = _ -> sink.sizes.size() == 1;
     assertEquals(0, carry(feed).refused());
     assertEqual();
   }

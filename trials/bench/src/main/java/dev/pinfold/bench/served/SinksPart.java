@@ -38,7 +38,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.neo4j.driver.GraphDatabase;
 
@@ -51,9 +50,11 @@ record SinksPart(Plan plan, PinSets sets, Report report) {
     SystemProcess of(boolean fillable) throws IOException;
   }
 
-  /// @param sink of a system and a name
-  private record Kind(
-      String words, int pins, Start start, BiFunction<SystemProcess, String, Sink> sink) {}
+  private interface SinkFactory {
+    Sink create(SystemProcess system, String name, PinSource source);
+  }
+
+  private record Kind(String words, int pins, Start start, SinkFactory sink) {}
 
   private static List<Kind> kinds() {
     Row.Kind pins = Row.Kind.PINS;
@@ -62,12 +63,12 @@ record SinksPart(Plan plan, PinSets sets, Report report) {
             "Lucene",
             100_000,
             SystemProcess::disk,
-            (system, name) -> new LuceneSink(system.data().resolve(name))),
+            (system, name, source) -> new LuceneSink(system.data().resolve(name), source)),
         new Kind(
             "Parquet",
             100_000,
             SystemProcess::disk,
-            (system, name) ->
+            (system, name, _) ->
                 new ParquetSink(
                     new ParquetFiles(new DirectoryTarget(system.data()), name),
                     pins,
@@ -77,33 +78,34 @@ record SinksPart(Plan plan, PinSets sets, Report report) {
             "ClickHouse",
             100_000,
             Systems::clickHouse,
-            (system, name) ->
+            (system, name, _) ->
                 new ClickHouseSink(signed(system.url("http", "")), "feeds." + name, pins)),
         new Kind(
             "OpenSearch",
             20_000,
             Systems::openSearch,
-            (system, name) -> new OpenSearchSink(Remote.open(system.url("http", "")), name, pins)),
+            (system, name, _) ->
+                new OpenSearchSink(Remote.open(system.url("http", "")), name, pins)),
         new Kind(
             "Algolia emulator",
             20_000,
             Systems::algolia,
-            (system, name) ->
+            (system, name, _) ->
                 new AlgoliaSink("pinfold", Systems.SECRET, system.url("http", ""), name, pins)),
         new Kind(
             "PostgreSQL",
             20_000,
             Systems::postgres,
-            (system, name) ->
+            (system, name, _) ->
                 new PostgresSink(signed(system.url("postgresql", "/postgres")), name, pins)),
         new Kind(
             "MongoDB",
             20_000,
             Systems::mongo,
-            (system, name) ->
+            (system, name, _) ->
                 new MongoSink(Remote.open(system.url("mongodb", "/feeds")), name, pins)),
         new Kind(
-            "Neo4j", 20_000, Systems::neo4j, (system, _) -> emptyGraph(system.url("bolt", ""))));
+            "Neo4j", 20_000, Systems::neo4j, (system, _, _) -> emptyGraph(system.url("bolt", ""))));
   }
 
   private static Remote signed(URI url) {
@@ -125,7 +127,7 @@ record SinksPart(Plan plan, PinSets sets, Report report) {
             new DocumentPinStore(database, new PinRules(RetryPolicy.DEFAULT), Clock.systemUTC());
         PinSource plain = new PinSource(() -> store, _ -> PinSets.OWNER);
         Source source = kind.words().equals("PostgreSQL") ? plain.withEvents() : plain;
-        Supplier<Sink> sinks = () -> kind.sink().apply(system, "b" + System.nanoTime());
+        Supplier<Sink> sinks = () -> kind.sink().create(system, "b" + System.nanoTime(), plain);
         List<Double> rates =
             InTurn.medians(
                 3,

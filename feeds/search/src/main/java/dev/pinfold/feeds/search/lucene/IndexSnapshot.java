@@ -5,6 +5,7 @@ import dev.pinfold.feeds.Row;
 import dev.pinfold.feeds.Source;
 import dev.pinfold.feeds.sources.PinSource;
 import dev.pinfold.model.PinRequest;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,8 @@ final class IndexSnapshot {
   private static final long RECENT_BYTES_MAX = 16 << 20;
 
   private static final int CHANGES_MAX = 1_000;
-  private static final int REMOVED_BYTES = 100;
+  private static final int ENTRY_BYTES = 100;
+  private static final int REQUEST_BYTES = 400;
 
   private final DirectoryReader reader;
   private final String history;
@@ -64,9 +66,18 @@ final class IndexSnapshot {
   private boolean read(PinSource pins, List<String> keys, Map<Long, List<PinRequest>> into) {
     for (int at = 0; at < keys.size() && bytes < RECENT_BYTES_MAX; ) {
       for (Row row : pins.read(keys.subList(at, keys.size()))) {
-        into.put(
-            Entry.hash(keys.get(at++)), row instanceof PinRow pin ? pin.requests() : List.of());
-        bytes += row == null ? REMOVED_BYTES : row.weight();
+        List<PinRequest> requests = new ArrayList<>();
+        bytes += ENTRY_BYTES;
+        for (PinRequest shown :
+            row instanceof PinRow pin ? pin.requests() : List.<PinRequest>of()) {
+          PinRequest request = pins.inFull(shown);
+          requests.add(request);
+          bytes += REQUEST_BYTES + request.spec().heapBytes();
+          if (bytes >= RECENT_BYTES_MAX) {
+            return false;
+          }
+        }
+        into.put(Entry.hash(keys.get(at++)), requests);
       }
     }
     return bytes < RECENT_BYTES_MAX;

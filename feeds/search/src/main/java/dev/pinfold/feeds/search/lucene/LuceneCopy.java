@@ -6,6 +6,7 @@ import dev.pinfold.feeds.Copy;
 import dev.pinfold.feeds.Page;
 import dev.pinfold.feeds.PinRow;
 import dev.pinfold.feeds.Row;
+import dev.pinfold.feeds.sources.PinSource;
 import dev.pinfold.model.PinRequest;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -45,6 +46,7 @@ final class LuceneCopy implements Copy {
   private static final long ROOM_BYTES = 512 << 20;
 
   private final Path path;
+  private final PinSource pins;
   private final Consumer<@Nullable IndexSnapshot> show;
   private final FSDirectory directory;
   private final IndexWriter writer;
@@ -52,8 +54,9 @@ final class LuceneCopy implements Copy {
   private @Nullable DirectoryReader reader;
   private boolean damaged;
 
-  LuceneCopy(Path path, Consumer<@Nullable IndexSnapshot> show) throws IOException {
+  LuceneCopy(Path path, PinSource pins, Consumer<@Nullable IndexSnapshot> show) throws IOException {
     this.path = path;
+    this.pins = pins;
     this.show = show;
     this.directory = FSDirectory.open(path);
     if (DirectoryReader.indexExists(directory)) {
@@ -114,7 +117,7 @@ final class LuceneCopy implements Copy {
         batch.keys().stream().map(key -> new Term(Entry.KEY, key)).toArray(Term[]::new));
     for (Row row : batch.rows()) {
       for (PinRequest request : ((PinRow) row).requests()) {
-        writer.addDocument(new Entry(row.key(), request).fields(tokens));
+        writer.addDocument(new Entry(row.key(), pins.inFull(request)).fields(tokens));
       }
     }
     return Map.of();
@@ -175,7 +178,7 @@ final class LuceneCopy implements Copy {
             row ->
                 !((PinRow) row)
                     .requests().stream()
-                        .map(request -> new Entry(row.key(), request).value())
+                        .map(request -> new Entry(row.key(), pins.inFull(request)).value())
                         .sorted()
                         .toList()
                         .equals(

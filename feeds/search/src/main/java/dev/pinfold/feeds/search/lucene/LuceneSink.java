@@ -4,6 +4,7 @@ import dev.pinfold.base.Disk;
 import dev.pinfold.feeds.Copy;
 import dev.pinfold.feeds.Pace;
 import dev.pinfold.feeds.Sink;
+import dev.pinfold.feeds.sources.PinSource;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -29,11 +30,14 @@ public final class LuceneSink implements Sink.Rebuildable {
   private static final Pace PACE =
       new Pace(500, 4_000, Duration.ofMillis(500), Duration.ofSeconds(30));
 
+  private final PinSource pins;
   private final Path live;
   private final Path next;
   private final AtomicReference<@Nullable IndexSnapshot> shown = new AtomicReference<>();
 
-  public LuceneSink(Path directory) {
+  /// @param pins supplies the requests that are truncated in rows
+  public LuceneSink(Path directory, PinSource pins) {
+    this.pins = pins;
     this.live = directory.resolve("index");
     this.next = directory.resolve("next");
   }
@@ -71,13 +75,13 @@ public final class LuceneSink implements Sink.Rebuildable {
     return open(live, this::show);
   }
 
-  private static Copy open(Path path, Consumer<@Nullable IndexSnapshot> show) throws IOException {
+  private Copy open(Path path, Consumer<@Nullable IndexSnapshot> show) throws IOException {
     Path home = Objects.requireNonNull(path.toAbsolutePath().getParent());
     // A server on CQL has nothing else in its data directory, which may not be there yet.
     Files.createDirectories(Objects.requireNonNullElse(home.getParent(), home));
     Disk.makeDirectory(home);
     try {
-      return new LuceneCopy(path, show);
+      return new LuceneCopy(path, pins, show);
     } catch (CorruptIndexException
         | IndexFormatTooOldException
         | IndexFormatTooNewException
@@ -87,7 +91,7 @@ public final class LuceneSink implements Sink.Rebuildable {
       LOG.log(
           System.Logger.Level.WARNING, "recreating the unreadable search index: " + e.getMessage());
       Disk.deleteTree(path);
-      return new LuceneCopy(path, show);
+      return new LuceneCopy(path, pins, show);
     }
   }
 
