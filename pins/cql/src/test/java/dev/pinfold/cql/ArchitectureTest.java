@@ -45,6 +45,7 @@ class ArchitectureTest {
         "pins",
         List.of(
             "session", "pins.rows", "pins.writers", "pins.counts", "pins.lists", "pins.changes"));
+    LAYERS.put("selftest", List.of("session", "schema", "pins"));
     LAYERS.put("capacity", List.of("pins"));
   }
 

@@ -1,13 +1,11 @@
 package dev.pinfold.cql;
 
 import com.datastax.oss.driver.api.core.CqlSession;
-import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import dev.pinfold.cql.session.Cql;
 import java.util.List;
-import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /// A cluster that is read through a guard; what becomes of writes and decisions is up to each kind.
@@ -25,7 +23,7 @@ public abstract class GuardedCql implements Cql {
   protected abstract void pass();
 
   @Override
-  public final PreparedStatement prepare(String text) {
+  public PreparedStatement prepare(String text) {
     return cql.prepare(text);
   }
 
@@ -39,12 +37,6 @@ public abstract class GuardedCql implements Cql {
   public Iterable<Row> rows(BoundStatement statement) {
     pass();
     return cql.rows(statement);
-  }
-
-  @Override
-  public final CompletionStage<AsyncResultSet> page(BoundStatement statement) {
-    pass();
-    return cql.page(statement);
   }
 
   @Override

@@ -1,18 +1,24 @@
 package dev.pinfold.cql;
 
-import com.datastax.oss.driver.api.core.cql.SimpleStatement;
+import com.datastax.oss.driver.api.core.CqlIdentifier;
+import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Statement;
+import com.datastax.oss.driver.api.core.metadata.schema.ColumnMetadata;
 import dev.pinfold.cassandra.Ring;
 import dev.pinfold.cql.schema.Replication;
 import dev.pinfold.cql.schema.Schema;
+import dev.pinfold.cql.scylla.Restrictions;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.cql.session.CqlConfig;
 import dev.pinfold.cql.session.CqlSessions;
 import dev.pinfold.cql.session.Decision;
 import dev.pinfold.cql.session.Observer;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// A keyspace on the node of the build that the test classes of this JVM have one after the other,
 /// over one session: tables and sessions take longer to make than most tests.
@@ -26,22 +32,19 @@ public final class SharedKeyspace {
     private static CqlConfig make() {
       Ring ring = Ring.shared(1);
       CqlConfig config = Configs.of(ring, "tests_" + ProcessHandle.current().pid());
-      int replicas = Integer.getInteger("pinfold.cassandra.replicas", 1);
-      Schema.apply(config, new Replication(Map.of(ring.dataCentre(), replicas)));
+      Replication replication = new Replication(Map.of(ring.dataCentre(), 1));
       if (ring.nodes().isEmpty()) {
+        replication = new Schema(config, _ -> {}).localReplication();
         // A given cluster outlives the tests.
-        Runtime.getRuntime().addShutdownHook(new Thread(Holder::drop, "drop test keyspace"));
+        Runtime.getRuntime()
+            .addShutdownHook(new Thread(new Schema(config, _ -> {})::drop, "drop test keyspace"));
       }
+      Schema.apply(config, replication);
       return config;
     }
-
-    private static void drop() {
-      CQL.session()
-          .execute(
-              SimpleStatement.newInstance("DROP KEYSPACE " + CONFIG.keyspace())
-                  .setExecutionProfileName(CqlSessions.SCHEMA_PROFILE));
-    }
   }
+
+  private static final Set<String> ACCEPTED = ConcurrentHashMap.newKeySet();
 
   private SharedKeyspace() {}
 
@@ -52,12 +55,47 @@ public final class SharedKeyspace {
 
   /// The session; closing this does not close it.
   public static Cql cql() {
-    return new Lent(Holder.CQL);
+    return lend(Holder.CQL);
+  }
+
+  /// Wraps a session of this keyspace so that it cannot be closed.
+  public static Cql lend(Cql cql) {
+    return new Lent(cql);
   }
 
   private static final class Lent extends GuardedCql {
     Lent(Cql cql) {
       super(cql);
+    }
+
+    /// Every statement that a test prepares must also be valid on ScyllaDB.
+    @Override
+    public PreparedStatement prepare(String text) {
+      PreparedStatement prepared = cql.prepare(text);
+      if (ACCEPTED.add(text)) {
+        String refusal = Restrictions.of(text, this::keys).refusal();
+        if (refusal != null) {
+          ACCEPTED.remove(text);
+          throw new AssertionError("ScyllaDB would reject \"" + text + "\": " + refusal);
+        }
+      }
+      return prepared;
+    }
+
+    private Restrictions.Keys keys(String table) {
+      return cql.session()
+          .getMetadata()
+          .getKeyspace(config().keyspace())
+          .flatMap(keyspace -> keyspace.getTable(CqlIdentifier.fromInternal(table)))
+          .map(
+              found ->
+                  new Restrictions.Keys(
+                      names(found.getPartitionKey()), names(found.getClusteringColumns().keySet())))
+          .orElse(Restrictions.Keys.NONE);
+    }
+
+    private static List<String> names(Collection<ColumnMetadata> columns) {
+      return columns.stream().map(column -> column.getName().asInternal()).toList();
     }
 
     @Override

@@ -43,7 +43,8 @@ public final class CqlCommand {
             .with("plan", Plan::new)
             .with("apply", Apply::new)
             .with("status", Status::new)
-            .with("check", CqlCheckCommand::new);
+            .with("check", CqlCheckCommand::new)
+            .with("selftest", CqlSelfTestCommand::new);
     return CommandGroup.commandLine(
         NAME,
         commands,

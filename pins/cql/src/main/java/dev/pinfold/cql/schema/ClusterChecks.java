@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterChecks {
 
   private static final String APPLY = "run \"pinfold cql apply\"";
+  private static final String SETTINGS = "system_views.settings";
   private static final String PARTITIONER = "Murmur3Partitioner";
 
   private final DriverCql cql;
@@ -84,8 +85,12 @@ public final class ClusterChecks {
       Engine engine = Engine.of(session, node);
       engines.add(engine);
       found.add(clock(node));
-      if (readable && engine.product() == Engine.Product.CASSANDRA) {
-        readable = settings(node, found);
+      if (readable) {
+        readable =
+            switch (engine.product()) {
+              case CASSANDRA -> cassandraSettings(node, found);
+              case SCYLLA -> scyllaSettings(node, found);
+            };
       }
     }
     found.add(engines(engines));
@@ -332,14 +337,37 @@ public final class ClusterChecks {
         : Checked.fine(subject, "ahead by " + skew);
   }
 
-  /// Checks settings that only Cassandra has.
+  /// Checks the settings of a ScyllaDB node.
   ///
   /// @return whether they may be read
-  private boolean settings(Node node, List<Checked> found) {
+  private boolean scyllaSettings(Node node, List<Checked> found) {
+    String sync;
+    try {
+      sync = setting(node, "system.config", "commitlog_sync");
+    } catch (ProblemException e) {
+      found.add(rights.missing("settings", "system.config", e));
+      return false;
+    }
+    // The values in this table are JSON.
+    if ("\"periodic\"".equals(sync)) {
+      found.add(
+          Checked.warning(
+              "commit log of " + DriverCql.address(node),
+              "commitlog_sync is periodic: if most replicas lose power at the same time, pins"
+                  + " survive but may be missing from lists, work queues and the change feed",
+              "set it to batch, or run \"pinfold cql check --repair\" after such an outage"));
+    }
+    return true;
+  }
+
+  /// Checks the settings of a Cassandra node.
+  ///
+  /// @return whether they may be read
+  private boolean cassandraSettings(Node node, List<Checked> found) {
     String name = DriverCql.address(node);
     String paxos;
     try {
-      paxos = setting(node, "paxos_variant");
+      paxos = setting(node, SETTINGS, "paxos_variant");
     } catch (ProblemException e) {
       found.add(rights.missing("settings", "KEYSPACE system_views", e));
       return false;
@@ -351,7 +379,7 @@ public final class ClusterChecks {
               "paxos_variant is " + paxos,
               "set it to v2, which needs fewer round trips and is safe during range movements"));
     }
-    String sync = setting(node, "commitlog_sync");
+    String sync = setting(node, SETTINGS, "commitlog_sync");
     if ("periodic".equals(sync)) {
       found.add(
           Checked.warning(
@@ -363,12 +391,11 @@ public final class ClusterChecks {
     return true;
   }
 
-  private @Nullable String setting(Node node, String name) {
+  private @Nullable String setting(Node node, String table, String name) {
     Row row =
         CqlSessions.execute(
                 session,
-                SimpleStatement.newInstance(
-                        "SELECT value FROM system_views.settings WHERE name = ?", name)
+                SimpleStatement.newInstance("SELECT value FROM " + table + " WHERE name = ?", name)
                     .setNode(node))
             .one();
     return row == null ? null : Objects.requireNonNullElse(row.getString(0), "");

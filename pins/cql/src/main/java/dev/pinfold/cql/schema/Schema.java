@@ -12,6 +12,7 @@ import dev.pinfold.cql.session.Decision;
 import dev.pinfold.cql.session.Observer;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Map;
 import java.util.UUID;
 import java.util.function.Consumer;
 
@@ -57,6 +58,25 @@ public final class Schema {
   public SchemaStatus status() {
     try (CqlSession session = CqlSessions.administration(config)) {
       return SchemaStatus.read(session, config.keyspace());
+    }
+  }
+
+  /// Returns a replication for tests: up to three replicas in the local data centre.
+  public Replication localReplication() {
+    try (CqlSession session = CqlSessions.administration(config)) {
+      Situation situation = Situation.read(session, config.keyspace());
+      String local = situation.localDataCentre();
+      int nodes = situation.nodes().getOrDefault(local, 1);
+      return new Replication(Map.of(local, Math.min(nodes, SchemaPlan.REPLICAS_SAFE)));
+    }
+  }
+
+  /// Deletes the keyspace with all its data, if it exists.
+  public void drop() {
+    try (CqlSession session = CqlSessions.administration(config)) {
+      if (KeyspaceState.read(session, config.keyspace()) != null) {
+        execute(session, "DROP KEYSPACE IF EXISTS " + config.keyspace());
+      }
     }
   }
 

@@ -1,7 +1,6 @@
 package dev.pinfold.cql.session;
 
 import com.datastax.oss.driver.api.core.CqlSession;
-import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
@@ -15,8 +14,15 @@ import org.jspecify.annotations.Nullable;
 /// All failures are `ProblemException`s: `store_unavailable` if too few replicas answer,
 /// `store_timeout`, `store_overloaded`.
 ///
+/// ScyllaDB ends a page after 1 MiB or 10,000 tombstones, so any page can be short or empty. No
+/// method exposes pages: each follows them to the end of the result.
+///
 /// Safe for use by many threads.
 public interface Cql extends AutoCloseable {
+
+  /// The page size that disables paging. Different pages are read at different times, so only an
+  /// unpaged read returns a consistent view of a partition. Its result must be bounded.
+  int UNPAGED = 0;
 
   /// Prepares a statement; cached by its text. Unqualified table names refer to the store's
   /// keyspace.
@@ -28,11 +34,8 @@ public interface Cql extends AutoCloseable {
   /// All rows; pages are fetched during the iteration. Quorum of the local data centre.
   Iterable<Row> rows(BoundStatement statement);
 
-  /// The first page. Quorum of the local data centre. Fails with the problems named above.
-  CompletionStage<AsyncResultSet> page(BoundStatement statement);
-
-  /// Executes many reads with a bounded concurrency; answers in their order. For small answers: one
-  /// page each.
+  /// Executes many reads with a bounded concurrency, and returns all rows of each in their order.
+  /// The results are kept in memory, so each statement must have a bounded one.
   List<List<Row>> all(List<BoundStatement> statements);
 
   /// The first row, or null, after settling all conditional statements in progress in the

@@ -45,6 +45,22 @@ public record CqlConfig(
     }
   }
 
+  /// Returns the same configuration for another keyspace.
+  public CqlConfig withKeyspace(String name) {
+    return new CqlConfig(
+        hosts,
+        name,
+        localDc,
+        consistency,
+        serial,
+        patience,
+        load,
+        breaking,
+        slowness,
+        credentials,
+        tls);
+  }
+
   /// A configuration with defaults for all other values.
   public static CqlConfig of(List<Contact> hosts, String keyspace) {
     return new CqlConfig(

@@ -108,54 +108,82 @@ public final class DriverCql implements Cql {
 
   @Override
   public @Nullable Row one(BoundStatement statement) {
-    return get(read(Operation.READ, DriverOptions.READ, statement)).one();
+    return first(Operation.READ, DriverOptions.READ, statement);
   }
 
   @Override
   public @Nullable Row serial(BoundStatement statement) {
-    return get(read(Operation.SERIAL_READ, DriverOptions.SERIAL, statement)).one();
+    return first(Operation.SERIAL_READ, DriverOptions.SERIAL, statement);
+  }
+
+  private @Nullable Row first(Operation operation, String profile, Statement<?> statement) {
+    for (Statement<?> next = statement; next != null; ) {
+      AsyncResultSet page = get(read(operation, profile, next));
+      if (page.remaining() > 0) {
+        return page.one();
+      }
+      next = PagedRows.after(page, statement);
+    }
+    return null;
   }
 
   @Override
   public Iterable<Row> rows(BoundStatement statement) {
-    return () -> new PagedRows(this::nextPage, statement);
-  }
-
-  private CompletableFuture<AsyncResultSet> nextPage(Statement<?> statement) {
-    return read(Operation.READ, DriverOptions.READ, statement);
-  }
-
-  @Override
-  public CompletionStage<AsyncResultSet> page(BoundStatement statement) {
-    return outside(read(Operation.READ, DriverOptions.READ, statement));
+    return () -> new PagedRows(this::page, statement);
   }
 
   @Override
   public List<List<Row>> all(List<BoundStatement> statements) {
-    List<@Nullable List<Row>> answers =
-        new ArrayList<>(Collections.nCopies(statements.size(), null));
+    List<List<Row>> answers = new ArrayList<>(statements.size());
+    statements.forEach(_ -> answers.add(new ArrayList<>()));
     FanOut.run(
         config.load().fanOut(),
         true,
         statements,
-        (index, statement) ->
-            read(Operation.READ, DriverOptions.READ, statement)
-                .thenAccept(
-                    page -> {
-                      List<Row> rows = new ArrayList<>();
-                      page.currentPage().forEach(rows::add);
-                      synchronized (answers) {
-                        answers.set(index, rows);
-                      }
-                    }));
-    synchronized (answers) {
-      return answers.stream().map(Objects::requireNonNull).toList();
-    }
+        (index, statement) -> collect(statement, answers.get(index)));
+    return Collections.unmodifiableList(answers);
+  }
+
+  /// Adds the rows of all pages to a list, which the caller may read once the future is complete.
+  private CompletableFuture<?> collect(Statement<?> statement, List<Row> rows) {
+    CompletableFuture<@Nullable Void> done = new CompletableFuture<>();
+    collect(statement, rows, done);
+    return done;
+  }
+
+  private void collect(
+      Statement<?> statement, List<Row> rows, CompletableFuture<@Nullable Void> done) {
+    CompletableFuture<?> _ =
+        page(statement)
+            .thenAccept(
+                page -> {
+                  page.currentPage().forEach(rows::add);
+                  Statement<?> next = PagedRows.after(page, statement);
+                  if (next == null) {
+                    done.complete(null);
+                  } else {
+                    collect(next, rows, done);
+                  }
+                })
+            .exceptionally(
+                error -> {
+                  done.completeExceptionally(error);
+                  return null;
+                });
+  }
+
+  private CompletableFuture<AsyncResultSet> page(Statement<?> statement) {
+    return read(Operation.READ, DriverOptions.READ, statement);
   }
 
   private CompletableFuture<AsyncResultSet> read(
       Operation operation, String profile, Statement<?> statement) {
-    return execute(operation, profile, statement, true).thenApply(Call::answer);
+    // The driver takes the page size of an unpaged statement from the profile, which has none.
+    Statement<?> sized =
+        statement.getPageSize() < UNPAGED
+            ? statement.setPageSize(config.load().pageSize())
+            : statement;
+    return execute(operation, profile, sized, true).thenApply(Call::answer);
   }
 
   @Override

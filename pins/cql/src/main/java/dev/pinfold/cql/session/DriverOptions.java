@@ -102,6 +102,9 @@ final class DriverOptions {
       options.put(READ, TypedDriverOption.SPECULATIVE_EXECUTION_DELAY, patience.speculate());
     }
     profile(options, SERIAL, config.serial().level(), true, patience.attempt());
+    // DriverCql sets the page size of each read, because a statement cannot disable paging.
+    options.put(READ, TypedDriverOption.REQUEST_PAGE_SIZE, Cql.UNPAGED);
+    options.put(SERIAL, TypedDriverOption.REQUEST_PAGE_SIZE, Cql.UNPAGED);
     profile(options, WRITE, config.consistency().write(), true, patience.attempt());
     // Not retried, so one attempt may take the whole time.
     profile(options, DECIDE, config.consistency().write(), false, patience.request());

@@ -28,9 +28,15 @@ final class PagedRows implements Iterator<Row> {
 
   private Iterator<Row> turn(CompletableFuture<AsyncResultSet> next) {
     AsyncResultSet answer = Waiting.on(next);
-    ByteBuffer state = answer.hasMorePages() ? answer.getExecutionInfo().getPagingState() : null;
-    coming = state == null ? null : read.apply(statement.setPagingState(state));
+    Statement<?> following = after(answer, statement);
+    coming = following == null ? null : read.apply(following);
     return answer.currentPage().iterator();
+  }
+
+  /// Returns the statement that reads the next page, or null if `page` is the last.
+  static @Nullable Statement<?> after(AsyncResultSet page, Statement<?> statement) {
+    ByteBuffer state = page.hasMorePages() ? page.getExecutionInfo().getPagingState() : null;
+    return state == null ? null : statement.setPagingState(state);
   }
 
   @Override

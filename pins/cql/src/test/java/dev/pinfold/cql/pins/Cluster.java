@@ -6,6 +6,7 @@ import dev.pinfold.cql.Emptying;
 import dev.pinfold.cql.SharedKeyspace;
 import dev.pinfold.cql.schema.Replication;
 import dev.pinfold.cql.schema.Schema;
+import dev.pinfold.cql.scylla.AsScylla;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.cql.session.CqlConfig;
 import dev.pinfold.cql.session.CqlSessions;
@@ -57,6 +58,12 @@ final class Cluster {
   /// The node, keyspace and session that quick tests share.
   static Cluster one() {
     Cql cql = SharedKeyspace.cql();
+    return new Cluster(cql, () -> cql);
+  }
+
+  /// The same keyspace, with the behaviour of ScyllaDB.
+  static Cluster asScylla() {
+    Cql cql = AsScylla.cql();
     return new Cluster(cql, () -> cql);
   }
 

@@ -124,11 +124,9 @@ class DriverCqlTest {
   }
 
   @Test
-  void aPageIsOnePage() {
+  void manyAnswersComeWithAllTheirPages() {
     write(4, 250);
-    var page = cql.page(cql.prepare(Items.LIST).bind(4)).toCompletableFuture().join();
-    assertEquals(100, page.remaining());
-    assertTrue(page.hasMorePages());
+    assertEquals(250, cql.all(List.of(cql.prepare(Items.LIST).bind(4))).getFirst().size());
   }
 
   @Test
@@ -201,9 +199,9 @@ class DriverCqlTest {
     write(10, 10);
     PreparedStatement get = cql.prepare(Items.GET);
     Integer found =
-        cql.page(get.bind(10, 1))
+        cql.decideAsync(cql.prepare(Items.MAKE).bind(10, 12, "a"))
             .thenApply(
-                page ->
+                _ ->
                     // Blocks: on a thread of the driver it would wait for itself.
                     cql.all(IntStream.range(0, 10).mapToObj(id -> get.bind(10, id)).toList())
                         .size())

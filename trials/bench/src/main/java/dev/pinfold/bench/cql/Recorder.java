@@ -1,7 +1,6 @@
 package dev.pinfold.bench.cql;
 
 import com.datastax.oss.driver.api.core.CqlSession;
-import com.datastax.oss.driver.api.core.cql.AsyncResultSet;
 import com.datastax.oss.driver.api.core.cql.BatchStatement;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.ColumnDefinitions;
@@ -109,11 +108,6 @@ final class Recorder implements Cql {
   @Override
   public Iterable<Row> rows(BoundStatement statement) {
     return isBlank(statement) ? List.of() : cql.rows(statement);
-  }
-
-  @Override
-  public CompletionStage<AsyncResultSet> page(BoundStatement statement) {
-    return cql.page(statement);
   }
 
   @Override

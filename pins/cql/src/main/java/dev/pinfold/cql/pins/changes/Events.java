@@ -100,9 +100,7 @@ public final class Events {
   public List<List<PinEvent>> of(List<Cid> cids, int max) {
     List<BoundStatement> statements = new ArrayList<>(cids.size());
     for (Cid cid : cids) {
-      // All in one page, whatever the page size is.
-      statements.add(
-          of(read, cid).setInt("most", Math.clamp(max, 1, KEPT)).setPageSize(KEPT).build());
+      statements.add(of(read, cid).setInt("most", Math.clamp(max, 1, KEPT)).build());
     }
     List<List<PinEvent>> all = new ArrayList<>(cids.size());
     for (List<Row> rows : cql.all(statements)) {

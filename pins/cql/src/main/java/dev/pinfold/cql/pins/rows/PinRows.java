@@ -77,10 +77,12 @@ public final class PinRows {
           + ") IF NOT EXISTS USING TTL :ttl";
   private static final String DELETE = "DELETE FROM pins" + KEY;
   private static final String DELETE_IF = DELETE + " IF op_at = :op_at";
+
+  /// ScyllaDB requires the tuple to start with the first clustering column.
   private static final String READ =
       "SELECT slot, cid, part, key, "
           + ALL_COLUMNS
-          + " FROM pins WHERE slot = :slot AND cid = :cid AND (part, key) IN :rows";
+          + " FROM pins WHERE slot = :slot AND (cid, part, key) IN :rows";
 
   private final PreparedStatement update;
   private final PreparedStatement updateIf;
@@ -91,7 +93,8 @@ public final class PinRows {
   private final PreparedStatement read;
   private final UserDefinedType placementType;
   private final UserDefinedType refType;
-  private final TupleType rowType = DataTypes.tupleOf(DataTypes.TINYINT, DataTypes.BLOB);
+  private final TupleType rowType =
+      DataTypes.tupleOf(DataTypes.BLOB, DataTypes.TINYINT, DataTypes.BLOB);
   private final Slots slots;
 
   public PinRows(Cql cql, Slots slots) {
@@ -132,16 +135,17 @@ public final class PinRows {
 
   // ---- statements
 
-  /// Reads rows of a CID in one statement: all of them from the same change.
+  /// Reads rows of a CID in one unpaged statement, so that all of them are from the same change.
   public BoundStatement read(Cid cid, List<RowKey> rows) {
     List<TupleValue> keys = new ArrayList<>(rows.size());
+    ByteBuffer bytes = ByteBuffer.wrap(cid.bytes());
     for (RowKey row : rows) {
-      keys.add(rowType.newValue(row.part(), row.key()));
+      keys.add(rowType.newValue(bytes, row.part(), row.key()));
     }
     return read.boundStatementBuilder()
         .setInt("slot", slots.of(cid))
-        .setByteBuffer("cid", ByteBuffer.wrap(cid.bytes()))
         .setList("rows", keys, TupleValue.class)
+        .setPageSize(Cql.UNPAGED)
         .build();
   }
 

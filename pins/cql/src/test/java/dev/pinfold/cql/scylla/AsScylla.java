@@ -1,0 +1,42 @@
+package dev.pinfold.cql.scylla;
+
+import dev.pinfold.cassandra.Ring;
+import dev.pinfold.cql.Configs;
+import dev.pinfold.cql.SharedKeyspace;
+import dev.pinfold.cql.session.Cql;
+import dev.pinfold.cql.session.CqlConfig;
+import dev.pinfold.cql.session.CqlSessions;
+import dev.pinfold.cql.session.DriverCql;
+import dev.pinfold.cql.session.Observer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+
+/// The [SharedKeyspace] behind a [ScyllaProxy]. Both last as long as the JVM.
+public final class AsScylla {
+
+  static final ScyllaProxy PROXY = start();
+
+  private static final DriverCql CQL =
+      CqlSessions.open(config(SharedKeyspace.config().keyspace()), Observer.NONE);
+
+  private AsScylla() {}
+
+  private static ScyllaProxy start() {
+    try {
+      return new ScyllaProxy(Ring.shared(1).contactPoints().getFirst());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// Returns the configuration of any keyspace behind the proxy.
+  public static CqlConfig config(String keyspace) {
+    return Configs.with(CqlConfig.of(List.of(PROXY.contact()), keyspace), Configs.patient());
+  }
+
+  /// Returns the session; closing the result has no effect.
+  public static Cql cql() {
+    return SharedKeyspace.lend(CQL);
+  }
+}

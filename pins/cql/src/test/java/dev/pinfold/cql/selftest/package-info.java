@@ -1,0 +1,4 @@
+@NullMarked
+package dev.pinfold.cql.selftest;
+
+import org.jspecify.annotations.NullMarked;
