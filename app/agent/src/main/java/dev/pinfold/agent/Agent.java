@@ -13,6 +13,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -65,6 +66,7 @@ public final class Agent implements AutoCloseable {
   private final Canaries canaries;
   private final SwarmConnector swarm;
   private final Verifier verifier;
+  private final VerifiedBuckets verified = new VerifiedBuckets();
   private final Scrubber scrubber;
 
   /// Orders the updates of the table's open state.
@@ -122,7 +124,7 @@ public final class Agent implements AutoCloseable {
     this.acknowledger =
         new Acknowledger(
             options, coordinator, table, outbox, fetcher, backoff(random), server, counters);
-    this.sizes = new SizeMeter(options, daemon, coordinator, table, outbox, watch);
+    this.sizes = new SizeMeter(options, daemon, coordinator, table, outbox, watch, verified);
     this.scrubber = new Scrubber(options, daemon, coordinator, watch, clock);
     this.worker =
         new Worker(
@@ -188,10 +190,15 @@ public final class Agent implements AutoCloseable {
   ///
   /// @throws dev.pinfold.base.ProblemException if a call to the daemon or the server fails
   public void verify() {
+    verify(Verification::run);
+  }
+
+  private void verify(Function<Verification, Verification.Result> comparison) {
     synchronized (verifying) {
       Verification.Result result =
-          new Verification(options, daemon, coordinator, this::isBusy, this::confirmed, random)
-              .run();
+          comparison.apply(
+              new Verification(
+                  options, daemon, coordinator, this::isBusy, this::confirmed, random, verified));
       if (result.adopted() > 0) {
         sizes.requestScan();
       }
@@ -327,7 +334,7 @@ public final class Agent implements AutoCloseable {
   private void verifyRepeatedly() throws InterruptedException {
     heartbeats.awaitKnown();
     scrubber.awaitLoaded();
-    verifier.run(this::verify);
+    verifier.run(this::verify, () -> verify(Verification::runOnChanged));
   }
 
   private void scrub() throws InterruptedException {

@@ -1,6 +1,7 @@
 package dev.pinfold.agent;
 
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,17 @@ public interface Coordinator {
   ///
   /// @param after the cursor from the previous page, or null for the first page
   Placement.Page placements(String peer, @Nullable String after, int max);
+
+  /// Returns a page of the peer's placements in some digest buckets. The page may also have
+  /// placements of other buckets.
+  default Placement.Page placements(String peer, BitSet buckets, @Nullable String after, int max) {
+    return placements(peer, after, max);
+  }
+
+  /// Returns the digests of the peer's pinned placements, or null if the server keeps none.
+  default @Nullable Digests digests(String peer) {
+    return null;
+  }
 
   /// Reports differences between the daemon and the placements. Returns one response per
   /// difference, in order.

@@ -9,15 +9,17 @@ final class DriftReport {
   private final String peer;
   private final Coordinator coordinator;
   private final int batch;
+  private final VerifiedBuckets verified;
   private final List<Drift> gathered = new ArrayList<>();
   private long missing;
   private long extra;
   private long adopted;
 
-  DriftReport(String peer, Coordinator coordinator, int batch) {
+  DriftReport(String peer, Coordinator coordinator, int batch, VerifiedBuckets verified) {
     this.peer = peer;
     this.coordinator = coordinator;
     this.batch = batch;
+    this.verified = verified;
   }
 
   void add(Drift drift) {
@@ -34,17 +36,22 @@ final class DriftReport {
     }
     List<Drift.Answer> answers = coordinator.drift(peer, List.copyOf(gathered));
     for (int i = 0; i < answers.size() && i < gathered.size(); i++) {
-      switch (answers.get(i).action()) {
+      Drift drift = gathered.get(i);
+      Drift.Action action = answers.get(i).action();
+      if (action != Drift.Action.IGNORED) {
+        verified.invalidate(drift.cid());
+      }
+      switch (action) {
         case QUEUED -> {
-          if (gathered.get(i).held()) {
+          if (drift.held()) {
             extra++;
           } else {
             missing++;
           }
         }
-        case SETTLED -> adopted += gathered.get(i).held() ? 1 : 0;
+        case SETTLED -> adopted += drift.held() ? 1 : 0;
         // The pin was not made by Pinfold.
-        case IGNORED -> {}
+        case IGNORED -> verified.foreign(drift.cid());
       }
     }
     gathered.clear();

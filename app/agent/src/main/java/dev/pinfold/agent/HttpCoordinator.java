@@ -11,6 +11,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.Problem.Kind;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.tls.TlsFailure;
+import dev.pinfold.model.PinDigests;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,9 +23,11 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -133,10 +136,50 @@ public final class HttpCoordinator implements Coordinator, AutoCloseable {
   }
 
   @Override
+  public @Nullable Digests digests(String peer) {
+    try {
+      Digests digests =
+          send(
+              request("GET", peer, "/digests"),
+              timeout,
+              body -> Wire.digests(JsonLines.object(body, LINE_BYTES_MAX)));
+      // A custom store may keep no digests.
+      return digests.sums().size() == PinDigests.BUCKETS ? digests : null;
+    } catch (ProblemException e) {
+      // Older servers lack the route.
+      if (e.problem().kind() == Kind.NOT_FOUND) {
+        return null;
+      }
+      throw e;
+    }
+  }
+
+  @Override
+  public Placement.Page placements(String peer, BitSet buckets, @Nullable String after, int max) {
+    if (buckets.cardinality() < PinDigests.BUCKETS) {
+      String list = buckets.stream().mapToObj(Integer::toString).collect(Collectors.joining(","));
+      try {
+        return placements(peer, "&buckets=" + list, after, max);
+      } catch (ProblemException e) {
+        // During a rolling upgrade, an older server may receive the request and reject the filter.
+        if (e.problem().kind() != Kind.INVALID) {
+          throw e;
+        }
+      }
+    }
+    return placements(peer, after, max);
+  }
+
+  @Override
   public Placement.Page placements(String peer, @Nullable String after, int max) {
+    return placements(peer, "", after, max);
+  }
+
+  private Placement.Page placements(String peer, String filter, @Nullable String after, int max) {
     String query =
         "/placements?max="
             + max
+            + filter
             + (after == null ? "" : "&after=" + URLEncoder.encode(after, StandardCharsets.UTF_8));
     return send(request("GET", peer, query), timeout, body -> page(body, max));
   }

@@ -44,6 +44,7 @@ final class SizeMeter {
   private final WorkTable table;
   private final Outbox outbox;
   private final DaemonMonitor watch;
+  private final VerifiedBuckets verified;
   private final BlockingQueue<Unsized> queue = new LinkedBlockingQueue<>(QUEUE_MAX);
   private final AtomicBoolean scanNeeded = new AtomicBoolean();
   private final Seldom throttle = new Seldom();
@@ -54,13 +55,15 @@ final class SizeMeter {
       Coordinator coordinator,
       WorkTable table,
       Outbox outbox,
-      DaemonMonitor watch) {
+      DaemonMonitor watch,
+      VerifiedBuckets verified) {
     this.options = options;
     this.daemon = daemon;
     this.coordinator = coordinator;
     this.table = table;
     this.outbox = outbox;
     this.watch = watch;
+    this.verified = verified;
   }
 
   void add(String cid, long epoch, boolean recursive) {
@@ -161,6 +164,7 @@ final class SizeMeter {
         throw (InterruptedException) new InterruptedException().initCause(e);
       }
       // If the pin still exists, the next verification queues it again.
+      verified.invalidate(pin.cid());
       String line = "cannot measure a pin: cid=" + pin.cid() + ": " + DaemonProblem.text(e);
       throttle.say("measure", more -> LOG.log(Level.INFO, line + more));
     }

@@ -2,12 +2,16 @@ package dev.pinfold.agent;
 
 import dev.pinfold.agent.KuboClient.PinKind;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.model.PinDigests;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.BitSet;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /// One comparison of the daemon's pins with the server's placements. Reports the differences to the
 /// server. Not thread-safe.
@@ -16,6 +20,8 @@ final class Verification {
   /*
    * How, in bounded memory, while both sides change:
    *
+   * 0. A periodic verification first drops the buckets whose digests show no drift. The other steps
+   *    cover only the remaining buckets, and usually none remain.
    * 1. The daemon's recursive and direct pins are streamed into a PinSet. If they are too many, the
    *    number of slices is doubled, and each slice takes all steps on its own.
    * 2. The placements are paged through; each marks its CID in the set. A placement that is pinned
@@ -38,6 +44,10 @@ final class Verification {
 
   private static final Logger LOG = System.getLogger(Verification.class.getName());
   private static final int SLICES_MAX = 1 << 10;
+
+  /// Work in flight makes its buckets differ for a moment, so a difference is measured again.
+  private static final int SAMPLES_MAX = 3;
+
   private static final List<PinKind> OWN_KINDS = List.of(PinKind.RECURSIVE, PinKind.DIRECT);
 
   private final String peer;
@@ -47,6 +57,16 @@ final class Verification {
   private final Predicate<String> busy;
   private final Consumer<Placement> onConfirmed;
   private final RandomGenerator random;
+  private final VerifiedBuckets verified;
+
+  /// The buckets to compare.
+  private final BitSet buckets = PinDigests.allBuckets();
+
+  /// The first complete sample of the comparison; null if there is none.
+  private VerifiedBuckets.@Nullable Sample sample;
+
+  /// Whether the daemon has ended a pin list with an error.
+  private boolean truncated;
 
   private long held;
   private long placements;
@@ -62,7 +82,8 @@ final class Verification {
       Coordinator coordinator,
       Predicate<String> busy,
       Consumer<Placement> onConfirmed,
-      RandomGenerator random) {
+      RandomGenerator random,
+      VerifiedBuckets verified) {
     this.peer = options.peer();
     this.limits = options.limits();
     this.daemon = daemon;
@@ -70,9 +91,24 @@ final class Verification {
     this.busy = busy;
     this.onConfirmed = onConfirmed;
     this.random = random;
+    this.verified = verified;
   }
 
+  /// Compares the buckets whose digests show possible drift.
+  Result runOnChanged() {
+    for (int i = 0; i < SAMPLES_MAX && verified.hasAny(buckets); i++) {
+      VerifiedBuckets.Sample now = listAll((_, _) -> {});
+      if (now == null) {
+        break;
+      }
+      buckets.andNot(verified.unchanged(now));
+    }
+    return buckets.isEmpty() ? new Result(0, 0, 0, 0, 0, 0) : run();
+  }
+
+  /// Compares all pins.
   Result run() {
+    verified.begin(buckets);
     long salt = random.nextLong();
     int slices = 1;
     int slice = 0;
@@ -87,6 +123,9 @@ final class Verification {
       held += pins.size();
       compare(pins);
       slice++;
+    }
+    if (sample != null) {
+      verified.end(sample);
     }
     return new Result(held, placements, missing, extra, adopted, slices);
   }
@@ -103,20 +142,47 @@ final class Verification {
   /// Returns false if the daemon has too many pins for the set.
   private boolean fill(PinSet pins) {
     try {
-      for (PinKind kind : OWN_KINDS) {
-        list(
-            kind,
-            pin -> {
-              pins.add(pin.cid(), kind == PinKind.RECURSIVE);
-              if (pins.size() > limits.comparedPins()) {
-                throw new FullException();
-              }
-            });
+      VerifiedBuckets.Sample now =
+          listAll(
+              (cid, recursive) -> {
+                if (isCompared(cid)) {
+                  pins.add(cid, recursive);
+                }
+                if (pins.size() > limits.comparedPins()) {
+                  throw new FullException();
+                }
+              });
+      // A later slice's sample could hide a loss in a slice that is already compared.
+      if (held == 0 && placements == 0) {
+        sample = now;
       }
       return true;
     } catch (FullException e) {
       return false;
     }
+  }
+
+  private boolean isCompared(String cid) {
+    return buckets.get(PinDigests.bucket(cid));
+  }
+
+  /// Streams the daemon's recursive and direct pins, and measures the offsets of the digests.
+  ///
+  /// @return null if the server has no digests or the daemon's list is incomplete
+  private VerifiedBuckets.@Nullable Sample listAll(BiConsumer<String, Boolean> consumer) {
+    Digests server = coordinator.digests(peer);
+    VerifiedBuckets.Sample now = server == null ? null : new VerifiedBuckets.Sample(server);
+    for (PinKind kind : OWN_KINDS) {
+      list(
+          kind,
+          pin -> {
+            consumer.accept(pin.cid(), kind == PinKind.RECURSIVE);
+            if (now != null) {
+              now.add(pin.cid(), kind == PinKind.RECURSIVE);
+            }
+          });
+    }
+    return truncated ? null : now;
   }
 
   /// Streams the daemon's pins. Kubo aborts the list at an unreadable pin. The remaining pins then
@@ -125,6 +191,7 @@ final class Verification {
     try {
       daemon.pinLs(kind, consumer);
     } catch (ProblemException e) {
+      truncated = true;
       if (!DaemonProblem.is(e, DaemonProblem.FAILED)) {
         throw e;
       }
@@ -133,12 +200,12 @@ final class Verification {
   }
 
   private void compare(PinSet pins) {
-    DriftReport report = new DriftReport(peer, coordinator, limits.batch());
+    DriftReport report = new DriftReport(peer, coordinator, limits.batch(), verified);
     String after = null;
     do {
-      Placement.Page page = coordinator.placements(peer, after, limits.page());
+      Placement.Page page = coordinator.placements(peer, buckets, after, limits.page());
       for (Placement placement : page.placements()) {
-        if (pins.covers(placement.cid())) {
+        if (isCompared(placement.cid()) && pins.covers(placement.cid())) {
           compare(placement, pins, report);
         }
       }
@@ -160,7 +227,9 @@ final class Verification {
       case PINNED -> {
         if (pins.mark(cid, placement.recursive())) {
           onConfirmed.accept(placement);
-        } else if (!busy.test(cid) && !daemon.holds(cid, placement.recursive())) {
+        } else if (busy.test(cid)) {
+          verified.invalidate(cid);
+        } else if (!daemon.holds(cid, placement.recursive())) {
           report.add(new Drift(cid, false));
         }
       }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 /// Decides when to compare the daemon's pins with the placements: at startup, at an interval, on
@@ -26,6 +27,10 @@ final class Verifier {
   private final Backoff backoff;
   private final Signal requested = new Signal();
   private final CountDownLatch first = new CountDownLatch(1);
+  private final AtomicLong fullRequests = new AtomicLong();
+
+  /// Used only by the verifying thread.
+  private long fullRequestsServed;
 
   Verifier(
       AgentOptions options,
@@ -46,6 +51,7 @@ final class Verifier {
 
   /// Schedules a full verification. If one is running, another follows it.
   void request() {
+    fullRequests.incrementAndGet();
     requested.raise();
   }
 
@@ -55,12 +61,15 @@ final class Verifier {
   }
 
   /// Runs verifications until the thread is interrupted.
-  void run(Runnable verification) throws InterruptedException {
+  ///
+  /// @param full compares all pins
+  /// @param periodic compares the pins whose digests differ
+  void run(Runnable full, Runnable periodic) throws InterruptedException {
     while (true) {
       try {
         watch.awaitUp();
         requested.clear();
-        verification.run();
+        runEither(full, periodic);
         server.answered(ServerOutageLog.Call.VERIFICATION);
         backoff.reset();
         first.countDown();
@@ -71,6 +80,12 @@ final class Verifier {
         Thread.sleep(backoff.next());
       }
     }
+  }
+
+  private void runEither(Runnable full, Runnable periodic) {
+    long requests = fullRequests.get();
+    (requests == fullRequestsServed ? periodic : full).run();
+    fullRequestsServed = requests;
   }
 
   /// Checks one canary per probe interval until the thread is interrupted.

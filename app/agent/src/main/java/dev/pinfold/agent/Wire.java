@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -184,6 +185,16 @@ final class Wire {
             .put("repaired", scrub.repaired());
     scrub.damaged().forEach(node.putArray("damaged_cids")::add);
     return node;
+  }
+
+  static Digests digests(JsonNode node) throws JsonLines.BadAnswerException {
+    List<String> sums = node.path("digests").valueStream().map(JsonNode::asText).toList();
+    try {
+      return new Digests(
+          sums.stream().map(HexFormat::fromHexDigitsToLong).toList(), number(node, "queued"));
+    } catch (IllegalArgumentException _) {
+      throw new JsonLines.BadAnswerException("a digest is not a 64-bit hexadecimal number");
+    }
   }
 
   static ScrubState scrubState(JsonNode node) throws JsonLines.BadAnswerException {

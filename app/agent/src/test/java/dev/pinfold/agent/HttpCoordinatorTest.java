@@ -11,6 +11,8 @@ import dev.pinfold.base.ProblemException;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -33,6 +35,27 @@ final class HttpCoordinatorTest {
   void stop() {
     coordinator.close();
     server.close();
+  }
+
+  @Test
+  void digests() {
+    String sums = String.join(",", Collections.nCopies(256, "\"fffffffffffffffe\""));
+    server.answer(
+        "GET /admin/v1/peers/p/digests", 200, "{\"queued\":3,\"digests\":[" + sums + "]}");
+    assertEquals(new Digests(Collections.nCopies(256, -2L), 3), coordinator.digests("p"));
+  }
+
+  @Test
+  void anOlderServerHasNoDigestsAndRejectsTheBucketFilter() {
+    server.answer("GET /admin/v1/peers/p/digests", 404, "");
+    assertNull(coordinator.digests("p"));
+
+    server.answer("GET /admin/v1/peers/p/placements?max=5&buckets=0,2", 400, "");
+    server.answer("GET /admin/v1/peers/p/placements?max=5", 200, "{\"next\":null}\n");
+    assertEquals(
+        new Placement.Page(List.of(), null),
+        coordinator.placements("p", BitSet.valueOf(new long[] {0b101}), null, 5));
+    assertEquals(3, server.requests.size());
   }
 
   @Test

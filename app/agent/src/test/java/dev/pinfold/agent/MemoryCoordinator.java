@@ -4,11 +4,15 @@ import dev.pinfold.agent.Acknowledgement.State;
 import dev.pinfold.agent.Placement.Status;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.model.PinDigests;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Condition;
@@ -51,6 +55,15 @@ final class MemoryCoordinator implements Coordinator {
   private volatile Heartbeat.Neighbors neighbors = new Heartbeat.Neighbors("", List.of());
   private Map<String, Boolean> checks = Map.of();
   private boolean verify;
+
+  /// The buckets of each request for placements.
+  final List<BitSet> listedBuckets = new CopyOnWriteArrayList<>();
+
+  volatile boolean hasDigests = true;
+  volatile long digestStart = 17;
+
+  /// The queue length that the digests report.
+  volatile long queued;
 
   /// Also those that failed.
   final AtomicInteger heartbeatCalls = new AtomicInteger();
@@ -320,6 +333,30 @@ final class MemoryCoordinator implements Coordinator {
           }
           return new Placement.Page(page, null);
         });
+  }
+
+  @Override
+  public Placement.Page placements(String peer, BitSet buckets, @Nullable String after, int max) {
+    listedBuckets.add((BitSet) buckets.clone());
+    return placements(peer, after, max);
+  }
+
+  @Override
+  public @Nullable Digests digests(String peer) {
+    Digests digests =
+        call(
+            () -> {
+              long[] sums = new long[PinDigests.BUCKETS];
+              Arrays.fill(sums, digestStart);
+              entries.forEach(
+                  (cid, entry) -> {
+                    if (entry.status == Status.PINNED) {
+                      sums[PinDigests.bucket(cid)] += PinDigests.term(cid, entry.item.recursive());
+                    }
+                  });
+              return new Digests(Arrays.stream(sums).boxed().toList(), queued);
+            });
+    return hasDigests ? digests : null;
   }
 
   @Override

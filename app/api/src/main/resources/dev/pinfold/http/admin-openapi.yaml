@@ -1306,6 +1306,32 @@ paths:
                     $ref: "#/components/schemas/Epoch"
         default:
           $ref: "#/components/responses/Problem"
+  /v1/peers/{peer}/digests:
+    parameters:
+      - $ref: "#/components/parameters/peer"
+    get:
+      operationId: digests
+      tags: [peers]
+      summary: Get the digests of a peer's pinned placements
+      description: An agent compares them with its daemon's pins to find the buckets that may have drifted. No pin is read.
+      responses:
+        "200":
+          description: The digests.
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [queued, digests]
+                properties:
+                  queued:
+                    type: integer
+                    description: The number of the peer's placements with the status `queued`.
+                  digests:
+                    type: array
+                    description: One 64-bit sum in hexadecimal for each of the 256 buckets. Only its changes are meaningful.
+                    items: {type: string}
+        default:
+          $ref: "#/components/responses/Problem"
   /v1/peers/{peer}/placements:
     parameters:
       - $ref: "#/components/parameters/peer"
@@ -1314,9 +1340,18 @@ paths:
       tags: [peers]
       summary: List a peer's placements
       description: |-
-        A page may be short or empty without being the last. Listing `pinned` placements scans all pins.
-        Without that status, the cost is proportional to the result.
+        A page may be short or empty without being the last. The cost of listing `pinned` placements is proportional to
+        the peer's own pins. Without that status, it is proportional to the result.
       parameters:
+        - name: buckets
+          in: query
+          description: Return only placements in these comma-separated digest buckets.
+          style: form
+          explode: false
+          schema:
+            type: array
+            maxItems: 256
+            items: {type: integer, minimum: 0, maximum: 255}
         - name: status
           in: query
           description: Return only placements with one of these comma-separated statuses.

@@ -134,6 +134,7 @@ class PeerTokensTest {
 
     assertEquals(
         List.of(
+            "admin GET /v1/peers/{peer}/digests",
             "admin GET /v1/peers/{peer}/placements",
             "admin GET /v1/peers/{peer}/scrub",
             "admin GET /v1/peers/{peer}/work",

@@ -158,6 +158,16 @@ public final class IndexScan {
     return new IndexScan(entries, index, head, equal, low, high, bounded, down, position);
   }
 
+  /// Continues after a document. All values must be fixed by [#equal].
+  ///
+  /// @param sortKey the document's [ReadView#sortKey], or null for the beginning
+  public IndexScan afterDocument(byte @Nullable [] sortKey) {
+    if (equal != index.fields()) {
+      throw wrong("afterDocument() requires all fields of index " + index.name() + " to be fixed");
+    }
+    return behind(sortKey == null ? null : IndexEntry.positionOf(head, sortKey));
+  }
+
   /// Opens a cursor. It must be closed before the view is.
   public IndexCursor open() {
     return new IndexCursor(scan(low, down), index);

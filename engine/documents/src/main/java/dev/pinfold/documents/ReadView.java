@@ -94,6 +94,14 @@ public abstract class ReadView implements AutoCloseable {
         source, source.documents(fromSlot, toSlot, after == null ? null : source.keyOf(after)));
   }
 
+  /// Returns the sort key of a document, which need not exist. Scans, and index entries with equal
+  /// values, are in the unsigned order of these keys.
+  ///
+  /// @throws ProblemException `invalid_id`
+  public byte[] sortKey(String collection, String id) {
+    return source(collection).keyOf(id);
+  }
+
   /// Begins a scan of an index.
   ///
   /// @throws ProblemException `index_not_found` if there was no such complete index when the view

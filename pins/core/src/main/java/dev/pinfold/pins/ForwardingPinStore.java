@@ -9,6 +9,7 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.usage.UsageCounters;
 import java.time.Instant;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -99,6 +100,16 @@ public abstract class ForwardingPinStore implements PinStore {
   public PinPage unsettled(
       String peer, Set<PlacementStatus> statuses, int max, @Nullable String token) {
     return call("unsettled", () -> delegate().unsettled(peer, statuses, max, token));
+  }
+
+  @Override
+  public PinPage placed(String peer, BitSet buckets, @Nullable Cid after, int max) {
+    return call("placed", () -> delegate().placed(peer, buckets, after, max));
+  }
+
+  @Override
+  public List<Long> digests(String peer) {
+    return call("digests", () -> delegate().digests(peer));
   }
 
   @Override

@@ -4,7 +4,9 @@ import dev.pinfold.base.Cancellation;
 import dev.pinfold.base.MemoryPool;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinDigests;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +18,11 @@ public final class PinBatches {
 
   /// The number of pins per read, chosen so that large ones fit into one batch.
   private static final int READ_MAX = (int) (MemoryPool.batchBytes() / (64 << 10));
+
+  private static final int SCAN_PAGE = 100;
+
+  /// Limits the duration of one call that filters a scan.
+  private static final int SCANNED_PER_RESULT = 100;
 
   private PinBatches() {}
 
@@ -35,6 +42,30 @@ public final class PinBatches {
       }
     }
     return page;
+  }
+
+  /// Implements [PinStore#placed] by a scan of all pins.
+  public static PinStore.PinPage placed(
+      PinStore store, String peer, BitSet buckets, @Nullable Cid after, int max) {
+    List<Pin> found = new ArrayList<>();
+    Cid last = after;
+    for (long scanned = 0; scanned < (long) SCANNED_PER_RESULT * max; ) {
+      List<Pin> page = page(store, last, Math.min(SCAN_PAGE, max));
+      if (page.isEmpty()) {
+        return new PinStore.PinPage(found, null);
+      }
+      for (Pin pin : page) {
+        if (pin.placements().containsKey(peer) && buckets.get(PinDigests.bucket(pin.cid()))) {
+          found.add(pin.abridged());
+          if (found.size() == max) {
+            return new PinStore.PinPage(found, pin.cid().toString());
+          }
+        }
+      }
+      last = page.getLast().cid();
+      scanned += page.size();
+    }
+    return new PinStore.PinPage(found, String.valueOf(last));
   }
 
   /// Returns the pins of the first CIDs, at least one, with null for each missing pin.

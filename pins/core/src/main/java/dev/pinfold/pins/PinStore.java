@@ -2,6 +2,7 @@ package dev.pinfold.pins;
 
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinDigests;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinStatus;
@@ -10,6 +11,7 @@ import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.usage.UsageCounters;
 import java.time.Instant;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -169,6 +171,27 @@ public interface PinStore extends AutoCloseable {
                 })
             .toList(),
         all.next());
+  }
+
+  /// Returns the [abridged][Pin#abridged] pins with a placement on a peer, in a stable order. A
+  /// page
+  /// may be short or empty without being the last. Its token is the CID to continue after.
+  ///
+  /// The default scans all pins. A store with an index by peer reads only the peer's own.
+  ///
+  /// @param buckets selects pins by their [PinDigests#bucket]
+  /// @param after any CID, or null for the first page
+  default PinPage placed(String peer, BitSet buckets, @Nullable Cid after, int max) {
+    return PinBatches.placed(this, peer, buckets, after, max);
+  }
+
+  /// Returns a peer's digest for each bucket, or an empty list if the store keeps none.
+  ///
+  /// Only differences are meaningful: a command changes a digest as [PinDigests#differences]
+  /// defines. A digest starts at an arbitrary value, and may jump to another one, for example when
+  /// the store is reopened.
+  default List<Long> digests(String peer) {
+    return List.of();
   }
 
   /// A page of pins.

@@ -73,6 +73,7 @@ public final class AdminApi {
           .add("GET /v1/peers/{peer}/work", PEER_PIN, RETRY, a -> a.agent::work)
           .add("POST /v1/peers/{peer}/acks", PEER_PIN, RETRY, REPORTS, a -> a.agent::acknowledge)
           .add("GET /v1/peers/{peer}/placements", PEER_READ, RETRY, a -> a.agent::placements)
+          .add("GET /v1/peers/{peer}/digests", PEER_READ, RETRY, a -> a.agent::digests)
           .add("POST /v1/peers/{peer}/drift", PEER_PIN, RETRY, REPORTS, a -> a.agent::drift)
           .add("GET /v1/peers/{peer}/scrub", PEER_READ, RETRY, a -> a.scrubs::get)
           .add("PUT /v1/peers/{peer}/scrub", PEER_PIN, RETRY, kib(256), a -> a.scrubs::report)

@@ -12,6 +12,7 @@ import dev.pinfold.http.json.JsonValue.JsonObject;
 import dev.pinfold.http.json.JsonWriter;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinDigests;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinMode;
 import dev.pinfold.model.Placement;
@@ -30,12 +31,15 @@ import dev.pinfold.pins.service.PinChecks;
 import dev.pinfold.pins.service.RestoreMark;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.EnumSet;
+import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +59,7 @@ final class AgentResource {
   private static final int ORIGINS_CHARS_MAX = 16_000;
 
   private static final int NEIGHBOR_ADDRESSES_MAX = 32;
+  private static final Pattern BUCKET = Pattern.compile("[0-9]{1,3}");
 
   private final PeerWork work;
   private final GarbageCollections collections;
@@ -278,8 +283,20 @@ final class AgentResource {
 
   // ---- verification
 
+  void digests(Exchange exchange) {
+    Parameters _ = Parameters.of(exchange);
+    String peer = PeersResource.known(exchange, peers);
+    long queued = store.placementCounts(peer).getOrDefault(PlacementStatus.QUEUED, 0L);
+    List<String> digests = store.digests(peer).stream().map(HexFormat.of()::toHexDigits).toList();
+    exchange.json(
+        Json.document(
+            json ->
+                json.beginObject().number("queued", queued).texts("digests", digests).endObject()));
+  }
+
   void placements(Exchange exchange) {
-    Parameters parameters = Parameters.of(exchange, "max", "after", "status");
+    Parameters parameters = Parameters.of(exchange, "max", "after", "status", "buckets");
+    BitSet buckets = buckets(parameters);
     int max = (int) parameters.number("max", PAGE_MAX, 1, PAGE_MAX);
     Set<PlacementStatus> statuses = statuses(parameters);
     String after = parameters.text("after");
@@ -288,22 +305,36 @@ final class AgentResource {
     if (statuses.stream().noneMatch(PlacementStatus::isSettled)) {
       page = store.unsettled(peer, statuses, max, after);
     } else {
-      PeerWork.Held held = work.placements(peer, after == null ? null : token(after), max);
-      Cid next = held.next();
-      page = new PinStore.PinPage(held.pins(), next == null ? null : next.toString());
+      page = store.placed(peer, buckets, after == null ? null : token(after), max);
     }
     answer(
         exchange,
         sink -> {
           for (Pin pin : page.pins()) {
             Placement placement = pin.placements().get(peer);
-            if (placement != null && statuses.contains(placement.status())) {
+            if (placement != null
+                && statuses.contains(placement.status())
+                && buckets.get(PinDigests.bucket(pin.cid()))) {
               sink.item(Json.document(json -> placement(pin, placement, json)));
             }
           }
           sink.item(
               Json.document(json -> json.beginObject().text("next", page.next()).endObject()));
         });
+  }
+
+  /// Parses the `buckets` parameter. Without it, all buckets are selected.
+  private static BitSet buckets(Parameters parameters) {
+    BitSet buckets = new BitSet();
+    for (String number : parameters.list("buckets", PinDigests.BUCKETS)) {
+      int bucket = BUCKET.matcher(number).matches() ? Integer.parseInt(number) : -1;
+      if (bucket < 0 || bucket >= PinDigests.BUCKETS) {
+        throw Parameters.invalid(
+            "buckets", number, "whole numbers from 0 to " + (PinDigests.BUCKETS - 1));
+      }
+      buckets.set(bucket);
+    }
+    return buckets.isEmpty() ? PinDigests.allBuckets() : buckets;
   }
 
   /// Parses the `status` parameter. Without it, all statuses are selected.

@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.http.MemoryTransport;
+import dev.pinfold.model.PinDigests;
 import dev.pinfold.pins.service.GarbageCollections;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -309,6 +311,35 @@ class AgentProtocolTest {
     assertEquals(1, pinned.size());
     assertEquals(
         "invalid_parameter", server.get("/v1/peers/p1/placements?status=pin_error").code());
+  }
+
+  @Test
+  void aDigestChangesWithItsBucketWhichCanBeListedAlone() {
+    server.beat("p1", "s1");
+    pin(CID, "{}");
+    pin(TestServer.cid("other"), "{}");
+    JsonNode before = server.get("/v1/peers/p1/digests").json();
+    assertEquals(2, before.path("queued").asInt());
+    for (JsonNode item : work()) {
+      if (item.path("cid").asText().equals(CID)) {
+        acknowledge(CID, item.path("epoch").asLong(), "pinned", "");
+      }
+    }
+    JsonNode after = server.get("/v1/peers/p1/digests").json();
+    int bucket = PinDigests.bucket(CID);
+    for (int i = 0; i < PinDigests.BUCKETS; i++) {
+      assertEquals(
+          i == bucket ? PinDigests.term(CID, true) : 0,
+          HexFormat.fromHexDigitsToLong(after.path("digests").path(i).asText())
+              - HexFormat.fromHexDigitsToLong(before.path("digests").path(i).asText()));
+    }
+    List<JsonNode> lines = server.get("/v1/peers/p1/placements?buckets=" + bucket).lines();
+    assertEquals(List.of(CID, ""), lines.stream().map(line -> line.path("cid").asText()).toList());
+    for (String invalid : List.of("256", "-1", "x", "99999999999")) {
+      assertEquals(
+          "invalid_parameter", server.get("/v1/peers/p1/placements?buckets=" + invalid).code());
+    }
+    assertEquals("peer_not_found", server.get("/v1/peers/p9/digests").code());
   }
 
   @Test

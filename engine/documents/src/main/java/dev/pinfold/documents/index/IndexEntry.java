@@ -81,6 +81,14 @@ public final class IndexEntry {
     return start;
   }
 
+  /// The position of an entry with the given values and [#documentKey].
+  public static byte[] positionOf(byte[] values, byte[] document) {
+    byte[] position = Arrays.copyOf(values, values.length + 1 + document.length);
+    position[values.length] = BORDER;
+    System.arraycopy(document, 0, position, values.length + 1, document.length);
+    return position;
+  }
+
   // ---- reading keys
 
   /// The position of an entry: its key without the index id.

@@ -3,10 +3,11 @@ package dev.pinfold.pins.service;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinDigests;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Outcome;
-import dev.pinfold.pins.PinBatches;
+import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Submission;
 import java.time.Clock;
 import java.time.Duration;
@@ -26,9 +27,6 @@ public final class PeerWork {
 
   /// The most items handed out at once.
   public static final int WORK_MAX = 1_000;
-
-  /// The number of pins read at a time. It is small because each pin may have a lot of metadata.
-  private static final int PAGE = 100;
 
   private static final Duration WAIT_MAX = Duration.ofSeconds(60);
   private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
@@ -252,32 +250,14 @@ public final class PeerWork {
         : outcome;
   }
 
-  /// Returns the pins placed on a peer, in store order and without their metadata.
+  /// Returns the pins placed on a peer, in a stable order and without their metadata.
   ///
   /// @param after the last pin of the previous page, or null for the first page
   /// @return at most `max` pins, and a cursor
   public Held placements(String peer, @Nullable Cid after, int max) {
-    List<Pin> found = new ArrayList<>();
-    Cid last = after;
-    int looked = 0;
-    // Limits the number of pins scanned in one call.
-    while (found.size() < max && looked < 100 * max) {
-      List<Pin> page = PinBatches.page(service.store(), last, Math.min(PAGE, max));
-      for (Pin pin : page) {
-        if (pin.placements().containsKey(peer)) {
-          found.add(pin.abridged());
-        }
-        last = pin.cid();
-        if (found.size() == max) {
-          return new Held(found, last);
-        }
-      }
-      looked += page.size();
-      if (page.isEmpty()) {
-        return new Held(found, null);
-      }
-    }
-    return new Held(found, last);
+    PinStore.PinPage page = service.store().placed(peer, PinDigests.allBuckets(), after, max);
+    String next = page.next();
+    return new Held(page.pins(), next == null ? null : Cid.parse(next));
   }
 
   /// A page of a peer's placements.

@@ -219,7 +219,9 @@ final class ChangePlanner {
             segment,
             leadVersion,
             bytes,
-            lists.writes(delta, gone, number));
+            lists
+                .placements()
+                .extend(lists.writes(delta, gone, number), change.before(), after, number));
     return true;
   }
 

@@ -2,6 +2,7 @@ package dev.pinfold.cql.pins;
 
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.cql.Statement;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.pins.changes.FeedReader;
@@ -12,6 +13,7 @@ import dev.pinfold.cql.pins.lists.Coverage;
 import dev.pinfold.cql.pins.lists.Entry;
 import dev.pinfold.cql.pins.lists.ListDelta;
 import dev.pinfold.cql.pins.lists.Lists;
+import dev.pinfold.cql.pins.lists.PlacementIndex;
 import dev.pinfold.cql.pins.rows.Columns;
 import dev.pinfold.cql.pins.rows.PinRows;
 import dev.pinfold.cql.pins.rows.PinRows.RowKey;
@@ -20,6 +22,7 @@ import dev.pinfold.cql.pins.rows.Stored;
 import dev.pinfold.cql.pins.writers.Numbers;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.cql.session.Decision;
+import dev.pinfold.cql.session.Mutations;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
@@ -51,7 +54,8 @@ import org.jspecify.annotations.Nullable;
 ///   still wins.
 /// - A pin in the wrong partition is moved ([Misplaced]).
 /// - An orphaned request row is deleted if its pin is unchanged.
-/// - In a keyspace that predates the tag and priority lists, the missing entries are inserted, and
+/// - In a keyspace that predates the tag, priority or placement lists, the missing entries are
+/// inserted, and
 ///   a complete run marks those lists as complete. Without repair, they are not reported as errors.
 /// - Wrong counts are corrected by adding the difference to this writer's row.
 /// - In a keyspace that predates the usage counters, they are computed in the same way and marked
@@ -106,6 +110,7 @@ public final class Check {
   private final CountsCheck counts;
   private final Coverage coverage;
   private final Coverage usageCoverage;
+  private final Coverage placementCoverage;
   private final Misplaced misplaced;
   private final PreparedStatement range;
 
@@ -119,6 +124,7 @@ public final class Check {
       Counts counts,
       Coverage coverage,
       Coverage usageCoverage,
+      Coverage placementCoverage,
       Misplaced misplaced) {
     this.cql = cql;
     this.feed = feed;
@@ -129,6 +135,7 @@ public final class Check {
     this.counts = new CountsCheck(counts, numbers);
     this.coverage = coverage;
     this.usageCoverage = usageCoverage;
+    this.placementCoverage = placementCoverage;
     this.misplaced = misplaced;
     this.range =
         cql.prepare(
@@ -165,6 +172,9 @@ public final class Check {
     /// Whether entries by tag and priority may be missing.
     private final boolean isPartial = !coverage.isWhole();
 
+    /// Whether a placement that is missing in the index by peer is an error.
+    private final boolean expectsPlacements = placementCoverage.isWhole();
+
     /// Whether all requests were looked at.
     private boolean isWhole = true;
 
@@ -191,6 +201,9 @@ public final class Check {
       }
       if (repair && first == 0 && isWhole) {
         coverage.complete();
+      }
+      if (repair && first == 0) {
+        placementCoverage.complete();
       }
       age();
       boolean counted = first == 0 && feed.last() == before && numbers.isQuiet();
@@ -298,10 +311,12 @@ public final class Check {
       Iterator<PrimaryRowReader.Seen> seen =
           truth.read(wanted.stream().flatMap(List::stream).toList()).iterator();
       Map<Cid, Stored> there = new HashMap<>();
+      List<Stored> placed = new ArrayList<>();
       Set<Entry> entries = new HashSet<>();
       for (int i = 0; i < batch.size(); i++) {
         List<PrimaryRowReader.Seen> parts = wanted.get(i).stream().map(_ -> seen.next()).toList();
         Stored stored = parts.getFirst().stored();
+        placed.add(stored);
         // A concurrent change writes its own secondary data.
         if (parts.stream().allMatch(part -> part.stored().number() == stored.number())) {
           Cid cid = wanted.get(i).getFirst().cid();
@@ -320,6 +335,32 @@ public final class Check {
         missing.computeIfAbsent(entry.cid(), _ -> new HashSet<>()).add(entry);
       }
       missing.forEach((cid, some) -> missing(cid, Objects.requireNonNull(there.get(cid)), some));
+      checkPlacements(placed);
+    }
+
+    /// Finds the placements that the index by peer lacks.
+    private void checkPlacements(List<Stored> batch) {
+      Map<Cid, Stored> byCid = new HashMap<>();
+      List<Pin> all = new ArrayList<>();
+      for (Stored stored : batch) {
+        Pin pin = stored.pin();
+        if (pin != null) {
+          byCid.put(pin.cid(), stored);
+          all.add(pin);
+        }
+      }
+      List<Statement<?>> insertions = new ArrayList<>();
+      for (PlacementIndex.Key key : lists.placements().missing(all)) {
+        Stored stored = Objects.requireNonNull(byCid.get(key.cid()));
+        // Also if the pin has changed since: a later deletion has a greater timestamp.
+        insertions.add(lists.placements().insertion(key, stored.number()));
+        if (expectsPlacements && isStill(stored, key.cid())) {
+          tell("entry_missing", key.cid(), "placements of " + key.peer(), repair);
+        }
+      }
+      if (repair) {
+        cql.write(Mutations.joined(insertions));
+      }
     }
 
     private static boolean isOfSame(Row a, Row b) {

@@ -23,6 +23,7 @@ import dev.pinfold.cql.pins.writers.Writers;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinDigests;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinStatus;
@@ -32,6 +33,7 @@ import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PastOperation;
+import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.RequestQuery;
@@ -43,6 +45,8 @@ import java.lang.System.Logger;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -80,6 +84,7 @@ public final class CqlPinStore implements MovablePinStore {
   private final Scans scans;
   private final Check check;
   private final CqlUsage usage;
+  private final Coverage placementCoverage;
 
   private CqlPinStore(Cql cql, PinRules rules, Clock clock, Writers writers, KnownPins known) {
     this.cql = cql;
@@ -100,6 +105,7 @@ public final class CqlPinStore implements MovablePinStore {
     this.counts = new Counts(cql, writers, numbers::openNumbers);
     Coverage coverage = new Coverage(cql, Coverage.LISTS, slots.isNew());
     Coverage usageCoverage = new Coverage(cql, Coverage.USAGE, slots.isNew());
+    this.placementCoverage = new Coverage(cql, Coverage.PLACEMENTS, slots.isNew());
     this.lists = new Lists(cql, truth, clock, this::settled, coverage::isWhole);
     this.events = new Events(cql, slots);
 
@@ -149,6 +155,7 @@ public final class CqlPinStore implements MovablePinStore {
             counts,
             coverage,
             usageCoverage,
+            placementCoverage,
             new Misplaced(cql, slots, events, this));
     this.usage =
         new CqlUsage(counts, new CountsCheck(counts, numbers), usageCoverage, scans::awaitMoment);
@@ -377,6 +384,23 @@ public final class CqlPinStore implements MovablePinStore {
   public PinPage unsettled(
       String peer, Set<PlacementStatus> statuses, int max, @Nullable String token) {
     return lists.unsettled(statuses, max, token, Set.of(peer));
+  }
+
+  @Override
+  public PinPage placed(String peer, BitSet buckets, @Nullable Cid after, int max) {
+    return placementCoverage.isWhole()
+        ? lists.placements().page(peer, buckets, after, max)
+        : PinBatches.placed(this, peer, buckets, after, max);
+  }
+
+  @Override
+  public List<Long> digests(String peer) {
+    List<Long> digests = new ArrayList<>(PinDigests.BUCKETS);
+    while (digests.size() < PinDigests.BUCKETS) {
+      Arrays.stream(counts.signed(CountSubject.digests(peer, digests.size())))
+          .forEach(digests::add);
+    }
+    return digests;
   }
 
   @Override

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.datastax.oss.driver.api.core.cql.Row;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.pins.Check.Finding;
 import dev.pinfold.cql.pins.rows.Columns;
@@ -15,6 +16,7 @@ import dev.pinfold.cql.pins.rows.Slots;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinDigests;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.model.RequestId;
@@ -41,6 +43,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -143,6 +146,49 @@ class CheckTest {
     assertEquals(List.of(), check(false));
     execute("TRUNCATE requests_by_owner");
     assertEquals(100, check(true).size());
+  }
+
+  /// As after an upgrade from a version without the index by peer.
+  @Test
+  void placementsAreScannedUntilARepairHasIndexedThem() {
+    store.close();
+    execute("DELETE FROM facts WHERE name = 'placements' IF EXISTS");
+    Set<Cid> all = IntStream.range(0, 10).mapToObj(Samples::v1).collect(Collectors.toSet());
+    all.forEach(CheckTest::deletePlacementRow);
+    store = cluster.open(RetryPolicy.DEFAULT, CLOCK);
+    assertEquals(all, placed());
+    assertEquals(List.of(), check(false));
+
+    assertEquals(List.of(), check(true));
+    assertEquals(all, placed());
+    want(Samples.v1(4), 3, 400);
+    deletePlacementRow(Samples.v1(4));
+    assertEquals(9, placed().size(), "the index serves the listing now");
+    assertEquals(
+        List.of(new Finding("entry_missing", Samples.v1(4), "placements of a", false)),
+        check(false));
+  }
+
+  private Set<Cid> placed() {
+    return Set.copyOf(Invariants.placed(store, "a", PinDigests.allBuckets(), 4));
+  }
+
+  /// Deletes a row without shadowing a repair, whose timestamp is the pin's last change.
+  private static void deletePlacementRow(Cid cid) {
+    long bucket = PinDigests.bucket(cid);
+    try (Cql cql = cluster.cql()) {
+      Row pin =
+          cql.one(
+              cql.prepare("SELECT version FROM pins WHERE slot = ? AND cid = ? AND part = 0")
+                  .bind(Slots.open(cql).of(cid), ByteBuffer.wrap(cid.bytes())));
+      execute(
+          "DELETE FROM pins_by_peer USING TIMESTAMP ? WHERE peer = 'a' AND lane = 8 AND slice = ?"
+              + " AND position = ? AND cid = ?",
+          Objects.requireNonNull(pin).getLong(0) - 1,
+          bucket,
+          bucket,
+          ByteBuffer.wrap(cid.bytes()));
+    }
   }
 
   /// As after an upgrade from a version without usage counters, and a removal before the repair.

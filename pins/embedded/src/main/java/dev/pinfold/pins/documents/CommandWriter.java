@@ -86,23 +86,24 @@ final class CommandWriter {
   }
 
   /// Applies submissions about different pins, until their pins and requests reach `bytesMax`.
-  ///
-  /// @return the outcomes of those that were applied
-  List<Outcome> apply(
-      DatabaseTransaction transaction, List<Submission> submissions, long bytesMax) {
+  Written apply(DatabaseTransaction transaction, List<Submission> submissions, long bytesMax) {
+    List<Change> written = new ArrayList<>();
     long bytes = 0;
     CounterDeltas counting = new CounterDeltas();
     List<Outcome> outcomes = new ArrayList<>(submissions.size());
     for (Submission submission : submissions) {
-      outcomes.add(apply(transaction, counting, submission));
+      outcomes.add(apply(transaction, counting, submission, written));
       bytes += heapBytes(outcomes.getLast());
       if (bytes >= bytesMax) {
         break;
       }
     }
     counting.addTo(transaction);
-    return outcomes;
+    return new Written(outcomes, written);
   }
+
+  /// The outcomes of the submissions that a transaction applied, and their changes.
+  record Written(List<Outcome> outcomes, List<Change> changes) {}
 
   static long heapBytes(Outcome outcome) {
     return outcome instanceof Outcome.Done(Pin pin, PinRequest request, _)
@@ -111,7 +112,10 @@ final class CommandWriter {
   }
 
   private Outcome apply(
-      DatabaseTransaction transaction, CounterDeltas counting, Submission submission) {
+      DatabaseTransaction transaction,
+      CounterDeltas counting,
+      Submission submission,
+      List<Change> written) {
     Operation operation = submission.operation();
     if (operation != null) {
       ValueReader first =
@@ -133,6 +137,7 @@ final class CommandWriter {
     if (!change.isEmpty()) {
       write(transaction, counting, id, change, submission.audited());
       counting.usage(change.before(), change.after(), now);
+      written.add(change);
     }
     if (operation != null && change.outcome() instanceof Outcome.Done done) {
       transaction.put(

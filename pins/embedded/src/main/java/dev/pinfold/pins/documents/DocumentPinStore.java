@@ -21,6 +21,7 @@ import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PastOperation;
+import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.RequestQuery;
@@ -32,6 +33,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -79,6 +81,8 @@ public final class DocumentPinStore implements MovablePinStore {
   private final Lists lists;
   private final RequestLists requests;
   private final DocumentUsage usage;
+  private final PlacementIndex placements;
+  private final DigestTable digests = new DigestTable();
 
   /// Opens the store in a database, and creates its indexes.
   public DocumentPinStore(Database database, PinRules rules, Clock clock) {
@@ -99,6 +103,7 @@ public final class DocumentPinStore implements MovablePinStore {
     this.lists = new Lists(database);
     this.requests = new RequestLists(database);
     this.usage = new DocumentUsage(database);
+    this.placements = new PlacementIndex(database);
     PinIndexes.create(database);
   }
 
@@ -122,8 +127,7 @@ public final class DocumentPinStore implements MovablePinStore {
       writing.plan(submission, access);
     }
     try {
-      return database.transact(
-          access, transaction -> writing.apply(transaction, submissions, MemoryPool.batchBytes()));
+      return commit(access, submissions);
     } catch (ProblemException e) {
       if (submissions.size() > 1 && isOfOne(e.problem().kind())) {
         // One of them was refused, which must not touch the others.
@@ -141,8 +145,20 @@ public final class DocumentPinStore implements MovablePinStore {
             case INVALID, NOT_FOUND, CONFLICT, LIMIT, BUSY -> new Outcome.Refused(e.problem());
             case UNAVAILABLE, CORRUPT, CANCELLED, INTERNAL -> new Outcome.Unknown(e.problem());
           };
+      if (outcome instanceof Outcome.Unknown) {
+        digests.invalidate();
+      }
       return submissions.stream().map(_ -> outcome).toList();
     }
+  }
+
+  private List<Outcome> commit(Access access, List<Submission> submissions) {
+    CommandWriter.Written written =
+        database.transact(
+            access,
+            transaction -> writing.apply(transaction, submissions, MemoryPool.batchBytes()));
+    written.changes().forEach(digests::add);
+    return written.outcomes();
   }
 
   /// True if a problem of this kind comes from one command, so that others can be applied.
@@ -157,7 +173,11 @@ public final class DocumentPinStore implements MovablePinStore {
   @SuppressWarnings("deprecation") // Deprecated in PinStore only.
   public void install(List<PinImage> images) {
     Rounds.checkSize(images.size(), "pins");
-    installing.install(images);
+    try {
+      installing.install(images);
+    } finally {
+      digests.invalidate();
+    }
   }
 
   @Override
@@ -306,6 +326,18 @@ public final class DocumentPinStore implements MovablePinStore {
   }
 
   @Override
+  public PinPage placed(String peer, BitSet buckets, @Nullable Cid after, int max) {
+    return placements.isReady()
+        ? placements.page(peer, buckets, after, max)
+        : PinBatches.placed(this, peer, buckets, after, max);
+  }
+
+  @Override
+  public List<Long> digests(String peer) {
+    return digests.of(peer);
+  }
+
+  @Override
   public List<Pin> work(String peer, PinIntent intent, Instant now, int max) {
     return lists.work(peer, intent, now, max);
   }
@@ -425,6 +457,7 @@ public final class DocumentPinStore implements MovablePinStore {
 
   @Override
   public void close() {
+    placements.close();
     database.close();
   }
 

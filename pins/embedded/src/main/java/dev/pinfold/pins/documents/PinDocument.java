@@ -27,6 +27,7 @@ import java.util.TreeMap;
 /// allocations ["<peer>"]                           omitted if empty
 /// placements {"<peer>": {status, epoch, assigned, observed, due, attempts, error}}
 /// pending ["<peer>|<lane>|<due>"]                  the work queue entries of unsettled placements
+///         ["|<peer>"]                              a peer that unpins while others keep the pin
 /// status, size, updated, version
 /// ```
 ///
@@ -137,6 +138,9 @@ final class PinDocument {
       if (!placement.status().isSettled()) {
         pending.add(pending(entry.getKey(), placement, pin.spec().priority()));
       }
+      if (placement.status().intent() == PinIntent.RELEASED && !pin.allocations().isEmpty()) {
+        pending.add(leaving(entry.getKey()));
+      }
     }
     out.end();
     SpecFields.writeStrings("pending", pending, out);
@@ -147,6 +151,11 @@ final class PinDocument {
     Instant due = placement.due();
     return queue(peer, lane(placement, priority))
         + hex(due == null ? placement.observed().toEpochMilli() : due.toEpochMilli());
+  }
+
+  /// The index entry of a peer that has a placement but is not among the pin's allocations.
+  static String leaving(String peer) {
+    return SEPARATOR + peer;
   }
 
   /// Prefix of the entries in a lane of a peer's queue.

@@ -7,6 +7,8 @@ import dev.pinfold.documents.query.IndexRule;
 import dev.pinfold.documents.value.Path;
 import dev.pinfold.pins.Operation;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.LongConsumer;
 
 /// Defines the store's indexes. Each serves one kind of list and starts with the owner or the peer,
 /// so the cost of a list does not depend on other owners' or peers' data.
@@ -33,6 +35,9 @@ final class PinIndexes {
   /// Pins by peer, lane and due time of unfinished placements: the work queues.
   static final String BY_PENDING = "by-pending";
 
+  /// Pins by each allocated peer, see [PlacementIndex].
+  static final String BY_PEER = "by-peer";
+
   /// Operations, and events of CIDs without a pin, by time.
   static final String BY_TIME = "by-time";
 
@@ -41,6 +46,7 @@ final class PinIndexes {
   static void create(Database database) {
     // The order of their first use decides the order of locks: pins before what hangs on them.
     Collection pins = database.collection(DocumentPinStore.PINS);
+    boolean isNew = pins.indexes().isEmpty();
     ensure(pins, BY_PENDING, IndexOptions.SPARSE, "pending");
     Collection requests = database.collection(DocumentPinStore.REQUESTS);
     ensure(requests, BY_STATUS, IndexOptions.DEFAULT, "owner", "status", "created");
@@ -55,6 +61,24 @@ final class PinIndexes {
         BY_TIME,
         IndexOptions.SPARSE,
         EventsDocument.GONE);
+    if (isNew) {
+      createByPeer(database, _ -> {});
+    }
+  }
+
+  static boolean hasByPeer(Database database) {
+    return has(database.collection(DocumentPinStore.PINS), BY_PEER);
+  }
+
+  /// @param progress receives the number of indexed pins, and may throw to cancel
+  static void createByPeer(Database database, LongConsumer progress) {
+    database
+        .collection(DocumentPinStore.PINS)
+        .createIndex(BY_PEER, List.of(Path.parse("allocations")), progress);
+  }
+
+  private static boolean has(Collection collection, String name) {
+    return collection.indexes().stream().anyMatch(index -> index.name().equals(name));
   }
 
   static void createRelayed(Database database) {
@@ -68,7 +92,7 @@ final class PinIndexes {
   }
 
   static void ensure(Collection collection, String name, IndexOptions options, String... paths) {
-    if (collection.indexes().stream().noneMatch(index -> index.name().equals(name))) {
+    if (!has(collection, name)) {
       collection.createIndex(
           name, options, Arrays.stream(paths).map(Path::parse).toArray(Path[]::new));
     }

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinDigests;
 import dev.pinfold.model.PinIntent;
 import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinStatus;
@@ -17,6 +19,7 @@ import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.usage.Usage;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -116,6 +119,7 @@ public final class Invariants {
     Map<Integer, Set<RequestId>> ids = new HashMap<>();
     Map<String, Set<String>> held = new HashMap<>();
     Map<String, Set<String>> released = new HashMap<>();
+    Map<String, Set<Cid>> placed = new HashMap<>();
     Set<String> unsettled = new HashSet<>();
     long pins = 0;
     try (PinStore.PinScan scan = store.scan()) {
@@ -134,6 +138,7 @@ public final class Invariants {
           Placement placement = entry.getValue();
           String peer = entry.getKey();
           all.merge(placement.status(), 1L, Long::sum);
+          placed.computeIfAbsent(peer, _ -> new HashSet<>()).add(pin.cid());
           placements
               .computeIfAbsent(peer, _ -> zeros(PlacementStatus.class))
               .merge(placement.status(), 1L, Long::sum);
@@ -156,6 +161,12 @@ public final class Invariants {
     requests.forEach(
         (owner, counts) -> assertEquals(counts, store.requestCounts(owner), "those of " + owner));
     ids.forEach((owner, own) -> assertEquals(own, listed(store, owner), "the list of " + owner));
+    placed.forEach(
+        (peer, cids) ->
+            assertEquals(
+                cids,
+                Set.copyOf(placed(store, peer, PinDigests.allBuckets(), 1_000)),
+                "the pins placed on " + peer));
     for (String peer : placements.keySet()) {
       assertEquals(
           held.getOrDefault(peer, Set.of()), queued(store, peer, PinIntent.HELD), "for " + peer);
@@ -224,6 +235,21 @@ public final class Invariants {
     List<Pin> work = store.work(peer, intent, FAR, Integer.MAX_VALUE);
     Set<String> cids = new HashSet<>();
     work.forEach(pin -> assertTrue(cids.add(pin.cid().toString()), "queued twice"));
+    return cids;
+  }
+
+  /// Returns the CIDs of all pages of [PinStore#placed].
+  public static List<Cid> placed(PinStore store, String peer, BitSet buckets, int max) {
+    List<Cid> cids = new ArrayList<>();
+    Cid after = null;
+    do {
+      PinStore.PinPage page = store.placed(peer, buckets, after, max);
+      assertTrue(page.pins().size() <= max, "the page is too long");
+      page.pins().forEach(pin -> cids.add(pin.cid()));
+      String next = page.next();
+      after = next == null ? null : Cid.parse(next);
+    } while (after != null);
+    assertEquals(cids.size(), Set.copyOf(cids).size(), "a pin is listed twice");
     return cids;
   }
 

@@ -53,6 +53,13 @@ public abstract class PinStoreContract {
   }
 
   @Nested
+  class Reconciliation extends ReconciliationContract {
+    Reconciliation() {
+      super(PinStoreContract.this);
+    }
+  }
+
+  @Nested
   class Batches extends BatchesContract {
     Batches() {
       super(PinStoreContract.this);

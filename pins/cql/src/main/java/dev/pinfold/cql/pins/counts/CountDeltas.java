@@ -1,6 +1,7 @@
 package dev.pinfold.cql.pins.counts;
 
 import dev.pinfold.model.Pin;
+import dev.pinfold.model.PinDigests;
 import dev.pinfold.model.Placement;
 import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.usage.Usage;
@@ -21,12 +22,13 @@ public final class CountDeltas {
     this.deltas = Collections.unmodifiableMap(deltas);
   }
 
-  /// Computes the differences between two states of a pin.
+  /// Computes the differences between two states of a pin, without those of the digests, whose
+  /// absolute values are meaningless.
   ///
   /// @param before null if there was no pin
   /// @param after null if the pin is removed
   public static CountDeltas of(@Nullable Pin before, @Nullable Pin after) {
-    return of(before, after, null);
+    return of(before, after, null, new TreeMap<>());
   }
 
   /// Computes the differences that a change makes.
@@ -34,6 +36,19 @@ public final class CountDeltas {
   /// @param at the time of a command, or null if the pin comes from another store
   public static CountDeltas of(@Nullable Pin before, @Nullable Pin after, @Nullable Instant at) {
     Map<CountSubject, long[]> deltas = new TreeMap<>();
+    PinDigests.differences(
+        before,
+        after,
+        (peer, bucket, delta) ->
+            add(deltas, CountSubject.digests(peer, bucket), bucket % CountSubject.DIGESTS, delta));
+    return of(before, after, at, deltas);
+  }
+
+  private static CountDeltas of(
+      @Nullable Pin before,
+      @Nullable Pin after,
+      @Nullable Instant at,
+      Map<CountSubject, long[]> deltas) {
     add(deltas, CountSubject.BYTES, 0, Usage.storedBytes(after) - Usage.storedBytes(before));
     Usage.differences(before, after)
         .forEach(

@@ -25,6 +25,9 @@ public record CountSubject(String name, int size) implements Comparable<CountSub
               .max()
               .orElseThrow();
 
+  /// The number of digests per subject.
+  public static final int DIGESTS = 64;
+
   /// All pins.
   public static final CountSubject PINS = new CountSubject("pins", 1);
 
@@ -57,6 +60,14 @@ public record CountSubject(String name, int size) implements Comparable<CountSub
   /// Placements of one peer, by [PlacementStatus].
   public static CountSubject peer(String peer) {
     return new CountSubject(PEER + peer, PLACEMENT_STATUSES);
+  }
+
+  /// The digests of [#DIGESTS] consecutive buckets of a peer. A row is rewritten as a whole, so one
+  /// row for all buckets would be too large.
+  ///
+  /// @param bucket any of the buckets
+  public static CountSubject digests(String peer, int bucket) {
+    return new CountSubject("digest/" + bucket / DIGESTS + "/" + peer, DIGESTS);
   }
 
   /// Requests of an owner, by [PinStatus].

@@ -17,6 +17,9 @@ public final class Coverage {
   /// The counters of stored bytes.
   public static final String USAGE = "usage";
 
+  /// The [PlacementIndex].
+  public static final String PLACEMENTS = "placements";
+
   private static final byte PARTIAL = 0;
   private static final byte WHOLE = 1;
 
@@ -30,7 +33,7 @@ public final class Coverage {
   private volatile boolean whole;
   private volatile long lookedNanos;
 
-  /// @param fact [#LISTS] or [#USAGE]
+  /// @param fact [#LISTS], [#USAGE] or [#PLACEMENTS]
   /// @param isNew whether the keyspace has had no pins before
   public Coverage(Cql cql, String fact, boolean isNew) {
     this.fact = fact;

@@ -203,6 +203,9 @@ public final class Entries {
   /// Placements to unpin.
   static final int RELEASE = 7;
 
+  /// All placements of a peer: see [PlacementIndex]. This lane is not a queue.
+  static final byte PLACED = 8;
+
   /// Placements given up until somebody asks for them again.
   static final int GIVEN_UP = 9;
 

@@ -40,6 +40,7 @@ public final class Lists implements AutoCloseable {
   private final RequestLists requests;
   private final PeerQueues peers;
   private final ExpiryQueues ends;
+  private final PlacementIndex placements;
   private final BackgroundTasks chores = new BackgroundTasks();
 
   /// @param clock of rules and due times
@@ -56,6 +57,12 @@ public final class Lists implements AutoCloseable {
     this.requests = new RequestLists(sliced, checked, witness, isWhole);
     this.peers = new PeerQueues(sliced, checked);
     this.ends = new ExpiryQueues(cql, sliced, checked);
+    this.placements = new PlacementIndex(cql, witness, surely, chores);
+  }
+
+  /// Returns the index of placements by peer.
+  public PlacementIndex placements() {
+    return placements;
   }
 
   // ---- changes
