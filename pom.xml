@@ -436,6 +436,11 @@
         <version>${lucene.version}</version>
       </dependency>
       <dependency>
+        <groupId>org.apache.lucene</groupId>
+        <artifactId>lucene-analysis-common</artifactId>
+        <version>${lucene.version}</version>
+      </dependency>
+      <dependency>
         <groupId>com.algolia</groupId>
         <artifactId>algoliasearch</artifactId>
         <version>${algolia.version}</version>

@@ -373,13 +373,13 @@ final class DocumentsTest {
         "40415 | {find: '@', min: {a: 1}}",
         "73    | {find: '$users'}",
         "100   | {drop: '@', writeConcern: {w: 2}}",
-        "2     | {create: 'checked', validator: {$jsonSchema: {}}}",
+        "2     | {create: 'checked', validator: {$where: 1}}",
         "67    | {createIndexes: '@', indexes: [{key: {a: 1}, name: 'a', partialFilterExpression: {b: {$ne: 1}}}]}",
         "67    | {createIndexes: '@', indexes: [{key: {a: '2dsphere'}, name: 'a'}]}",
         "238   | {aggregate: '@', pipeline: [{$set: {a: {$convert: {input: 'March 9, 2024', to: 'date', onError: null}}}}], cursor: {}}",
         "40324 | {aggregate: '@', pipeline: [{$geoNear: {}}], cursor: {}}",
         "10334 | {aggregate: '@', pipeline: [{$set: {a: {$reduce: {input: {$range: [0, 99]}, initialValue: 'x', in: {$concat: ['$$value', '$$value']}}}}}], cursor: {}}",
-        "146   | {aggregate: '@', pipeline: [{$set: {a: {$range: [0, 9999]}, b: {$range: [0, 9999]}}}, {$unwind: '$a'}, {$sort: {a: 1}}], cursor: {}}",
+        "292   | {aggregate: '@', pipeline: [{$set: {a: {$range: [0, 9999]}, b: {$range: [0, 9999]}}}, {$unwind: '$a'}, {$sort: {a: 1}}], cursor: {}, allowDiskUse: false}",
         "50    | {aggregate: '@', pipeline: [{$set: {a: {$range: [0, 99999]}, b: {$range: [0, 99999]}}}, {$unwind: '$a'}, {$unwind: '$b'}, {$count: 'n'}], cursor: {}, maxTimeMS: 20}",
       })
   void whatIsNotThereOrTooMuchIsRefused(int code, String command) {

@@ -23,7 +23,9 @@ record Transcript(String name, List<String> lines) {
 
   /// The error codes that are compared. For other errors, only the failure is.
   private static final Set<Integer> CODES =
-      Set.of(1, 28, 40, 54, 85, 86, 11_000, 28_656, 28_657, 28_714);
+      Set.of(
+          1, 5, 27, 28, 40, 48, 54, 85, 86, 121, 166, 167, 201, 11_000, 17_261, 17_262, 40_218,
+          28_656, 28_657, 28_714);
 
   static List<Transcript> recorded() throws IOException {
     try (InputStream text = Transcript.class.getResourceAsStream("answers.txt")) {
@@ -49,8 +51,7 @@ record Transcript(String name, List<String> lines) {
     try {
       BsonDocument answer = database.runCommand(BsonDocument.parse(command), BsonDocument.class);
       if (answer.containsKey("writeErrors")) {
-        return failure(
-            answer.getArray("writeErrors").getFirst().asDocument().getInt32("code").getValue());
+        return failure(answer.getArray("writeErrors").getFirst().asDocument());
       }
       if (answer.containsKey("cursor")) {
         return answer.getDocument("cursor").getArray("firstBatch").stream()
@@ -64,12 +65,14 @@ record Transcript(String name, List<String> lines) {
           .forEach(name -> compared.put(name, answer.get(name)));
       return compared.toJson(TYPED);
     } catch (MongoCommandException e) {
-      return failure(e.getCode());
+      return failure(e.getResponse());
     }
   }
 
-  private static String failure(int code) {
-    return CODES.contains(code) ? "error " + code : "error";
+  private static String failure(BsonDocument error) {
+    int code = error.getInt32("code").getValue();
+    return (CODES.contains(code) ? "error " + code : "error")
+        + (code == 121 ? " " + error.getDocument("errInfo").toJson(TYPED) : "");
   }
 
   @Override

@@ -2,9 +2,7 @@ package dev.pinfold.documents.query;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.documents.value.NodeNames;
 import dev.pinfold.documents.value.Path;
-import dev.pinfold.documents.value.ValueReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.ServiceLoader;
@@ -23,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// @param sources the top-level fields that the function reads
 public record ComputedIndex(
     String function, int fields, String specification, List<String> sources) {
+  /// The source of a function that reads the whole document.
+  public static final String ALL_FIELDS = "$**";
+
   private static final Path.Name MARK = new Path.Name("$computed");
   private static final int FIRST_SOURCE = 4;
   private static final int SOURCES_MAX = 100;
@@ -87,10 +88,10 @@ public record ComputedIndex(
         : 0;
   }
 
-  Stream<List<String>> entries(byte[] packed, NodeNames names) {
+  ComputedKeys keys() {
     for (ComputedKeys each : Functions.ALL) {
       if (each.name().equals(function)) {
-        return each.entries(this, new ValueReader(packed, names));
+        return each;
       }
     }
     throw invalid(

@@ -12,6 +12,11 @@ public interface ComputedKeys {
   /// Returns the name under which indexes refer to this function.
   String name();
 
+  /// Returns the number of entries above which the engine rejects a document.
+  default int entriesMax() {
+    return IndexDefinition.ENTRIES_MAX;
+  }
+
   /// Returns a document's entries, each with one string per field of the index. For a TTL index,
   /// returns at most one entry, which is a time in ISO 8601 format.
   ///

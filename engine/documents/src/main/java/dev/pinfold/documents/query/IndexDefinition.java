@@ -7,6 +7,7 @@ import dev.pinfold.documents.value.OrderedKey;
 import dev.pinfold.documents.value.Packed;
 import dev.pinfold.documents.value.PackedBuffer;
 import dev.pinfold.documents.value.Path;
+import dev.pinfold.documents.value.ValueReader;
 import dev.pinfold.documents.value.ValueType;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public record IndexDefinition(int id, String name, List<Path> paths, boolean sparse) {
 
   static final int PATHS_MAX = 8;
-  private static final int ENTRIES_MAX = 1_000;
+  static final int ENTRIES_MAX = 1_000;
 
   /// The limit for an index on the members of a map.
   private static final int MEMBER_ENTRIES_MAX = 10_000;
@@ -124,7 +125,11 @@ public record IndexDefinition(int id, String name, List<Path> paths, boolean spa
   /// [ComputedIndex].
   public List<Path> sources() {
     ComputedIndex computed = ComputedIndex.of(this);
-    return computed == null ? paths : computed.sources().stream().map(Path::of).toList();
+    return computed == null
+        ? paths
+        : computed.sources().stream()
+            .map(name -> name.equals(ComputedIndex.ALL_FIELDS) ? Path.ROOT : Path.of(name))
+            .toList();
   }
 
   /// Returns whether a path indexes the members of a map.
@@ -138,19 +143,20 @@ public record IndexDefinition(int id, String name, List<Path> paths, boolean spa
   public List<byte[]> entriesOf(byte[] packed, NodeNames names) {
     ComputedIndex computed = ComputedIndex.of(this);
     if (computed != null) {
+      ComputedKeys function = computed.keys();
       return limited(
           distinct(
-              computed
-                  .entries(packed, names)
+              function
+                  .entries(computed, new ValueReader(packed, names))
                   .distinct()
-                  .limit(ENTRIES_MAX + 1)
+                  .limit(function.entriesMax() + 1L)
                   .map(
                       values ->
                           values.stream()
                               .map(OrderedKey::ofString)
                               .reduce(new byte[0], IndexDefinition::joined))
                   .collect(Collectors.toCollection(ArrayList::new))),
-          ENTRIES_MAX);
+          function.entriesMax());
     }
     List<byte[]> plain = plainEntries(packed, names);
     return plain != null ? plain : anyEntries(packed, names);

@@ -4,6 +4,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.value.NodeNames;
 import dev.pinfold.documents.value.OrderedKey;
+import dev.pinfold.documents.value.ValueReader;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -65,7 +66,8 @@ public record IndexRule(boolean unique, @Nullable Duration lifetime) {
         computed == null
             ? TimeAt.first(packed, index.paths().getFirst(), names)
             : computed
-                .entries(packed, names)
+                .keys()
+                .entries(computed, new ValueReader(packed, names))
                 .findFirst()
                 .map(entry -> Instant.parse(entry.getFirst()))
                 .orElse(null);

@@ -8,6 +8,7 @@ import dev.pinfold.mongo.language.Filters;
 import dev.pinfold.mongo.store.Catalog;
 import dev.pinfold.mongo.store.Indexes;
 import dev.pinfold.mongo.store.Namespace;
+import dev.pinfold.mongo.store.View;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Collation;
 import dev.pinfold.mongo.values.Fields;
@@ -24,7 +25,7 @@ import org.bson.BsonValue;
 
 /// Commands on databases, collections and indexes.
 final class CollectionCommands {
-  private static final String CHANGEABLE =
+  static final String CHANGEABLE =
       "validator validationLevel validationAction changeStreamPreAndPostImages";
 
   private CollectionCommands() {}
@@ -35,9 +36,10 @@ final class CollectionCommands {
     commands.define(
         "create",
         Needs.WRITE,
-        "capped collation idIndex " + CHANGEABLE,
+        "capped collation idIndex viewOn pipeline " + CHANGEABLE,
         ServerCommands.doing(CollectionCommands::create));
-    commands.define("collMod", Needs.WRITE, "index " + CHANGEABLE, CollectionCommands::modify);
+    commands.define(
+        "collMod", Needs.WRITE, "index viewOn pipeline " + CHANGEABLE, CollectionCommands::modify);
     commands.define(
         "drop",
         Needs.WRITE,
@@ -100,17 +102,29 @@ final class CollectionCommands {
     Fields command = request.command;
     Code.NOT_IMPLEMENTED.unless(!command.flag("capped"), "capped collections are not supported");
     command.choice("validationLevel", "strict", "moderate", "off");
-    command.choice("validationAction", "error");
+    command.choice("validationAction", "error", "warn");
     Predicate<BsonDocument> _ =
         new Filters(request.context(command)).compile(command.document("validator"));
     BsonDocument options = Values.copy(before);
-    Stream.of("validator", "validationLevel", "collation", "changeStreamPreAndPostImages")
+    Stream.of(
+            "validator",
+            "validationLevel",
+            "validationAction",
+            "collation",
+            "changeStreamPreAndPostImages")
         .filter(command::has)
         .forEach(name -> options.put(name, command.value(name)));
     return options;
   }
 
   private static void create(Request request) {
+    if (ViewCommands.defines(request.command)) {
+      ViewCommands.create(request);
+      return;
+    }
+    Code.NAMESPACE_EXISTS.unless(
+        request.catalog().views().get(request.namespace()) == null,
+        "a view with this name already exists");
     Code.BAD_VALUE.unless(
         !request.command.has("idIndex")
             || Collation.SIMPLE.compare(
@@ -142,13 +156,17 @@ final class CollectionCommands {
   }
 
   private static BsonDocument withDefaults(BsonDocument options) {
-    BsonDocument all = Values.document("validationLevel", "strict");
+    BsonDocument all = Values.document("validationLevel", "strict", "validationAction", "error");
     all.putAll(options);
     return all;
   }
 
   private static BsonDocument modify(Request request) {
     Namespace namespace = request.namespace();
+    if (ViewCommands.defines(request.command) || request.catalog().views().get(namespace) != null) {
+      ViewCommands.modify(request);
+      return new BsonDocument();
+    }
     BsonDocument options = options(request, request.catalog().options(namespace));
     BsonDocument answer = new BsonDocument();
     if (request.command.has("index")) {
@@ -177,8 +195,11 @@ final class CollectionCommands {
   }
 
   private static Stream<Namespace> all(Request request) {
-    return Stream.concat(
-        request.catalog().all().stream(), request.server.foreign.keySet().stream());
+    return Stream.of(
+            request.catalog().all(),
+            request.catalog().views().all(),
+            request.server.foreign.keySet())
+        .flatMap(each -> each.stream());
   }
 
   private static Predicate<BsonDocument> filter(Request request) {
@@ -220,20 +241,23 @@ final class CollectionCommands {
     Stream<BsonDocument> collections =
         all(request)
             .filter(namespace -> namespace.database().equals(request.database))
-            .map(
-                namespace ->
-                    Values.document(
-                        "name",
-                        namespace.collection(),
-                        "type",
-                        "collection",
-                        "options",
-                        request.catalog().options(namespace),
-                        "info",
-                        Values.document("readOnly", request.server.foreign.containsKey(namespace))))
+            .map(namespace -> described(request, namespace))
             .filter(filter(request));
     return request.server.cursors.open(
         request, Cursors.Results.of(request.database + ".$cmd.listCollections", collections));
+  }
+
+  private static BsonDocument described(Request request, Namespace namespace) {
+    View view = request.catalog().views().get(namespace);
+    return Values.document(
+        "name",
+        namespace.collection(),
+        "type",
+        view == null ? "collection" : "view",
+        "options",
+        view == null ? request.catalog().options(namespace) : view.options(),
+        "info",
+        Values.document("readOnly", view != null || request.server.foreign.containsKey(namespace)));
   }
 
   private static BsonDocument createIndexes(Request request, Indexes indexes) {
@@ -306,7 +330,10 @@ final class CollectionCommands {
         "collections",
         all.size(),
         "views",
-        0,
+        (int)
+            request.catalog().views().all().stream()
+                .filter(each -> each.database().equals(database))
+                .count(),
         "objects",
         Numbers.narrow(count),
         "dataSize",

@@ -1,6 +1,7 @@
 package dev.pinfold.mongo.commands;
 
 import dev.pinfold.mongo.language.Context;
+import dev.pinfold.mongo.language.Pipeline;
 import dev.pinfold.mongo.language.Selection;
 import dev.pinfold.mongo.store.Ids;
 import dev.pinfold.mongo.store.Namespace;
@@ -15,23 +16,30 @@ import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
-/// The effects of `hint` and `$natural` on the results of a statement. Hints do not affect the
-/// plan.
+/// The effects of `hint` and `$natural` on the results of a statement. A hint does not choose the
+/// plan, but gives unsorted results the order of its index.
 record Hints(Request request, Namespace namespace, Fields statement) {
   private BsonValue hint() {
     return statement.all().get("hint", Values.MISSING);
   }
 
   /// Returns the filter, restricted to the documents that a hinted sparse or partial index
-  /// contains.
+  /// contains, and with its `$text` condition parsed.
   BsonDocument filter(BsonDocument filter) {
-    if (!statement.has("hint") || Values.isOperator(hint()) || !request.catalog().has(namespace)) {
-      return filter;
-    }
-    Fields index =
-        new Fields(
-            "index",
-            request.server.store.indexes().find(namespace, hint()).orElseGet(BsonDocument::new));
+    return request.bindText(namespace, restricted(filter));
+  }
+
+  /// Returns the hinted index, which is empty if the hint names none.
+  private Fields index() {
+    return new Fields(
+        "index",
+        !statement.has("hint") || Values.isOperator(hint()) || !request.catalog().has(namespace)
+            ? new BsonDocument()
+            : request.server.store.indexes().find(namespace, hint()).orElseGet(BsonDocument::new));
+  }
+
+  private BsonDocument restricted(BsonDocument filter) {
+    Fields index = index();
     BsonDocument contained =
         index.flag("sparse")
             ? Values.document(
@@ -52,7 +60,7 @@ record Hints(Request request, Namespace namespace, Fields statement) {
   BsonDocument sort(BsonDocument sort, Context context) {
     BsonValue direction = Values.at(sort.isEmpty() ? hint() : sort, List.of("$natural"));
     if (Values.isMissing(direction)) {
-      return sort;
+      return sort.isEmpty() ? hintedOrder() : sort;
     }
     Code.BAD_VALUE.unless(sort.size() <= 1, "$natural must be the only key of a sort");
     boolean backward = Numbers.real(direction) < 0;
@@ -75,13 +83,25 @@ record Hints(Request request, Namespace namespace, Fields statement) {
     return Values.document("_id", direction);
   }
 
+  /// Returns the key of the hinted index, in whose order MongoDB returns unsorted results.
+  private BsonDocument hintedOrder() {
+    BsonDocument order = Values.copy(index().document("key"));
+    if (!order.values().stream().allMatch(BsonValue::isNumber)) {
+      return new BsonDocument();
+    }
+    order.replaceAll((_, direction) -> Values.of(Numbers.real(direction) < 0 ? -1 : 1));
+    return order;
+  }
+
   /// Returns a pipeline that begins with the filter and the sort that the hint implies.
   List<BsonValue> stages(List<BsonValue> given, Context context) {
     BsonDocument filter = filter(new BsonDocument());
     BsonDocument sort = sort(new BsonDocument(), context);
     List<BsonValue> stages = new ArrayList<>(given);
-    if (!sort.isEmpty()) {
-      stages.addFirst(Values.document("$sort", sort));
+    List<BsonValue> rest =
+        given.stream().dropWhile(stage -> Values.onlyName(stage).equals("$match")).toList();
+    if (!sort.isEmpty() && !Pipeline.isOrderless(rest) && !Pipeline.begins(rest, "$sort")) {
+      stages.add(given.size() - rest.size(), Values.document("$sort", sort));
     }
     if (!filter.isEmpty()) {
       stages.addFirst(Values.document("$match", filter));

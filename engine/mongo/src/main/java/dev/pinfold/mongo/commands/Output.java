@@ -43,6 +43,7 @@ record Output(Request request, Pipeline pipeline) {
     options.choice("on", "_id");
     Namespace into = target(options.value("into"));
     request.server.requireWritable(request.account, into.database());
+    request.catalog().views().reject(into);
     Consumer<Change> check = Statements.validator(request, into, pipeline.context());
     try (Transaction transaction =
         new Transaction(request.server.store, request.server.memoryBudget(request.account))) {

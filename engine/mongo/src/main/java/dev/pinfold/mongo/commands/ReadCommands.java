@@ -11,6 +11,7 @@ import dev.pinfold.mongo.language.Projection;
 import dev.pinfold.mongo.language.Selection;
 import dev.pinfold.mongo.store.ChangeStream;
 import dev.pinfold.mongo.store.Namespace;
+import dev.pinfold.mongo.store.View;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Collation;
 import dev.pinfold.mongo.values.Fields;
@@ -167,6 +168,8 @@ final class ReadCommands {
                                   "storageStats",
                                   CollectionCommands.statistics(request)))));
           default -> {
+            request.views.check(
+                request.namespace().collection(), stages, pipeline.context().collation());
             List<BsonValue> all = request.hints(request.command).stages(stages, pipeline.context());
             yield Cursors.Results.of(
                 request.namespace(),
@@ -226,6 +229,7 @@ final class ReadCommands {
             : Namespace.of(options.flag("allChangesForCluster") ? "." : request.database + ".");
     request.account.require(
         Account.Right.READ, watched.database().isEmpty() ? Account.ANY : watched.database());
+    request.catalog().views().reject(watched);
     ChangeStream changes = new ChangeStream(request.server.store, watched, options);
     Supplier<@Nullable BsonDocument> next =
         () -> {
@@ -277,7 +281,7 @@ final class ReadCommands {
                 "parsedQuery",
                 selection.filter(),
                 "winningPlan",
-                plan(request.server.store.explain(namespace, selection), selection),
+                plan(request, namespace, selection),
                 "rejectedPlans",
                 List.of()));
     if (request.command.of().equals("explain")
@@ -300,6 +304,21 @@ final class ReadCommands {
               Numbers.narrow((System.nanoTime() - start) / 1_000_000)));
     }
     return answer;
+  }
+
+  /// Returns the plan of a query. For a view, it is that of the query on its collection.
+  private static BsonDocument plan(Request request, Namespace namespace, Selection selection) {
+    View view = request.views.get(namespace.collection());
+    if (view == null) {
+      return plan(
+          request.server.store.explain(namespace, request.bindText(namespace, selection)),
+          selection);
+    }
+    request.views.check(namespace.collection(), List.of(), view.collation());
+    return plan(
+        request,
+        new Namespace(namespace.database(), view.source()),
+        request.views.split(view, selection).selection());
   }
 
   private static BsonDocument plan(@Nullable Explanation plan, Selection selection) {

@@ -5,11 +5,13 @@ import dev.pinfold.mongo.access.Login;
 import dev.pinfold.mongo.language.Context;
 import dev.pinfold.mongo.language.Filters;
 import dev.pinfold.mongo.language.Selection;
+import dev.pinfold.mongo.language.TextQuery;
 import dev.pinfold.mongo.store.AutoCommitWorkspace;
 import dev.pinfold.mongo.store.Catalog;
 import dev.pinfold.mongo.store.Namespace;
 import dev.pinfold.mongo.store.Store;
 import dev.pinfold.mongo.store.Transaction;
+import dev.pinfold.mongo.store.View;
 import dev.pinfold.mongo.store.Workspace;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Collation;
@@ -40,6 +42,7 @@ final class Request implements AutoCloseable {
 
   final Exchange exchange;
   final RequestLimits limits;
+  final ViewReader views = new ViewReader(this);
 
   /// The results that are still open. A transaction would keep them until it ends.
   private final Set<Stream<BsonDocument>> open = new HashSet<>();
@@ -121,10 +124,11 @@ final class Request implements AutoCloseable {
           server.store.indexes().find(namespace, hint).isPresent(),
           "the hint does not correspond to an existing index");
     }
+    View view = views.get(namespace.collection());
     Fields collated =
         statement.has("collation")
             ? statement
-            : new Fields("options", catalog().options(namespace));
+            : new Fields("options", view == null ? catalog().options(namespace) : view.options());
     return Context.of(
         Collation.parse(collated.document("collation")),
         command.document("let"),
@@ -140,13 +144,32 @@ final class Request implements AutoCloseable {
     if (foreign != null) {
       return selection.among(foreign.find(account, selection.filter()));
     }
-    Stream<BsonDocument> found = workspace.find(namespace, selection);
+    View view = views.get(collection);
+    if (view != null) {
+      return views.find(collection, view, selection);
+    }
+    Stream<BsonDocument> found = workspace.find(namespace, bindText(namespace, selection));
     open.add(found);
     return found.onClose(() -> open.remove(found));
   }
 
+  BsonDocument bindText(Namespace namespace, BsonDocument filter) {
+    return server.store.indexes().bindText(namespace, filter, memory);
+  }
+
+  Selection bindText(Namespace namespace, Selection selection) {
+    return new Selection(
+        bindText(namespace, selection.filter()),
+        selection.sort(),
+        selection.wanted(),
+        selection.context());
+  }
+
   /// Counts the matches in the command's collection, if that needs no documents.
   OptionalLong count(Selection selection) {
+    if (TextQuery.isIn(selection.filter())) {
+      return OptionalLong.empty();
+    }
     selection.matching(Stream.empty()).close();
     if (isInTransaction() || !catalog().has(namespace())) {
       return OptionalLong.empty();

@@ -1,11 +1,14 @@
 package dev.pinfold.mongo.commands;
 
 import dev.pinfold.base.Operation;
+import dev.pinfold.base.Seldom;
 import dev.pinfold.mongo.access.Account;
 import dev.pinfold.mongo.language.Context;
 import dev.pinfold.mongo.language.Filters;
 import dev.pinfold.mongo.language.Selection;
+import dev.pinfold.mongo.language.TextQuery;
 import dev.pinfold.mongo.language.Update;
+import dev.pinfold.mongo.language.ValidationErrors;
 import dev.pinfold.mongo.store.Change;
 import dev.pinfold.mongo.store.Ids;
 import dev.pinfold.mongo.store.Namespace;
@@ -33,6 +36,9 @@ final class Statements {
   /// The number of candidates that one search keeps, because concurrent writers may change the
   /// first.
   private static final int CANDIDATES = 16;
+
+  private static final System.Logger LOG = System.getLogger(Statements.class.getName());
+  private static final Seldom WARNINGS = new Seldom();
 
   private final Request request;
   private final Namespace namespace;
@@ -63,18 +69,26 @@ final class Statements {
       request.account.require(Account.Right.ADMINISTER, namespace.database());
       return null;
     }
+    boolean warns = options.choice("validationAction", "error", "warn").equals("warn");
     Predicate<BsonDocument> isValid = new Filters(context).compile(filter);
     return change -> {
       BsonDocument document = Objects.requireNonNull(change.after());
       BsonDocument before = change.before();
       if (!isValid.test(document)
           && (before == null || level.equals("strict") || isValid.test(before))) {
-        throw new CommandException(
-            Code.DOCUMENT_VALIDATION_FAILURE,
-            "Document failed validation",
-            Values.document(
-                "errInfo",
-                Values.document("failingDocumentId", Ids.of(document), "details", filter)));
+        if (!warns) {
+          throw ValidationErrors.of(filter, document, context);
+        }
+        WARNINGS.say(
+            "validation",
+            more ->
+                LOG.log(
+                    System.Logger.Level.WARNING,
+                    "a document failed validation and was written: "
+                        + Values.document(
+                                "collection", namespace.toString(), "_id", Ids.of(document))
+                            .toJson()
+                        + more));
       }
     };
   }
@@ -113,14 +127,15 @@ final class Statements {
       @Nullable Update update,
       Fields statement,
       Context context) {
+    request.catalog().views().reject(namespace);
     Hints hints = request.hints(statement);
     BsonDocument hinted = hints.filter(filter);
-    boolean isShown = statement.equals(request.command);
+    boolean readsAll = statement.equals(request.command) || TextQuery.in(hinted) != null;
     Workspace.Edit edit =
         new Workspace.Edit(
             new Filters(context).compile(hinted),
             update,
-            validator == null && isShown ? _ -> {} : validator);
+            validator == null && readsAll ? _ -> {} : validator);
     Selection selection =
         new Selection(
             hinted,

@@ -4,6 +4,7 @@ import dev.pinfold.base.Operation;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Fields;
 import dev.pinfold.mongo.values.MemoryBudget;
+import dev.pinfold.mongo.values.Scored;
 import dev.pinfold.mongo.values.Values;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -143,6 +144,10 @@ final class Expressions {
   private static Expression operator(String name, BsonValue given, Context context) {
     return switch (name) {
       case "$literal" -> _ -> given;
+      case "$meta" -> {
+        boolean _ = Scored.isRequestedBy(Values.document(name, given));
+        yield Scored::scoreOf;
+      }
       case "$and", "$or" -> {
         List<Expression> parts = list(given, context);
         boolean decides = name.equals("$or");

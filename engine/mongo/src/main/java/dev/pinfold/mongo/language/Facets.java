@@ -30,7 +30,8 @@ record Facets(Map<String, List<Stage>> branches, Context context) implements Sta
           "$replaceRoot",
           "$replaceWith",
           "$unwind",
-          "$lookup");
+          "$lookup",
+          "$graphLookup");
 
   /// A stage that can be applied to each document separately.
   record Stateless(Stage stage) implements Stage {

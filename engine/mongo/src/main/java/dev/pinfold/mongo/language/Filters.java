@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Compiles query documents.
 public record Filters(Context context) {
-  private static final Set<String> OF_DOCUMENTS = Set.of("$and", "$or", "$nor", "$expr");
+  private static final Set<String> OF_DOCUMENTS =
+      Set.of("$and", "$or", "$nor", "$expr", "$jsonSchema");
 
   /// The fields of a DBRef, which are not operators.
   public static final Set<String> OF_REFERENCES = Set.of("$ref", "$id", "$db");
@@ -102,6 +103,8 @@ public record Filters(Context context) {
     }
     return switch (name) {
       case "$comment" -> _ -> true;
+      case "$jsonSchema" -> new JsonSchema(given, context)::matches;
+      case "$text" -> TextQuery.required(given)::matches;
       case "$expr" -> Expressions.compile(given, context)::holds;
       case "$and", "$or", "$nor" -> {
         Code.BAD_VALUE.unless(
@@ -301,7 +304,7 @@ public record Filters(Context context) {
             && number.longValue() % divisor == remainder;
   }
 
-  private static Predicate<BsonValue> ofTypes(List<BsonValue> names) {
+  static Predicate<BsonValue> ofTypes(List<BsonValue> names) {
     Set<BsonType> types = EnumSet.noneOf(BsonType.class);
     for (BsonValue name : names) {
       types.addAll(

@@ -4,6 +4,7 @@ import dev.pinfold.base.Operation;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Fields;
 import dev.pinfold.mongo.values.Numbers;
+import dev.pinfold.mongo.values.Scored;
 import dev.pinfold.mongo.values.Values;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -29,7 +30,7 @@ public record Pipeline(
   static final int STAGES_MAX = 200;
 
   /// Limits on sub-pipelines, which bound the depth of the call stack.
-  private static final int ALL_STAGES_MAX = 500;
+  public static final int ALL_STAGES_MAX = 500;
   private static final int NESTING_MAX = 20;
 
   /// A compiled stage.
@@ -74,21 +75,25 @@ public record Pipeline(
 
   /// Runs the stages on a collection. The caller must close the stream.
   public Stream<BsonDocument> run(String collection, List<BsonValue> stages) {
-    Split split = split(stages);
+    return run(collection, split(stages));
+  }
+
+  /// Runs a query on a collection, and then the remaining stages. The caller must close the stream.
+  public Stream<BsonDocument> run(String collection, Split split) {
     Stage rest = compile(split.rest());
     Stream<BsonDocument> source = collections.apply(collection, split.selection());
     return rest.apply(source).onClose(source::close);
   }
 
   /// Returns whether the result of stages is independent of the order of their input.
-  static boolean isOrderless(List<BsonValue> stages) {
+  public static boolean isOrderless(List<BsonValue> stages) {
     return begins(stages, "$count")
         || begins(stages, "$sortByCount")
         || (begins(stages, "$group")
             && Grouping.isOrderless(argument(stages.getFirst()).asDocument()));
   }
 
-  static boolean begins(List<BsonValue> stages, String name) {
+  public static boolean begins(List<BsonValue> stages, String name) {
     return !stages.isEmpty() && Values.onlyName(stages.getFirst()).equals(name);
   }
 
@@ -195,6 +200,7 @@ public record Pipeline(
               context);
       case "$sample" -> sample(Numbers.count(Fields.of(name, given, "size").value("size")));
       case "$facet" -> facet(given.asDocument());
+      case "$graphLookup" -> perDocument(new GraphLookup(given, this));
       case "$unionWith" -> {
         Fields union =
             Fields.of(
@@ -207,9 +213,15 @@ public record Pipeline(
             name.equals("$lookup")
                 ? lookup(Fields.of(name, given, "from as localField foreignField let pipeline"))
                 : reshaping(name, given, context);
-        yield documents -> documents.map(each).map(context.memory()::carry);
+        yield perDocument(each);
       }
     };
+  }
+
+  private Stage perDocument(UnaryOperator<BsonDocument> each) {
+    return documents ->
+        documents.map(
+            document -> context.memory().carry(Scored.inherit(document, each.apply(document))));
   }
 
   /// Compiles a stage that transforms each document into one document.
@@ -231,7 +243,9 @@ public record Pipeline(
       }
       default ->
           throw Code.UNKNOWN_STAGE.of(
-              "pipeline stage " + name + " is unsupported or not allowed at this position");
+              "Unrecognized pipeline stage name: '"
+                  + name
+                  + "' is unsupported or not allowed at this position");
     };
   }
 
@@ -259,8 +273,10 @@ public record Pipeline(
         .first(size)
         .around(
             document ->
-                Values.document("key", ThreadLocalRandom.current().nextLong(), "of", document),
-            drawn -> drawn.map(each -> each.getDocument("of")));
+                Scored.inherit(
+                    document,
+                    Values.document("key", ThreadLocalRandom.current().nextLong(), "of", document)),
+            drawn -> drawn.map(each -> Scored.inherit(each, each.getDocument("of"))));
   }
 
   private Stage facet(BsonDocument facets) {

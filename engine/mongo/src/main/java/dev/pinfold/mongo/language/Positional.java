@@ -39,7 +39,7 @@ final class Positional {
   Positional(BsonDocument filter, Context context) {
     Filters filters = new Filters(context);
     // Conjunct requires a valid filter.
-    Predicate<BsonDocument> _ = filters.compile(filter);
+    Predicate<BsonDocument> _ = filters.compile(TextQuery.without(filter));
     this.lastFirst =
         Conjunct.of(filter, context.collation(), true).stream()
             .filter(

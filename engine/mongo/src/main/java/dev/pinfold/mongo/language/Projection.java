@@ -3,6 +3,7 @@ package dev.pinfold.mongo.language;
 import dev.pinfold.base.Operation;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.MemoryBudget;
+import dev.pinfold.mongo.values.Scored;
 import dev.pinfold.mongo.values.Values;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,6 +44,9 @@ public final class Projection implements UnaryOperator<BsonDocument> {
   private boolean includes;
   private boolean excludes;
 
+  /// Whether a field is the text score, which implies an inclusion only in a pipeline.
+  private boolean scores;
+
   private Projection(Context context, @Nullable BsonDocument filter) {
     this.context = context;
     this.filter = filter;
@@ -62,6 +66,7 @@ public final class Projection implements UnaryOperator<BsonDocument> {
         !projection.includes || !projection.excludes,
         "a projection cannot mix inclusion and exclusion, except for _id");
     projection.includes |= !projection.excludes && KEEP.equals(projection.top.rules.get("_id"));
+    projection.includes |= !projection.excludes && projection.scores && filter == null;
     projection.top.rules.putIfAbsent("_id", KEEP);
     return projection;
   }
@@ -99,6 +104,9 @@ public final class Projection implements UnaryOperator<BsonDocument> {
     } else if (filter != null && path.endsWith(".$")) {
       includes = true;
       addMatched(path.substring(0, path.length() - 2), new Positional(filter, context));
+    } else if (Scored.isRequestedBy(given)) {
+      scores = true;
+      add(path, new Computed(Scored::scoreOf));
     } else if (given.isBoolean() || given instanceof BsonNumber) {
       boolean keeps = Values.isTrue(given);
       includes |= keeps && !path.equals("_id");

@@ -90,11 +90,13 @@ public record Selection(
   /// Returns the documents that match the filter.
   public Stream<BsonDocument> matching(Stream<BsonDocument> documents) {
     Predicate<BsonDocument> matches = new Filters(context).compile(filter);
-    return documents.filter(
-        document -> {
-          Operation.progress(Operation.STEP);
-          return matches.test(document);
-        });
+    TextQuery text = TextQuery.in(filter);
+    return (text == null ? documents : documents.<BsonDocument>map(text::scored))
+        .filter(
+            document -> {
+              Operation.progress(Operation.STEP);
+              return matches.test(document);
+            });
   }
 
   /// Returns the documents that match the filter, sorted in memory.

@@ -4,6 +4,7 @@ import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.ExternalSort;
 import dev.pinfold.mongo.values.MemoryBudget;
 import dev.pinfold.mongo.values.Numbers;
+import dev.pinfold.mongo.values.Scored;
 import dev.pinfold.mongo.values.SortKey;
 import dev.pinfold.mongo.values.Values;
 import java.util.ArrayList;
@@ -22,15 +23,21 @@ public final class Sorting {
   static final int KEYS_MAX = 32;
   private static final int FEW = 10_000;
 
+  /// The field under which a sort sees the text score. No BSON document has it.
+  private static final String SCORE = "\0";
+
   private record Key(List<String> path, Comparator<BsonValue> order, boolean descending) {}
 
   private record Keyed(List<BsonValue> values, long number, BsonDocument document, long bytes) {}
 
   private final List<Key> keys;
   private final KeyPaths paths;
+  private final boolean scores;
   private final Context context;
 
-  public Sorting(BsonDocument given, Context context) {
+  public Sorting(BsonDocument sort, Context context) {
+    BsonDocument given = withScoreField(sort);
+    this.scores = given.containsKey(SCORE);
     Code.BAD_VALUE.unless(given.size() <= KEYS_MAX, "a sort has too many keys");
     this.keys =
         given.entrySet().stream()
@@ -43,6 +50,16 @@ public final class Sorting {
             .toList();
     this.paths = KeyPaths.of(given);
     this.context = context;
+  }
+
+  private static BsonDocument withScoreField(BsonDocument sort) {
+    BsonDocument given = new BsonDocument();
+    sort.forEach(
+        (path, direction) -> {
+          boolean isScore = Scored.isRequestedBy(direction);
+          given.put(isScore ? SCORE : path, isScore ? Values.of(-1) : direction);
+        });
+    return given;
   }
 
   private static Comparator<BsonValue> directed(BsonValue direction, Context context) {
@@ -135,7 +152,9 @@ public final class Sorting {
 
     @Override
     public void add(BsonDocument document) {
-      List<BsonValue> key = smallestKey(document);
+      List<BsonValue> key =
+          smallestKey(
+              scores ? Values.copy(document).append(SCORE, Scored.scoreOf(document)) : document);
       if (wanted == 0 || (cutoff != null && compare(key, cutoff) >= 0)) {
         return;
       }

@@ -4,6 +4,7 @@ import dev.pinfold.base.Operation;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Fields;
 import dev.pinfold.mongo.values.MemoryBudget;
+import dev.pinfold.mongo.values.Scored;
 import dev.pinfold.mongo.values.Values;
 import java.util.Collections;
 import java.util.Iterator;
@@ -39,7 +40,7 @@ record Unwinding(Fields given, Context context) implements Pipeline.Stage {
             BsonDocument document = source.next();
             held.set(MemoryBudget.sizeOf(document));
             context.memory().reserve(held.get());
-            some = unwound(document, path).iterator();
+            some = unwound(document, path).map(each -> Scored.inherit(document, each)).iterator();
             made.set(some);
           }
           if (some.hasNext()) {

@@ -154,15 +154,16 @@ public final class AutoCommitWorkspace implements Workspace, AutoCloseable {
         && store.catalog().require(namespace).indexes().stream()
             .noneMatch(
                 index ->
-                    index.sources().stream()
-                            .mapToLong(
-                                path ->
-                                    ComputedIndex.of(index) == null
-                                        ? (members.contains(path.segments().getFirst()) ? 1 : 0)
-                                        : Collections.frequency(
-                                            members, path.segments().getFirst()))
-                            .sum()
-                        > 1);
+                    index.sources().contains(Path.ROOT)
+                        || index.sources().stream()
+                                .mapToLong(
+                                    path ->
+                                        ComputedIndex.of(index) == null
+                                            ? (members.contains(path.segments().getFirst()) ? 1 : 0)
+                                            : Collections.frequency(
+                                                members, path.segments().getFirst()))
+                                .sum()
+                            > 1);
   }
 
   private static void requireFitting(@Nullable BsonDocument document) {

@@ -16,6 +16,8 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.Nullable;
 
@@ -35,12 +37,14 @@ public final class Catalog {
   private final ChangeLog changes;
   private final Map<Integer, Lock> indexLocks = new ConcurrentHashMap<>();
   private final KnownRecords<Note> notes;
+  private final Views views;
 
   private record Note(BsonDocument value, long bytes) {}
 
   Catalog(Database database, ChangeLog changes) {
     this.database = database;
     this.changes = changes;
+    this.views = new Views(database);
     this.notes =
         new KnownRecords<>(database, NOTES, (_, note) -> new Note(note, MemoryBudget.sizeOf(note)));
   }
@@ -62,6 +66,23 @@ public final class Catalog {
   /// Loads the changes that other servers have made.
   public void refresh() {
     notes.refresh();
+    views.refresh();
+  }
+
+  public Views views() {
+    return views;
+  }
+
+  /// Creates or replaces a view.
+  ///
+  /// @param definition computes the view from the present one, or from null. No other view changes
+  ///     in the meantime.
+  public synchronized void defineView(
+      Namespace namespace, Function<@Nullable View, View> definition) {
+    Code.NAMESPACE_EXISTS.unless(
+        !has(namespace), "a collection named " + namespace + " already exists");
+    View view = definition.apply(views.get(namespace));
+    Operation.withoutLimits(() -> views.put(namespace, view));
   }
 
   InsertionOrder insertionOrder(Namespace namespace) {
@@ -86,6 +107,7 @@ public final class Catalog {
   /// @throws CommandException if the collection does not exist
   Collection require(Namespace namespace) {
     if (!has(namespace)) {
+      views.reject(namespace);
       throw Code.NAMESPACE_NOT_FOUND.of("ns does not exist: " + namespace);
     }
     return database.collection(namespace.stored());
@@ -147,6 +169,8 @@ public final class Catalog {
     if (!has(namespace)) {
       synchronized (this) {
         if (!has(namespace)) {
+          views.refresh();
+          views.reject(namespace);
           Code.EXCEEDED_MEMORY_LIMIT.unless(
               database.collections().size() < COLLECTIONS_MAX,
               "the limit of " + COLLECTIONS_MAX + " collections is reached: drop some");
@@ -172,6 +196,7 @@ public final class Catalog {
   }
 
   public synchronized void drop(Namespace namespace) {
+    Operation.withoutLimits(() -> views.remove(namespace));
     if (has(namespace)) {
       String prefix = noteId(namespace, "");
       Operation.withoutLimits(
@@ -188,14 +213,17 @@ public final class Catalog {
   }
 
   public synchronized void dropDatabase(String name) {
-    all().stream().filter(namespace -> namespace.database().equals(name)).forEach(this::drop);
+    Stream.concat(all().stream(), views.all().stream())
+        .filter(namespace -> namespace.database().equals(name))
+        .forEach(this::drop);
     changes.record("dropDatabase", new Namespace(name, ""), null);
   }
 
   public synchronized void rename(Namespace from, Namespace to, boolean replaces) {
     Collection collection = require(from);
     Code.NAMESPACE_EXISTS.unless(
-        !from.equals(to) && (replaces || !has(to)), "collection " + to + " already exists");
+        !from.equals(to) && (replaces || !has(to)) && views.get(to) == null,
+        "collection " + to + " already exists");
     Operation.withoutLimits(
         () -> {
           drop(to);

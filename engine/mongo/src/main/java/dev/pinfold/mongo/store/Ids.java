@@ -29,6 +29,9 @@ public final class Ids {
   static final String MEMBER = "$id";
   static final String INDEX = "_id_";
 
+  /// The stored name of a document's own field `$id`. BSON does not allow this name.
+  private static final String ESCAPED = "$id\0";
+
   private static final String MARK = "$:";
   private static final Pattern MADE =
       Pattern.compile("\\$:(?:o(\\p{XDigit}{24})|(-?\\d{1,18})|(\\{.*|\".*))");
@@ -94,9 +97,8 @@ public final class Ids {
   }
 
   static byte[] write(BsonDocument document) {
-    Code.DOLLAR_PREFIXED_FIELD_NAME.unless(
-        !document.containsKey(MEMBER), "the top-level field name $id is reserved");
-    return StoredJson.write(renamed(document, "_id", MEMBER, of(document)));
+    return StoredJson.write(
+        renamed(withName(document, MEMBER, ESCAPED), "_id", MEMBER, of(document)));
   }
 
   static @Nullable BsonDocument read(String key, @Nullable ValueReader packed) {
@@ -107,8 +109,18 @@ public final class Ids {
     BsonValue id = stored.get(MEMBER);
     // A client that writes plain JSON may use $id for something else, as JSON Schema does.
     return id != null && key(id).equals(key)
-        ? renamed(stored, MEMBER, "_id", id)
+        ? withName(renamed(stored, MEMBER, "_id", id), ESCAPED, MEMBER)
         : renamed(stored, "_id", "_id", of(key));
+  }
+
+  /// Renames a field in its place, if the document has it.
+  private static BsonDocument withName(BsonDocument document, String from, String to) {
+    if (!document.containsKey(from)) {
+      return document;
+    }
+    BsonDocument copy = new BsonDocument();
+    document.forEach((name, value) -> copy.put(name.equals(from) ? to : name, value));
+    return copy;
   }
 
   private static BsonDocument renamed(BsonDocument document, String from, String to, BsonValue id) {
@@ -127,6 +139,8 @@ public final class Ids {
     String[] stored = names.toArray(String[]::new);
     if (stored.length > 0 && stored[0].equals("_id")) {
       stored[0] = MEMBER;
+    } else if (stored.length > 0 && stored[0].equals(MEMBER)) {
+      stored[0] = ESCAPED;
     }
     return Path.of(stored);
   }

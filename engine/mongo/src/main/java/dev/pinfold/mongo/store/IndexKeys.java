@@ -10,6 +10,7 @@ import dev.pinfold.documents.value.ValueType;
 import dev.pinfold.mongo.values.CommandException;
 import dev.pinfold.mongo.values.MemoryBudget;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
 
@@ -26,6 +27,14 @@ public final class IndexKeys implements ComputedKeys {
 
   @Override
   public Stream<List<String>> entries(ComputedIndex index, ValueReader document) {
+    return compute(index, document, sources -> KeyPattern.of(index).entries(sources).stream());
+  }
+
+  /// Decodes the fields that an index reads, and passes them to a function.
+  static Stream<List<String>> compute(
+      ComputedIndex index,
+      ValueReader document,
+      Function<BsonDocument, Stream<List<String>>> entries) {
     Operation operation = Operation.current();
     long reserved = 0;
     try {
@@ -33,7 +42,8 @@ public final class IndexKeys implements ComputedKeys {
       if (document.type() == ValueType.OBJECT) {
         for (ValueReader field = document.children(); field.next(); ) {
           String name = field.name();
-          if (index.sources().contains(name)) {
+          if (index.sources().contains(name)
+              || index.sources().contains(ComputedIndex.ALL_FIELDS)) {
             long bytes =
                 KEY_FACTOR * field.size() + StoredJson.count(field) * MemoryBudget.FIELD_BYTES;
             operation.reserve(bytes);
@@ -42,7 +52,7 @@ public final class IndexKeys implements ComputedKeys {
           }
         }
       }
-      return KeyPattern.of(index).entries(sources).stream();
+      return entries.apply(sources);
     } catch (CommandException e) {
       // The engine and the shards expect a problem for a document that an index rejects.
       throw switch (e.code()) {
@@ -53,12 +63,13 @@ public final class IndexKeys implements ComputedKeys {
                     "index_parallel_arrays",
                     "cannot index a document that has different arrays on two paths of an index"),
                 e);
-        case BAD_VALUE ->
+        case BAD_VALUE, CANNOT_BUILD_INDEX_KEYS, LANGUAGE_NOT_A_STRING, LANGUAGE_UNSUPPORTED ->
             new ProblemException(
                 Problem.of(
-                    Problem.Kind.INVALID,
-                    "invalid_index",
-                    "cannot index a document: " + e.getMessage()),
+                        Problem.Kind.INVALID,
+                        "invalid_index",
+                        "cannot index a document: " + e.getMessage())
+                    .with("mongodb_code", e.code().name()),
                 e);
         default -> e;
       };

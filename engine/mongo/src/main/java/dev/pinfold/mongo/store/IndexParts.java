@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 /// collation, mixed directions or an array position.
 /// - `NAME$ends` implements a TTL.
 ///
+/// A [TextIndex] has only the part `NAME`.
+///
 /// An index from an earlier release has no `NAME$keys`, and enforces uniqueness with `NAME`.
 ///
 /// @param collation the index's own collation, or the collection's
@@ -71,6 +73,14 @@ record IndexParts(Collection collection, Fields index, BsonDocument collation) {
   /// Builds all parts. An index is listed once `NAME$keys` or `NAME` exists, and its rules hold by
   /// then.
   void build() {
+    if (TextIndex.isOne(index)) {
+      create(
+          name(),
+          List.of(TextIndex.definition(index).toPath()),
+          false,
+          index.flag("unique") ? IndexRule.UNIQUE : IndexRule.NONE);
+      return;
+    }
     if (index.has("expireAfterSeconds")) {
       buildExpiry();
     }

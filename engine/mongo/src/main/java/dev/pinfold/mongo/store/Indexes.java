@@ -8,10 +8,12 @@ import dev.pinfold.documents.Collection;
 import dev.pinfold.documents.query.IndexDefinition;
 import dev.pinfold.documents.transaction.UniqueValues;
 import dev.pinfold.mongo.language.Filters;
+import dev.pinfold.mongo.language.TextQuery;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Collation;
 import dev.pinfold.mongo.values.CommandException;
 import dev.pinfold.mongo.values.Fields;
+import dev.pinfold.mongo.values.MemoryBudget;
 import dev.pinfold.mongo.values.Values;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -29,7 +31,8 @@ public record Indexes(Catalog catalog) {
   private static final int INDEXES_MAX = 64;
   private static final int NAME_BYTES_MAX = 250;
   private static final String OPTIONS =
-      "v key name unique sparse background expireAfterSeconds partialFilterExpression collation";
+      "v key name unique sparse background expireAfterSeconds partialFilterExpression collation "
+          + TextIndex.OPTIONS;
 
   private static final int FIELDS_MAX = 32;
   private static final System.Logger LOG = System.getLogger(Indexes.class.getName());
@@ -55,7 +58,7 @@ public record Indexes(Catalog catalog) {
         : all.stream()
             .map(
                 index ->
-                    index.containsKey("collation")
+                    index.containsKey("collation") || TextIndex.isOne(new Fields("index", index))
                         ? index
                         : Values.copy(index).append("collation", inherited))
             .toList();
@@ -83,6 +86,20 @@ public record Indexes(Catalog catalog) {
                 == null
         ? Values.with(index, List.of("expireAfterSeconds"), Values.MISSING)
         : index;
+  }
+
+  /// Returns a filter whose `$text` condition, if any, is parsed for the collection's text index.
+  public BsonDocument bindText(Namespace namespace, BsonDocument filter, MemoryBudget memory) {
+    return TextQuery.bind(
+        filter,
+        operand -> {
+          TextIndex index = TextIndex.of(catalog, namespace);
+          if (index == null) {
+            throw Code.INDEX_NOT_FOUND.of("text index required for $text query");
+          }
+          String _ = index.prefixKey(filter);
+          return new TextQuery(operand, index.fields(), memory);
+        });
   }
 
   /// Finds an index by name or key pattern.
@@ -148,7 +165,10 @@ public record Indexes(Catalog catalog) {
         Values.document("v", 2, "key", index.document("key"), "name", index.text("name"));
     known.forEach(wanted::putIfAbsent);
     wanted.remove("background");
-    return new Fields("index", wanted);
+    Fields specified = new Fields("index", wanted);
+    Code.CANNOT_CREATE_INDEX.unless(
+        TextIndex.isOne(specified) || !specified.has("weights"), "weights require a text index");
+    return TextIndex.isOne(specified) ? TextIndex.normalized(specified) : specified;
   }
 
   /// Returns whether an index exists already, and fails if it conflicts with another one.
@@ -158,6 +178,7 @@ public record Indexes(Catalog catalog) {
     }
     for (BsonDocument each : of(namespace)) {
       Fields known = new Fields("index", each);
+      TextIndex.requireCompatible(wanted, known);
       boolean sameName = wanted.value("name").equals(known.value("name"));
       boolean sameEntries =
           Stream.of("key", "partialFilterExpression")
@@ -214,7 +235,9 @@ public record Indexes(Catalog catalog) {
     key.forEach(
         (path, kind) ->
             Code.CANNOT_CREATE_INDEX.unless(
-                (kind.isNumber() || kind.equals(Values.of("hashed")))
+                (kind.isNumber()
+                        || kind.equals(Values.of("hashed"))
+                        || kind.equals(Values.of("text")))
                     && !path.startsWith("$")
                     && Values.path(path).stream()
                         .noneMatch(
@@ -222,7 +245,7 @@ public record Indexes(Catalog catalog) {
                                 field.isEmpty()
                                     || (field.startsWith("$")
                                         && !Filters.OF_REFERENCES.contains(field))),
-                "invalid index key: text, geospatial and wildcard indexes are not supported"));
+                "invalid index key: geospatial and wildcard indexes are not supported"));
     Code.CANNOT_CREATE_INDEX.unless(
         !index.flag("sparse") || !index.has("partialFilterExpression"),
         "an index cannot be both sparse and partial");
@@ -241,6 +264,7 @@ public record Indexes(Catalog catalog) {
     // The nodes of a sharded cluster may still run the earlier release.
     if (catalog.isSharded()
         || catalog.note(namespace, name) == null
+        || TextIndex.isOne(index)
         || !parts.needsKeys()
         || areEqual(index.value("key"), Values.document("_id", 1))) {
       return;

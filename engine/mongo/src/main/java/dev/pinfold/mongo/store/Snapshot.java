@@ -16,12 +16,15 @@ import dev.pinfold.documents.query.Sort;
 import dev.pinfold.documents.value.OrderedKey;
 import dev.pinfold.documents.value.Path;
 import dev.pinfold.documents.value.ValueReader;
+import dev.pinfold.mongo.language.Filters;
 import dev.pinfold.mongo.language.LazyStreams;
 import dev.pinfold.mongo.language.Selection;
+import dev.pinfold.mongo.language.TextQuery;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Collation;
 import dev.pinfold.mongo.values.MemoryBudget;
 import dev.pinfold.mongo.values.Numbers;
+import dev.pinfold.mongo.values.Scored;
 import dev.pinfold.mongo.values.Values;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -30,6 +33,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
@@ -111,6 +115,19 @@ final class Snapshot implements AutoCloseable {
     if (ids != null) {
       return selection.among(ofIds(ids, key -> get(namespace, key)));
     }
+    TextQuery text = TextQuery.in(selection.filter());
+    Stream<BsonDocument> searched = text == null ? null : search(namespace, text, selection, plans);
+    if (searched != null) {
+      return searched;
+    }
+    if (text != null && selection.sorts()) {
+      // The engine cannot sort by the score.
+      return selection.among(
+          find(
+              namespace,
+              new Selection(selection.filter(), null, Selection.ALL, selection.context()),
+              plans));
+    }
     Filter placement = sharded ? Pushdown.placement(selection) : null;
     Pushdown pushdown = pushdown(namespace, selection, placement);
     Filter pushed = pushdown.filter(selection.indexable());
@@ -140,6 +157,36 @@ final class Snapshot implements AutoCloseable {
     return selection.sorts()
         ? selection.among(documents)
         : inUsualOrder(namespace, selection, filter, plan, documents);
+  }
+
+  /// Finds documents with the text index. Returns null if `$text` is only one of several
+  /// alternatives, if a collation applies to the fields before the text, or if the view is older
+  /// than the index.
+  private @Nullable Stream<BsonDocument> search(
+      Namespace namespace, TextQuery text, Selection selection, Consumer<Explanation> plans) {
+    TextIndex index = TextIndex.of(catalog, namespace);
+    IndexScan all = index == null ? null : entries(namespace, index.name());
+    if (index == null
+        || all == null
+        || (!index.prefix().isEmpty() && !selection.context().collation().equals(Collation.SIMPLE))
+        || Filters.conjuncts(selection.filter()).noneMatch(each -> each.getKey().equals("$text"))) {
+      return null;
+    }
+    BsonDocument sort = Objects.requireNonNullElseGet(selection.sort(), BsonDocument::new);
+    boolean sorted = sort.values().stream().allMatch(Scored::isRequestedBy);
+    plans.accept(
+        new KeyScan(index.name(), List.of(), 1, sorted, false)
+            .explanation(catalog.count(namespace)));
+    TextScan scan =
+        new TextScan(
+            all.equal(index.prefixKey(selection.filter())), text, selection.context().memory());
+    Stream<BsonDocument> documents =
+        stream(scan::next, scan::close)
+            .mapMulti(
+                (hit, each) ->
+                    Optional.ofNullable(get(namespace, hit.id()))
+                        .ifPresent(document -> each.accept(new Scored(document, hit.score()))));
+    return sorted ? selection.matching(documents) : selection.among(documents);
   }
 
   /// Returns whether a sort may become large. The engine's own sort knows neither `allowDiskUse`

@@ -3,6 +3,7 @@ package dev.pinfold.mongo.values;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.time.DateTimeException;
+import java.util.stream.Stream;
 import org.bson.BSONException;
 import org.bson.BsonDocument;
 import org.bson.BsonInvalidOperationException;
@@ -42,7 +43,14 @@ public final class CommandException extends RuntimeException {
     return switch (problem.code()) {
       case "duplicate_value" -> Code.DUPLICATE_KEY;
       case "index_parallel_arrays" -> Code.CANNOT_INDEX_PARALLEL_ARRAYS;
-      case "invalid_index" -> Code.CANNOT_CREATE_INDEX;
+      case "invalid_index" ->
+          Stream.of(
+                  Code.CANNOT_BUILD_INDEX_KEYS,
+                  Code.LANGUAGE_NOT_A_STRING,
+                  Code.LANGUAGE_UNSUPPORTED)
+              .filter(each -> each.name().equals(problem.details().get("mongodb_code")))
+              .findFirst()
+              .orElse(Code.CANNOT_CREATE_INDEX);
       case "changes_gone" -> Code.CHANGE_STREAM_HISTORY_LOST;
       case "shard_unavailable", "outcome_unknown", "view_lost" -> Code.HOST_UNREACHABLE;
       case "disk_full" -> Code.OUT_OF_DISK_SPACE;

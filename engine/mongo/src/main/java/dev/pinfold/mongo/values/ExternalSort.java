@@ -2,6 +2,7 @@ package dev.pinfold.mongo.values;
 
 import dev.pinfold.base.Operation;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -115,14 +116,19 @@ public final class ExternalSort implements AutoCloseable {
     try (BasicOutputBuffer out = new BasicOutputBuffer(256);
         BsonBinaryWriter writer = new BsonBinaryWriter(out)) {
       CODEC.encode(writer, document, ENCODING);
+      if (document instanceof Scored scored) {
+        out.writeDouble(scored.score());
+      }
       return Arrays.copyOf(out.getInternalBuffer(), out.getPosition());
     }
   }
 
   private static BsonDocument decode(byte[] bytes) {
     Operation.progress(Operation.STEP + bytes.length);
-    try (BsonBinaryReader reader = new BsonBinaryReader(ByteBuffer.wrap(bytes))) {
-      return CODEC.decode(reader, DECODING);
+    ByteBuffer in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
+    try (BsonBinaryReader reader = new BsonBinaryReader(in)) {
+      BsonDocument document = CODEC.decode(reader, DECODING);
+      return in.hasRemaining() ? new Scored(document, in.getDouble()) : document;
     }
   }
 
