@@ -149,6 +149,7 @@ public final class Replica implements AutoCloseable {
   /// Closes it. All that read and lead must have ended.
   @Override
   public void close() {
+    reader.close();
     replay.close();
   }
 }

@@ -193,7 +193,7 @@ final class GrowthTest {
             each.hasNext() && found.size() < before + 2; ) {
           Example example =
               new Example("expression", json("{" + name + ": [" + each.next() + "]}"));
-          if (wire.code(on("c", example.command(example.value())).asDocument()) == 0) {
+          if (wire.code(on("c", example.command(example.value()), 0).asDocument()) == 0) {
             found.add(example);
           }
         }
@@ -205,14 +205,18 @@ final class GrowthTest {
     return found;
   }
 
-  private static BsonValue on(String collection, BsonValue value) {
+  /// Replaces `@` with a collection, down to the depth at which the server rejects a command.
+  private static BsonValue on(String collection, BsonValue value, int depth) {
+    if (depth > Values.DEPTH_MAX) {
+      return value;
+    }
     if (value instanceof BsonDocument document) {
       BsonDocument copy = Values.copy(document);
-      copy.replaceAll((_, member) -> on(collection, member));
+      copy.replaceAll((_, member) -> on(collection, member, depth + 1));
       return copy;
     }
     return value instanceof BsonArray array
-        ? Values.of(array.stream().map(each -> on(collection, each)).toList())
+        ? Values.of(array.stream().map(each -> on(collection, each, depth + 1)).toList())
         : value.equals(Values.of("@")) ? Values.of(collection) : value;
   }
 
@@ -293,7 +297,7 @@ final class GrowthTest {
               sizes.size() > 4 && random.nextInt(SAMPLED) > 0
                   ? sizes.subList(0, sizes.size() - 1)
                   : sizes,
-              size -> on("c", example.command(growth.grown().apply(size))));
+              size -> on("c", example.command(growth.grown().apply(size)), 0));
         }
       }
     }
@@ -350,7 +354,7 @@ final class GrowthTest {
       grow(
           example + " on stored " + dimension,
           sizes,
-          size -> on("c" + size, example.command(example.value())));
+          size -> on("c" + size, example.command(example.value()), 0));
     }
   }
 
@@ -459,6 +463,38 @@ final class GrowthTest {
         Values.document("n", Values.document("$in", IntStream.range(0, 10_000).boxed().toList()));
     assertEquals(
         146, untilRejected(at -> Values.document("create", "c" + at, "validator", validator)));
+  }
+
+  /// Returns a document with 12 to the power of `depth` paths, none of which looks like a map.
+  private static BsonDocument tree(int depth, String prefix) {
+    BsonDocument tree = new BsonDocument();
+    for (int i = 0; depth > 0 && i < 12; i++) {
+      tree.put(prefix + i, tree(depth - 1, prefix));
+    }
+    return tree;
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 300})
+  void inferredSchemasGrow(int nameLength) throws IOException {
+    List<BsonDocument> documents = List.of(tree(4, "f".repeat(nameLength)));
+    assertEquals(
+        146, untilRejected(at -> Values.document("insert", "c" + at, "documents", documents)));
+    try (Wire wire = server.connect(USER)) {
+      assertEquals(0, wire.code(json("{insert: 'small', documents: [" + SMALL + "]}")));
+      assertEquals(0, wire.code(json("{dropDatabase: 1}")));
+      assertEquals(0, wire.code(Values.document("insert", "again", "documents", documents)));
+    }
+  }
+
+  @Test
+  void collectionsGrow() throws IOException {
+    try (Wire wire = server.connect(USER)) {
+      for (int at = 0; at < 120_000; at++) {
+        assertEquals(0, wire.code(Values.document("find", "absent" + at)));
+      }
+      assertEquals(0, wire.code(json("{insert: 'c', documents: [{}]}")));
+    }
   }
 
   @Test

@@ -48,6 +48,8 @@ public final class Schema implements NodeAllocator {
   private int count;
   private final List<SchemaNode> unwritten = new ArrayList<>();
   private volatile boolean hasUnwritten;
+  private long heapBytes;
+  private @Nullable SchemaMemory memory;
 
   /// An empty schema: its root only.
   public Schema(String collection, int nodesMax, int nameBytesMax) {
@@ -67,6 +69,23 @@ public final class Schema implements NodeAllocator {
     }
     now[node.id()] = node;
     byId = now;
+    heapBytes += node.heapBytes();
+    if (memory != null) {
+      memory.add(node.heapBytes());
+    }
+  }
+
+  /// Moves the charge for this schema and its future nodes to an account, or ends it.
+  public void chargeTo(@Nullable SchemaMemory account) {
+    synchronized (monitor) {
+      if (memory != null) {
+        memory.add(-heapBytes);
+      }
+      memory = account;
+      if (account != null) {
+        account.add(heapBytes);
+      }
+    }
   }
 
   public SchemaNode root() {
@@ -296,34 +315,41 @@ public final class Schema implements NodeAllocator {
   ///
   /// @param other the schema of that value alone
   /// @param node the node at which the value will be stored
-  /// @throws ProblemException `schema_nodes_exceeded`
+  /// @throws ProblemException `schema_nodes_exceeded`, `schema_memory_exceeded`
   public void checkRoom(Schema other, int node) {
-    int missing = missing(other.root(), node(node));
+    List<SchemaNode> missing = new ArrayList<>();
+    findMissing(other.root(), node(node), missing);
+    long growth = missing.stream().mapToLong(SchemaNode::heapBytes).sum();
     synchronized (monitor) {
-      if (count + missing > nodesMax) {
+      if (count + missing.size() > nodesMax) {
         throw full();
+      }
+      if (memory != null && growth > 0) {
+        memory.check(collection, heapBytes, growth);
       }
     }
   }
 
-  private static int missing(SchemaNode wanted, @Nullable SchemaNode here) {
-    int missing = here == null ? 1 : 0;
+  private static void findMissing(
+      SchemaNode wanted, @Nullable SchemaNode here, List<SchemaNode> missing) {
+    if (here == null) {
+      missing.add(wanted);
+    }
     for (SchemaNode field : wanted.fields()) {
       SchemaNode known = here == null ? null : here.field(field.name());
       if (known == null && here != null && here.isMap()) {
         known = here.entry();
       }
-      missing += missing(field, known);
+      findMissing(field, known, missing);
     }
     SchemaNode element = wanted.element();
     if (element != null) {
-      missing += missing(element, here == null ? null : here.element());
+      findMissing(element, here == null ? null : here.element(), missing);
     }
     SchemaNode entry = wanted.entry();
     if (entry != null) {
-      missing += missing(entry, here == null ? null : here.entry());
+      findMissing(entry, here == null ? null : here.entry(), missing);
     }
-    return missing;
   }
 
   // ---- persistence

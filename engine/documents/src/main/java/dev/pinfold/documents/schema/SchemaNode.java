@@ -86,6 +86,11 @@ public final class SchemaNode {
     return name;
   }
 
+  /// Estimates the heap size of this node, with the encoded forms of its name.
+  long heapBytes() {
+    return 400 + 5L * name.length();
+  }
+
   SerializedString quotedName() {
     return quotedName;
   }

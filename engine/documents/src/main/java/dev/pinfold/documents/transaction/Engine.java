@@ -1,5 +1,6 @@
 package dev.pinfold.documents.transaction;
 
+import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.Operation;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -11,6 +12,7 @@ import dev.pinfold.documents.lock.rules.LockPlan;
 import dev.pinfold.documents.lock.rules.LockRequest;
 import dev.pinfold.documents.query.IndexDefinition;
 import dev.pinfold.documents.schema.Schema;
+import dev.pinfold.documents.schema.SchemaMemory;
 import dev.pinfold.documents.storage.Envelope;
 import dev.pinfold.documents.storage.Keys;
 import dev.pinfold.documents.storage.RecordCursor;
@@ -63,6 +65,10 @@ public final class Engine implements AutoCloseable {
   /// Initial buffer of an encoded document; most fit.
   private static final int BODY_BYTES = 512;
 
+  /// A node hosts many shards, so their schemas share one limit.
+  private static final SchemaMemory SHARD_SCHEMAS = new SchemaMemory(MemoryPool.ofProcess());
+
+  private final SchemaMemory schemaMemory;
   private final EngineOptions options;
   private final Store store;
   private final @Nullable Consensus consensus;
@@ -145,6 +151,7 @@ public final class Engine implements AutoCloseable {
     try {
       this.catalog = new Catalog(store);
       this.hash = catalog.hash(store.directory(), ifNew);
+      this.schemaMemory = hash.placed() ? SHARD_SCHEMAS : new SchemaMemory(MemoryPool.ofProcess());
       for (CollectionState collection :
           catalog.collections(options.schemaNodesMax(), options.values().nameBytesMax())) {
         register(collection);
@@ -153,6 +160,7 @@ public final class Engine implements AutoCloseable {
       this.committer = recover(clock, hash.key(), random);
       byName.values().forEach(this::loadIndexes);
     } catch (RuntimeException e) {
+      releaseSchemas();
       if (consensus == null) {
         store.close();
       }
@@ -185,6 +193,7 @@ public final class Engine implements AutoCloseable {
   }
 
   void register(CollectionState collection) {
+    collection.schema().chargeTo(schemaMemory);
     byName.put(collection.name(), collection);
     byId.put(collection.id(), collection);
     lastCollection.accumulateAndGet(collection.id(), Math::max);
@@ -352,6 +361,7 @@ public final class Engine implements AutoCloseable {
   /// Replaces a dropped collection with another one, or with none.
   void replace(CollectionState dropped, @Nullable CollectionState with) {
     synchronized (byId) {
+      dropped.schema().chargeTo(null);
       byId.remove(dropped.id());
       byName.remove(dropped.name(), dropped);
       if (with != null) {
@@ -698,6 +708,7 @@ public final class Engine implements AutoCloseable {
 
   @Override
   public void close() {
+    releaseSchemas();
     if (consensus != null) {
       return;
     }
@@ -706,5 +717,9 @@ public final class Engine implements AutoCloseable {
     } finally {
       store.close();
     }
+  }
+
+  private void releaseSchemas() {
+    byId.values().forEach(collection -> collection.schema().chargeTo(null));
   }
 }
