@@ -9,6 +9,7 @@ import dev.pinfold.documents.query.Results;
 import dev.pinfold.documents.storage.RecordCursor;
 import dev.pinfold.documents.value.NodeNames;
 import dev.pinfold.documents.value.Portable;
+import dev.pinfold.replication.link.Link;
 import dev.pinfold.shards.map.Slots;
 import dev.pinfold.shards.wire.Reply;
 import dev.pinfold.shards.wire.Request;
@@ -41,13 +42,26 @@ final class Cursors implements AutoCloseable {
   private final Sources sources;
   private final Slots slots;
   private final Map<Integer, Cursor> open = new HashMap<>();
+  private @Nullable ReadLimits limits;
 
   Cursors(Sources sources, Slots slots) {
     this.sources = sources;
     this.slots = slots;
   }
 
-  Object answer(Request.Reading request) {
+  /// Runs a read until it ends or `link` closes. All reads must come from the same link.
+  Object answer(Request.Reading request, Link link) {
+    if (limits == null) {
+      limits = new ReadLimits(link);
+    }
+    try {
+      return limits.run(() -> answer(request));
+    } finally {
+      limits.releaseDocument();
+    }
+  }
+
+  private Object answer(Request.Reading request) {
     return switch (request) {
       case Request.Read read -> read(sources.of(read.collection(), slots), read.ids());
       case Request.Open wanted -> {
@@ -166,5 +180,8 @@ final class Cursors implements AutoCloseable {
   @Override
   public void close() {
     List.copyOf(open.keySet()).forEach(this::close);
+    if (limits != null) {
+      limits.close();
+    }
   }
 }

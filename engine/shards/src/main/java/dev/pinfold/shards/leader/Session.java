@@ -185,7 +185,7 @@ final class Session {
         throw context.elsewhere("it has aborted its open transactions");
       }
       held.owner().holdsLater(step.holdsLater());
-      reply = answer(step.request());
+      reply = execute(step.request(), caller);
     } catch (Restart _) {
       context.host.tally().gaveWay.increment();
       end();
@@ -198,11 +198,11 @@ final class Session {
     caller.reply(reply);
   }
 
-  private Object answer(Request request) {
+  private Object execute(Request request, Caller caller) {
     return switch (request) {
       case Request.Do(Operation operation, boolean commits) ->
           commits ? alone(operation) : perform(operation);
-      case Request.Reading reading -> cursors.answer(reading);
+      case Request.Reading reading -> cursors.answer(reading, caller.link());
       case Request.Check _ -> {
         if (held.owner().isWounded()) {
           context.host.tally().gaveWay.increment();

@@ -77,7 +77,7 @@ final class ViewSession implements AutoCloseable {
         request = caller.next(Duration.ofSeconds(1))) {
       if (request != null) {
         try {
-          caller.reply(answer(request));
+          caller.reply(answer(request, caller));
         } catch (ProblemException e) {
           caller.refuse(e);
         }
@@ -88,13 +88,13 @@ final class ViewSession implements AutoCloseable {
     }
   }
 
-  private Object answer(Request request) {
+  private Object answer(Request request, Caller caller) {
     return switch (request) {
       case Request.Look look -> look(look);
       case Request.Confirm _ -> confirm();
       case Request.Count count ->
           new Reply.Counted(LeaderContext.counters(view(), count.prefix(), route.slots()));
-      case Request.Reading reading -> cursors.answer(reading);
+      case Request.Reading reading -> cursors.answer(reading, caller.link());
       default -> throw new IllegalArgumentException(request.getClass() + " is not a view request");
     };
   }

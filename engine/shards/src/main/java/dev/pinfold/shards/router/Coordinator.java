@@ -120,7 +120,29 @@ final class Coordinator implements ShardReader, AutoCloseable {
   @Override
   public <T> List<T> ask(
       List<ShardConnection> asked, Function<ShardConnection, Request> request, Class<T> reply) {
-    return reading(() -> send(asked, request, reply, this::checkWounds));
+    checkCancellation();
+    try {
+      return reading(
+          () ->
+              send(
+                  asked,
+                  request,
+                  reply,
+                  () -> {
+                    checkCancellation();
+                    checkWounds();
+                  }));
+    } catch (RuntimeException e) {
+      if (failure == null && asked.stream().anyMatch(each -> each.conversation().awaits())) {
+        // The request was abandoned, so its effect is unknown and the transaction must abort.
+        failure = RetryableErrors.gaveWay();
+      }
+      throw e;
+    }
+  }
+
+  private static void checkCancellation() {
+    dev.pinfold.base.Operation.check();
   }
 
   private <T> List<T> send(
@@ -166,7 +188,7 @@ final class Coordinator implements ShardReader, AutoCloseable {
   @Override
   public void close(List<ShardConnection> open, int cursor) {
     if (failure == null && !ended) {
-      ask(open, _ -> new Request.Close(cursor), Boolean.class);
+      reading(() -> send(open, _ -> new Request.Close(cursor), Boolean.class, this::checkWounds));
     }
   }
 

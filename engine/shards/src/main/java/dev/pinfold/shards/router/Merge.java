@@ -1,5 +1,6 @@
 package dev.pinfold.shards.router;
 
+import dev.pinfold.base.Operation;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.query.Explanation;
 import dev.pinfold.documents.query.Order;
@@ -24,9 +25,19 @@ final class Merge implements AutoCloseable {
   private static final int FIRST_ROWS = 128;
   private static final int ROWS_MAX = 4_096;
 
-  /// The total size of the batches of all shards, and the minimum size of one batch.
+  /// The total size of the batches of all shards. It doubles with each refill while memory is
+  /// available.
+  private static final int FIRST_BYTES = 128 << 10;
+
   private static final int BYTES_MAX = 4 << 20;
+
+  /// The minimum size of one shard's batch.
   private static final int BYTES_MIN = 16 << 10;
+
+  /// A batch exists as frames, as JSON and as items while it is received.
+  private static final int COPIES = 4;
+
+  private static final int ITEM_BYTES = 128;
 
   /// Describes the scan to run on each shard.
   interface Scan {
@@ -45,11 +56,19 @@ final class Merge implements AutoCloseable {
   private static final class Part {
     private final ShardConnection connection;
     private Reply.Batch batch;
+    private long heapBytes;
     private int at;
 
     Part(ShardConnection connection, Reply.Batch batch) {
       this.connection = connection;
       this.batch = batch;
+      this.heapBytes = heapBytes(batch);
+    }
+
+    private static long heapBytes(Reply.Batch batch) {
+      return batch.items().stream()
+          .mapToLong(item -> ITEM_BYTES + item.place().length + item.document().length)
+          .sum();
     }
 
     Reply.Item item() {
@@ -64,8 +83,14 @@ final class Merge implements AutoCloseable {
   private final int cursor;
   private final List<Part> parts = new ArrayList<>();
   private final PriorityQueue<Part> heads = new PriorityQueue<>(this::compare);
+  private final Operation operation = Operation.current();
   private boolean down;
   private int rows;
+  private int bytes = FIRST_BYTES;
+
+  /// The bytes reserved for the current batches.
+  private long reserved;
+
   private @Nullable Order order;
   private byte[] place = {};
 
@@ -91,6 +116,12 @@ final class Merge implements AutoCloseable {
     this.cursor = reader.cursor();
     this.rows = wanted == 0 ? FIRST_ROWS : Math.min(wanted, ROWS_MAX);
     reader.reading(this::open);
+    try {
+      reserveBatches();
+    } catch (RuntimeException e) {
+      close();
+      throw e;
+    }
   }
 
   private int compare(Part a, Part b) {
@@ -128,8 +159,18 @@ final class Merge implements AutoCloseable {
     return reader.ask(connections, _ -> request, Reply.Batch.class);
   }
 
-  private static int bytes(int shards) {
-    return Math.max(BYTES_MIN, BYTES_MAX / Math.max(1, shards));
+  private int bytes(int shards) {
+    return Math.max(BYTES_MIN, bytes / Math.max(1, shards));
+  }
+
+  private void reserveBatches() {
+    long needed = parts.stream().mapToLong(part -> part.heapBytes).sum();
+    if (needed > reserved) {
+      operation.reserve(needed - reserved);
+    } else {
+      operation.release(reserved - needed);
+    }
+    reserved = needed;
   }
 
   /// Makes all shards use the same order. Prefers an index: using one costs a small shard little,
@@ -151,7 +192,12 @@ final class Merge implements AutoCloseable {
     if (last != null && ++last.at < last.batch.items().size()) {
       heads.add(last);
     } else if (last != null && last.batch.more()) {
+      int larger = Math.min(BYTES_MAX, 2 * bytes);
+      boolean granted = operation.tryReserve((long) COPIES * larger);
+      reserved += granted ? (long) COPIES * larger : 0;
+      bytes = granted ? larger : FIRST_BYTES;
       reader.reading(() -> refill(last));
+      reserveBatches();
     }
     taken = heads.poll();
     if (taken == null) {
@@ -174,6 +220,7 @@ final class Merge implements AutoCloseable {
                   _ -> new Request.More(cursor, rows, bytes(parts.size())),
                   Reply.Batch.class)
               .getFirst();
+      part.heapBytes = Part.heapBytes(part.batch);
       part.at = 0;
       if (!part.batch.items().isEmpty()) {
         heads.add(part);
@@ -195,6 +242,8 @@ final class Merge implements AutoCloseable {
 
   @Override
   public void close() {
+    operation.release(reserved);
+    reserved = 0;
     reader.close(
         parts.stream().filter(part -> part.batch.more()).map(part -> part.connection).toList(),
         cursor);

@@ -2,6 +2,7 @@ package dev.pinfold.shards.router;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pinfold.base.Operation;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.ReadView;
@@ -191,9 +192,11 @@ final class ShardedView extends ReadView {
           throw RetryableErrors.elsewhere("the read view has lost its connection to a shard");
         }
         try {
-          return ShardConnection.askAll(connections, request, reply, () -> {});
-        } catch (ProblemException e) {
-          if (RetryableErrors.isRetryable(e)) {
+          return ShardConnection.askAll(connections, request, reply, Operation::check);
+        } catch (RuntimeException e) {
+          // Closing the connection of an abandoned request stops its work on the shard.
+          if ((e instanceof ProblemException problem && RetryableErrors.isRetryable(problem))
+              || connections.stream().anyMatch(each -> each.conversation().awaits())) {
             snapshots.forEach(ClusterSnapshot::close);
             snapshots.clear();
           }
@@ -239,10 +242,12 @@ final class ShardedView extends ReadView {
       synchronized (ShardedView.this) {
         try {
           if (!closed) {
-            ask(
-                connections.stream().filter(this::isKept).toList(),
-                _ -> new Request.Close(cursor),
-                Boolean.class);
+            Operation.withoutLimits(
+                () ->
+                    ask(
+                        connections.stream().filter(this::isKept).toList(),
+                        _ -> new Request.Close(cursor),
+                        Boolean.class));
           }
         } catch (ProblemException e) { // A lost connection has already closed its cursors.
           if (!RetryableErrors.isRetryable(e)) {
