@@ -1,19 +1,25 @@
 package dev.pinfold.pins;
 
-import dev.pinfold.base.Cancellation;
 import dev.pinfold.base.MemoryPool;
+import dev.pinfold.base.Operation;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinDigests;
+import dev.pinfold.model.PinRequest;
+import dev.pinfold.model.RequestRef;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Reads many pins with limited memory. A pin can take from a few hundred bytes to more than 64
-/// KiB,
-/// so a count alone does not limit the size of [PinStore#pins] or [PinStore#page].
+/// Reads many pins with limited memory. A pin can take from a few hundred bytes to more than
+/// 64 KiB, so a count alone does not limit the size of [PinStore#pins] or [PinStore#page]. A batch
+/// is charged to the [MemoryPool] while an action works on it.
 public final class PinBatches {
 
   /// The number of pins per read, chosen so that large ones fit into one batch.
@@ -23,6 +29,12 @@ public final class PinBatches {
 
   /// Limits the duration of one call that filters a scan.
   private static final int SCANNED_PER_RESULT = 100;
+  private static final String CLIENT = "pin batches";
+
+  /// An image exists as objects, encoded, and in a write batch while it is copied.
+  private static final int COPIES = 3;
+
+  private static final Duration MEMORY_TIMEOUT = Duration.ofSeconds(10);
 
   private PinBatches() {}
 
@@ -32,7 +44,7 @@ public final class PinBatches {
     List<Pin> page = new ArrayList<>();
     long bytes = 0;
     while (page.size() < max && bytes < MemoryPool.batchBytes()) {
-      Cancellation.check();
+      Operation.check();
       int wanted = Math.min(READ_MAX, max - page.size());
       List<Pin> some = store.page(page.isEmpty() ? after : page.getLast().cid(), wanted);
       page.addAll(some);
@@ -73,7 +85,7 @@ public final class PinBatches {
     List<@Nullable Pin> pins = new ArrayList<>();
     long bytes = 0;
     while (pins.size() < cids.size() && bytes < MemoryPool.batchBytes()) {
-      Cancellation.check();
+      Operation.check();
       List<@Nullable Pin> some =
           store.pins(cids.subList(pins.size(), Math.min(cids.size(), pins.size() + READ_MAX)));
       pins.addAll(some);
@@ -88,8 +100,85 @@ public final class PinBatches {
     int from = 0;
     while (from < cids.size()) {
       List<@Nullable Pin> pins = first(store, cids.subList(from, cids.size()));
-      action.accept(cids.subList(from, from + pins.size()), pins);
+      List<Cid> some = cids.subList(from, from + pins.size());
+      charged(heapBytes(pins), () -> action.accept(some, pins));
       from += pins.size();
+    }
+  }
+
+  /// Reads the images of pins as [MovablePinStore#images] does, and passes them to an action in
+  /// batches. The pins do not tell how large their images are, because a pin contains only one of
+  /// its requests.
+  ///
+  /// @throws ProblemException `pin_too_large` if the requests of one CID do not fit into memory
+  public static void forEachImage(
+      MovablePinStore store, List<Pin> pins, int events, Consumer<List<PinImage>> action) {
+    List<PinImage> batch = new ArrayList<>();
+    long bytes = 0;
+    for (int from = 0, to; from < pins.size(); from = to) {
+      Operation.check();
+      int unread = unreadRequests(pins.get(from));
+      for (to = from + 1; to < pins.size(); to++) {
+        unread += unreadRequests(pins.get(to));
+        if (unread > READ_MAX) {
+          break;
+        }
+      }
+      if (unreadRequests(pins.get(from)) > READ_MAX) {
+        largeImage(store, pins.get(from), events, action);
+      } else {
+        for (PinImage image : store.images(pins.subList(from, to), events)) {
+          batch.add(image);
+          bytes += image.requests().stream().mapToLong(PinBatches::heapBytes).sum();
+        }
+      }
+      if (!batch.isEmpty() && (bytes >= MemoryPool.batchBytes() || to == pins.size())) {
+        charged(COPIES * bytes, () -> action.accept(List.copyOf(batch)));
+        batch.clear();
+        bytes = 0;
+      }
+    }
+  }
+
+  private static int unreadRequests(Pin pin) {
+    return Math.max(0, pin.requests().size() - 1);
+  }
+
+  /// Measures the requests one at a time, and reserves their memory before it reads them together.
+  private static void largeImage(
+      MovablePinStore store, Pin pin, int events, Consumer<List<PinImage>> action) {
+    long bytes = 0;
+    for (RequestRef ref : pin.requests()) {
+      Operation.check();
+      PinRequest request = store.request(ref.id());
+      bytes += request == null ? 0 : COPIES * heapBytes(request);
+    }
+    MemoryPool pool = MemoryPool.ofProcess();
+    if (!pool.tryReserve(CLIENT, bytes, MEMORY_TIMEOUT)) {
+      Operation.check();
+      throw new ProblemException(
+          Problem.of(
+                  Problem.Kind.LIMIT,
+                  "pin_too_large",
+                  "the requests for one CID need more memory than is available; increase the heap,"
+                      + " or remove some of the requests")
+              .with("cid", pin.cid())
+              .with("bytes", bytes));
+    }
+    try {
+      action.accept(store.images(List.of(pin), events));
+    } finally {
+      pool.release(CLIENT, bytes);
+    }
+  }
+
+  /// Charges without waiting, because a batch is small and background work must make progress.
+  private static void charged(long bytes, Runnable work) {
+    MemoryPool.ofProcess().charge(CLIENT, bytes);
+    try {
+      work.run();
+    } finally {
+      MemoryPool.ofProcess().release(CLIENT, bytes);
     }
   }
 
@@ -105,6 +194,10 @@ public final class PinBatches {
           }
         });
     return all;
+  }
+
+  private static long heapBytes(PinRequest request) {
+    return 256L + request.spec().heapBytes();
   }
 
   private static long heapBytes(List<? extends @Nullable Pin> pins) {

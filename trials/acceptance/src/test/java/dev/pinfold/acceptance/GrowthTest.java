@@ -32,8 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Grows inputs in length, count, depth, concurrency and idle time under a 256 MB heap. Each input
-/// is
-/// answered or clearly rejected, and the requests of a second client keep succeeding.
+/// is answered or clearly rejected, and the requests of a second client keep succeeding.
 ///
 /// `-Dgrowth.seed=N` selects other sizes and another order.
 @Tag("kills")
@@ -281,6 +280,30 @@ class GrowthTest {
         "feeds.lake.to=parquet",
         "--set",
         "feeds.lake.url=" + directory.resolve("lake"));
+  }
+
+  @Test
+  void sharedPinsGrow() throws Exception {
+    besideAnotherClient(
+        "owners",
+        (server, token) -> {
+          // These pins fit into one page, but their requests exceed the heap.
+          store(server.pinning(token), 4_000, i -> largePin(cid(i / 40)));
+          int admin = server.admin().base().getPort();
+          Response whole = GrowingInput.send(admin, request("GET /v1/state", "", ""));
+          assertTrue(whole.tail().contains("{\"end\":"), whole::toString);
+
+          for (int owner = 0; owner < 60; owner++) {
+            store(server.pinning(server.newOwner("owner" + owner)), 60, _ -> largePin(cid(0)));
+          }
+          for (String target : List.of("GET /v1/pins/" + cid(0), "GET /v1/export")) {
+            concurrently(target, 2, admin, _ -> request(target, "", ""));
+          }
+          Response rejected = GrowingInput.send(admin, request("GET /v1/state", "", ""));
+          assertTrue(rejected.tail().contains("increase the heap"), rejected::toString);
+        },
+        "--instant-peers",
+        "1");
   }
 
   @Test

@@ -3,12 +3,13 @@ package dev.pinfold.pins.move;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.pins.MovablePinStore;
+import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinImage;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Compares pins, placements and requests between a store and its follower. Events are not
@@ -68,10 +69,16 @@ final class Comparison {
 
   /// Pins that both stores have as they were read, with equal images.
   private Set<Cid> same(List<Pin> pins) {
-    Set<PinImage> theirs = Set.copyOf(to.images(pins, 0));
-    return from.images(pins, 0).stream()
-        .filter(theirs::contains)
-        .map(PinImage::cid)
-        .collect(Collectors.toSet());
+    Set<Cid> same = new HashSet<>();
+    PinBatches.forEachImage(
+        from,
+        pins,
+        0,
+        ours -> {
+          List<Pin> read = ours.stream().map(PinImage::pin).filter(Objects::nonNull).toList();
+          Set<PinImage> theirs = Set.copyOf(to.images(read, 0));
+          ours.stream().filter(theirs::contains).map(PinImage::cid).forEach(same::add);
+        });
+    return same;
   }
 }

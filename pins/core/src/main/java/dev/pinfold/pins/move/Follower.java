@@ -58,9 +58,9 @@ final class Follower {
 
   private void install(List<Cid> cids, List<@Nullable Pin> now) {
     // A pin that is changing comes again with its next change.
-    List<PinImage> images =
-        new ArrayList<>(
-            from.images(now.stream().filter(Objects::nonNull).toList(), PinImage.EVENTS_MAX));
+    PinBatches.forEachImage(
+        from, now.stream().filter(Objects::nonNull).toList(), PinImage.EVENTS_MAX, to::install);
+    List<PinImage> images = new ArrayList<>();
     List<Cid> gone = new ArrayList<>();
     for (int i = 0; i < cids.size(); i++) {
       if (now.get(i) == null) {

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -497,9 +498,16 @@ public final class Move implements AutoCloseable {
       save(state.with(Phase.CATCHING_UP));
       return 0;
     }
-    List<PinImage> images = from.pins().images(page, PinImage.EVENTS_MAX);
-    to.pins().install(images);
-    save(state.withCopied(page.getLast().cid().toString(), images.size()));
+    AtomicInteger copied = new AtomicInteger();
+    PinBatches.forEachImage(
+        from.pins(),
+        page,
+        PinImage.EVENTS_MAX,
+        images -> {
+          to.pins().install(images);
+          copied.addAndGet(images.size());
+        });
+    save(state.withCopied(page.getLast().cid().toString(), copied.get()));
     return page.size();
   }
 

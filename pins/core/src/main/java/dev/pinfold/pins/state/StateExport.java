@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 public final class StateExport {
 
   private static final int PINS = 500;
+  private static final int CHUNK_BYTES = 1 << 20;
 
   private final Backend from;
   private final Consumer<byte[]> sink;
@@ -45,8 +46,9 @@ public final class StateExport {
 
   /// Writes all lines.
   ///
-  /// @param sink takes one line at a time, with its end
-  /// @throws ProblemException `changes_gone` if pins change faster than they are written
+  /// @param sink receives each line with its line break. A line above 1 MiB arrives in parts
+  /// @throws ProblemException `changes_gone` if pins change faster than they are written;
+  ///     `pin_too_large`
   public static void write(Backend from, Clock clock, Consumer<byte[]> sink) {
     new StateExport(from, sink).run(clock);
   }
@@ -59,7 +61,7 @@ public final class StateExport {
     line(StateLine.of(new Begin(StateLine.FORMAT, now, from.name(), pins.pinCount())));
     List<Pin> page = PinBatches.page(pins, null, PINS);
     while (!page.isEmpty()) {
-      pins.images(page, PinImage.EVENTS_MAX).forEach(image -> line(StateLine.of(image)));
+      images(page);
       page = PinBatches.page(pins, page.getLast().cid(), PINS);
     }
     changed.catchUp(this::again);
@@ -92,8 +94,15 @@ public final class StateExport {
       }
     }
     // One that is changing comes again with its next change.
-    List<Pin> there = now.stream().filter(Objects::nonNull).toList();
-    from.pins().images(there, PinImage.EVENTS_MAX).forEach(image -> line(StateLine.of(image)));
+    images(now.stream().filter(Objects::nonNull).toList());
+  }
+
+  private void images(List<Pin> pins) {
+    PinBatches.forEachImage(
+        from.pins(),
+        pins,
+        PinImage.EVENTS_MAX,
+        images -> images.forEach(image -> line(StateLine.of(image))));
   }
 
   private void openDay(int owner, LocalDate day, UsageChange change) {
@@ -118,9 +127,13 @@ public final class StateExport {
 
   private void line(StateLine line) {
     byte[] json = StateJson.write(line);
-    byte[] ended = Arrays.copyOf(json, json.length + 1);
-    ended[json.length] = '\n';
-    sink.accept(ended);
+    int from = 0;
+    for (; json.length - from > CHUNK_BYTES; from += CHUNK_BYTES) {
+      sink.accept(Arrays.copyOfRange(json, from, from + CHUNK_BYTES));
+    }
+    byte[] last = Arrays.copyOfRange(json, from, json.length + 1);
+    last[last.length - 1] = '\n';
+    sink.accept(last);
     lines++;
   }
 }

@@ -1,6 +1,7 @@
 package dev.pinfold.cql.pins;
 
 import com.datastax.oss.driver.api.core.cql.Statement;
+import dev.pinfold.base.MemoryPool;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.pins.lists.Entries;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /// outcomes from the pins' partitions.
 final class PastOperations {
 
-  private static final int LOOK_MAX = 256;
+  private static final int LOOK_MAX = 64;
 
   private final Cql cql;
   private final Operations operations;
@@ -73,6 +74,7 @@ final class PastOperations {
   OperationPage page(Instant since, int max, @Nullable String token) {
     Place from = token == null ? Place.before(Entries.position(since)) : place(token);
     List<PastOperation> found = new ArrayList<>();
+    long bytes = 0;
     while (from != null) {
       ExpiryQueues.Noted noted = lists.noted(from, Math.min(LOOK_MAX, max + 1));
       List<PrimaryRowReader.Wanted> wanted = new ArrayList<>();
@@ -85,10 +87,11 @@ final class PastOperations {
         Forgettable.Done each = noted.done().get(i);
         PrimaryRowReader.First first = seen.get(i).first();
         if (first != null && first.at().equals(each.at())) {
-          if (found.size() == max) {
+          if (found.size() == max || bytes >= MemoryPool.batchBytes()) {
             return new OperationPage(found, token(Entries.forget(each).place()));
           }
           found.add(past(each, first));
+          bytes += found.getLast().heapBytes();
         }
       }
       from = noted.next();

@@ -1,5 +1,6 @@
 package dev.pinfold.pins.documents;
 
+import dev.pinfold.base.MemoryPool;
 import dev.pinfold.documents.Access;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseTransaction;
@@ -148,6 +149,7 @@ final class ImageInstaller {
     byte[] behind = Lists.position(token);
     List<PastOperation> found = new ArrayList<>();
     byte[] last = {};
+    long bytes = 0;
     try (ReadView view = database.readView();
         IndexCursor cursor =
             view.entries(DocumentPinStore.OPERATIONS, PinIndexes.BY_TIME)
@@ -155,7 +157,7 @@ final class ImageInstaller {
                 .behind(behind)
                 .open()) {
       while (cursor.next()) {
-        if (found.size() == max) {
+        if (found.size() == max || bytes >= MemoryPool.batchBytes()) {
           return new OperationPage(found, Lists.token(last));
         }
         ValueReader document =
@@ -167,6 +169,7 @@ final class ImageInstaller {
                 stored.at(),
                 stored.cid(),
                 new Outcome.Done(stored.pin(), stored.request(), false)));
+        bytes += found.getLast().heapBytes();
         last = cursor.position();
       }
     }
