@@ -5,10 +5,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The time and memory limits of the work that a thread is doing for a client.
 ///
-/// A server subclasses this class and serves a request inside [#run]. Code at any depth then
-/// reports
-/// its progress and its buffers through the static methods, without receiving a parameter. Outside
-/// [#run] nothing is limited.
+/// A server serves each request inside [#run]. Code at any depth then reports its progress and its
+/// buffers through the static methods, without receiving a parameter. Outside [#run] nothing is
+/// limited, so background tasks and library users can finish their work after an interrupt.
 ///
 /// One thread at a time runs an operation. Any thread may call [#release].
 public class Operation {
@@ -24,6 +23,20 @@ public class Operation {
   private long unchecked;
 
   protected Operation() {}
+
+  /// Returns an operation that is cancelled when its thread is interrupted. The checks then throw
+  /// `interrupted` and leave the interrupt set.
+  public static Operation interruptible() {
+    return new Operation() {
+      @Override
+      public @Nullable RuntimeException cancellation() {
+        return Thread.currentThread().isInterrupted()
+            ? new ProblemException(
+                Problem.of(Problem.Kind.CANCELLED, "interrupted", "The request was interrupted."))
+            : null;
+      }
+    };
+  }
 
   /// Returns whether the current thread is inside [#run].
   public static boolean isActive() {
@@ -59,7 +72,12 @@ public class Operation {
 
   /// Runs work that must not stop halfway, such as cleanup, without the current limits.
   public static void withoutLimits(Runnable work) {
-    ScopedValue.where(CURRENT, new Operation()).run(work);
+    new Operation().execute(work);
+  }
+
+  /// Runs work that has no result on the current thread as part of this operation.
+  public final void execute(Runnable work) {
+    ScopedValue.where(CURRENT, this).run(work);
   }
 
   /// Runs work on the current thread as part of this operation.

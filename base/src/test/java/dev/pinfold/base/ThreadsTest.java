@@ -30,13 +30,14 @@ class ThreadsTest {
   }
 
   @Test
-  void anInterruptCancelsOnlyInsideAScope() {
-    Cancellation.scope(Cancellation::check);
+  void anInterruptCancelsOnlyInsideAnOperation() {
+    Operation.interruptible().execute(Operation::check);
     Thread.currentThread().interrupt();
     try {
-      Cancellation.check();
+      Operation.check();
       ProblemException thrown =
-          assertThrows(ProblemException.class, () -> Cancellation.scope(Cancellation::check));
+          assertThrows(
+              ProblemException.class, () -> Operation.interruptible().execute(Operation::check));
       assertEquals(Problem.Kind.CANCELLED, thrown.problem().kind());
     } finally {
       assertTrue(Thread.interrupted());

@@ -1,6 +1,6 @@
 package dev.pinfold.files;
 
-import dev.pinfold.base.Cancellation;
+import dev.pinfold.base.Operation;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.ByteArrayOutputStream;
@@ -510,7 +510,7 @@ public final class JsonDocuments {
   }
 
   private boolean fill() {
-    Cancellation.check();
+    Operation.check();
     hold();
     int count;
     try {

@@ -2,7 +2,7 @@ package dev.pinfold.files;
 
 import com.github.luben.zstd.ZstdIOException;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
-import dev.pinfold.base.Cancellation;
+import dev.pinfold.base.Operation;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.BufferedInputStream;
@@ -219,7 +219,7 @@ public final class PlainInput extends InputStream {
   ///
   /// @param credit what each byte adds to the allowance
   private int account(int count, int credit) {
-    Cancellation.check();
+    Operation.check();
     allowance += (long) credit * Math.max(0, count);
     if (allowance < 0) {
       throw new ProblemException(tooCompressed().with("ratio_max", RATIO_MAX));

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.github.luben.zstd.Zstd;
-import dev.pinfold.base.Cancellation;
+import dev.pinfold.base.Operation;
 import dev.pinfold.base.ProblemException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -87,7 +87,7 @@ class CompressionLimitsTest {
   void anInterruptStopsDecompression() throws IOException {
     InputStream in = open(gzip(TEXT, 1));
     Thread.currentThread().interrupt();
-    Cancellation.scope(() -> assertThrows(ProblemException.class, in::read));
+    Operation.interruptible().execute(() -> assertThrows(ProblemException.class, in::read));
     assertTrue(Thread.interrupted());
   }
 }

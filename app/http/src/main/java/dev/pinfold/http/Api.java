@@ -1,7 +1,7 @@
 package dev.pinfold.http;
 
-import dev.pinfold.base.Cancellation;
 import dev.pinfold.base.MemoryPool;
+import dev.pinfold.base.Operation;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.auth.Authentication;
 import dev.pinfold.http.auth.Authenticator;
@@ -219,7 +219,7 @@ public final class Api {
           limit.watch(transport::clientGone);
         }
         exchange.limitedBy(limit);
-        Cancellation.scope(() -> match.handler().handle(exchange));
+        Operation.interruptible().execute(() -> match.handler().handle(exchange));
       } catch (RuntimeException e) {
         throw limit.told(e);
       }

@@ -1,7 +1,7 @@
 package dev.pinfold.http;
 
-import dev.pinfold.base.Cancellation;
 import dev.pinfold.base.MemoryPool;
+import dev.pinfold.base.Operation;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.time.Duration;
@@ -62,7 +62,7 @@ final class RequestPermit {
   /// @throws FailureException 503 if no memory is available
   void hold(long more) {
     if (!memory.tryReserve(caller, more, MEMORY_TIMEOUT)) {
-      Cancellation.check();
+      Operation.check();
       throw Failure.of(
               503,
               "memory_in_use",

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Stops a request when its `X-Request-Timeout` (in seconds) expires or its client disconnects. The
 /// request's thread is interrupted, which ends any wait and fails the next
-/// [dev.pinfold.base.Cancellation#check].
+/// [dev.pinfold.base.Operation#check].
 final class TimeLimit implements AutoCloseable {
 
   static final String HEADER = "X-Request-Timeout";

@@ -1,6 +1,6 @@
 package dev.pinfold.documents;
 
-import dev.pinfold.base.Cancellation;
+import dev.pinfold.base.Operation;
 import dev.pinfold.documents.query.DocumentSource;
 import dev.pinfold.documents.storage.RecordCursor;
 import dev.pinfold.documents.value.ValueReader;
@@ -25,7 +25,7 @@ public final class DocumentCursor implements AutoCloseable {
     if (closed) {
       throw new IllegalStateException("the cursor is closed");
     }
-    Cancellation.check();
+    Operation.progress(16 * Operation.STEP);
     at = documents.next();
     return at;
   }

@@ -1,6 +1,6 @@
 package dev.pinfold.documents;
 
-import dev.pinfold.base.Cancellation;
+import dev.pinfold.base.Operation;
 import dev.pinfold.documents.index.IndexEntry;
 import dev.pinfold.documents.query.IndexDefinition;
 import dev.pinfold.documents.storage.RecordCursor;
@@ -27,7 +27,7 @@ public final class IndexCursor implements AutoCloseable {
     if (closed) {
       throw new IllegalStateException("the cursor is closed");
     }
-    Cancellation.check();
+    Operation.progress(16 * Operation.STEP);
     // The storage cursor must not be read behind its end.
     boolean more = entries.next();
     entry = more ? entries.key() : NONE;

@@ -1,6 +1,6 @@
 package dev.pinfold.http.exchange;
 
-import dev.pinfold.base.Cancellation;
+import dev.pinfold.base.Operation;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.files.JsonDocuments;
@@ -168,7 +168,7 @@ public final class PinLists implements AutoCloseable {
 
   private @Nullable Entry find() {
     while (ready.isEmpty() && unread == null && !ended) {
-      Cancellation.check();
+      Operation.check();
       advance();
     }
     if (!ready.isEmpty()) {

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.pinfold.base.Cancellation;
+import dev.pinfold.base.Operation;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.http.Exchange;
@@ -154,7 +154,7 @@ class PassingTest {
           working.countDown();
           try {
             while (true) {
-              Cancellation.check();
+              Operation.check();
               LockSupport.parkNanos(1_000_000);
             }
           } finally {
