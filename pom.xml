@@ -579,6 +579,24 @@
     <pluginManagement>
       <plugins>
         <plugin>
+          <!-- Lists the licenses of a module's libraries for the packages, in the profile "licenses". -->
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>license-maven-plugin</artifactId>
+          <version>2.7.1</version>
+          <executions>
+            <execution>
+              <goals>
+                <goal>add-third-party</goal>
+              </goals>
+              <phase>package</phase>
+              <configuration>
+                <excludedScopes>test</excludedScopes>
+                <force>true</force>
+              </configuration>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-clean-plugin</artifactId>
           <version>3.5.0</version>

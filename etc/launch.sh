@@ -40,7 +40,7 @@ archive_classes() (
 
 # Nothing listens on port 0. The server's classes stay out of this archive, because every mapped class costs memory.
 archive_commands() {
-  archive_classes "$1" "$2" classes 'plan --pins 1k --json' --help \
+  archive_classes "$1" "$2" classes 'plan --pins 1k --json' --help 'agent --help' \
     'pin ls QmUNLLsPACCz1vLxQVkXqqLX5R1X345qqfHbsf67hvA3Nn --host http://127.0.0.1:0'
 }
 

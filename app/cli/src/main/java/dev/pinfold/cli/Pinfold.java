@@ -171,6 +171,9 @@ public final class Pinfold implements RootCommand, Runnable {
 
   /// Builds the command line with the command that the arguments name, or with all commands.
   static CommandLine commandLine(Pinfold pinfold, List<String> arguments) {
+    if (Boolean.getBoolean(AgentPackage.PROPERTY)) {
+      return AgentPackage.commandLine(pinfold, arguments);
+    }
     Subcommands commands =
         new Subcommands()
             .heading("Run a server")

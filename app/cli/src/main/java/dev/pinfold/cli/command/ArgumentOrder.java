@@ -54,7 +54,7 @@ public final class ArgumentOrder {
   private ArgumentOrder() {}
 
   /// Counts the arguments that precede the command name.
-  static int leading(List<String> arguments) {
+  public static int leading(List<String> arguments) {
     int end = 0;
     while (end < arguments.size() && isLeading(arguments.get(end))) {
       end += takesNext(arguments.get(end)) ? 2 : 1;

@@ -24,9 +24,7 @@ class ArchiveTest {
 
   @Test
   void itBringsItsOwnJavaAndKeepsPins() throws Exception {
-    Path archive =
-        Made.ending(
-            "-linux-" + System.getProperty("os.arch").replace("amd64", "x86_64") + ".tar.gz");
+    Path archive = Made.matching("pinfold-[0-9]*-linux-*.tar.gz");
     Made.run(new ProcessBuilder("tar", "-xzf", archive.toString(), "-C", directory.toString()));
     Path home;
     try (Stream<Path> unpacked = Files.list(directory)) {
@@ -41,6 +39,17 @@ class ArchiveTest {
 
     assertTrue(serve(command, "pin", "add", "--wait", CID).contains("pinned"));
     assertTrue(serve(command, "pin", "ls").contains(CID));
+  }
+
+  @Test
+  void theChecksumsCoverEveryFile() throws Exception {
+    String checked =
+        Made.run(
+            new ProcessBuilder("sha256sum", "--check", "SHA256SUMS")
+                .directory(Made.PACKAGES.toFile()));
+    try (Stream<Path> files = Files.list(Made.PACKAGES)) {
+      assertEquals(files.count() - 1, checked.lines().count(), checked);
+    }
   }
 
   /// Runs a command while a server runs, which is to end with success.

@@ -3,10 +3,11 @@ package dev.pinfold.acceptance.installed;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /// What was made to be installed.
 final class Made {
@@ -19,13 +20,14 @@ final class Made {
 
   private Made() {}
 
-  /// The one package for this machine whose name has that end.
-  static Path ending(String end) throws IOException {
-    try (Stream<Path> files = Files.list(PACKAGES)) {
-      List<Path> found = files.filter(file -> file.toString().endsWith(end)).toList();
-      assertEquals(1, found.size(), PACKAGES + " has " + found);
-      return found.getFirst();
+  /// Returns the only package file whose name matches a glob.
+  static Path matching(String glob) throws IOException {
+    List<Path> found = new ArrayList<>();
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(PACKAGES, glob)) {
+      files.forEach(found::add);
     }
+    assertEquals(1, found.size(), PACKAGES + " has " + found);
+    return found.getFirst();
   }
 
   /// Runs a program to its end.
