@@ -11,10 +11,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cassandra.Ring;
+import dev.pinfold.cql.pins.CqlPinStore;
+import dev.pinfold.http.admin.Alert;
 import dev.pinfold.http.auth.TokenAuthenticator;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinSpec;
 import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.store.Backends;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.jobs.Action;
 import dev.pinfold.pins.jobs.Job;
@@ -29,6 +32,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -37,7 +41,9 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /// A node whose pins are on a real Cassandra.
 class NodeOnCqlTest {
@@ -120,6 +126,33 @@ class NodeOnCqlTest {
         assertThrows(ProblemException.class, () -> TestNode.start(config).close());
     assertEquals("store_unsuitable", refused.problem().code());
     assertEquals(Set.of("replicas"), refused.problem().details().keySet());
+  }
+
+  @Test
+  @Tag("nodes")
+  @Timeout(600)
+  void aSkewedLoadRaisesAnAlertUntilItEnds() {
+    try (TestNode node = TestNode.start(development("node_hot_" + ProcessHandle.current().pid()))) {
+      Backends backends = node.leader().store().backends();
+      CqlPinStore store = backends.cqlStore();
+      while (store.statistics().hot().isEmpty()) {
+        for (int i = 0; i < 7; i++) {
+          store.pins(Collections.nCopies(1_000, CID));
+        }
+        store.statistics().flush();
+      }
+      String range = Integer.toString(store.statistics().hot().getFirst().range());
+      Alert alert = backends.hotRanges().alerts().getFirst();
+      assertEquals(List.of("hot_range", range), List.of(alert.name(), alert.subject()));
+      assertTrue(alert.message().endsWith(CID.toString()), alert.message());
+      String scrape =
+          new String(node.process().metrics().scrape(null).bytes(), StandardCharsets.UTF_8);
+      assertTrue(scrape.contains("\npinfold_cql_hot_ranges 1.0\n"), scrape);
+      assertTrue(scrape.contains("hot_range_reads_per_second{range=\"" + range + "\"}"), scrape);
+
+      store.statistics().flush();
+      assertEquals(List.of(), backends.hotRanges().alerts());
+    }
   }
 
   /// The names that queries of the dashboard ask for, without what a histogram adds to its own.

@@ -37,6 +37,7 @@ class ArchitectureTest {
     LAYERS.put("session", List.of());
     LAYERS.put("schema", List.of("session"));
     LAYERS.put("pins.rows", List.of("session"));
+    LAYERS.put("pins.stats", List.of("session", "pins.rows"));
     LAYERS.put("pins.writers", List.of("session"));
     LAYERS.put("pins.counts", List.of("session", "pins.writers"));
     LAYERS.put("pins.lists", List.of("session", "pins.rows"));
@@ -44,7 +45,13 @@ class ArchitectureTest {
     LAYERS.put(
         "pins",
         List.of(
-            "session", "pins.rows", "pins.writers", "pins.counts", "pins.lists", "pins.changes"));
+            "session",
+            "pins.rows",
+            "pins.writers",
+            "pins.counts",
+            "pins.lists",
+            "pins.stats",
+            "pins.changes"));
     LAYERS.put("selftest", List.of("session", "schema", "pins"));
     LAYERS.put("capacity", List.of("pins"));
   }

@@ -1,6 +1,7 @@
 package dev.pinfold.acceptance;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -62,6 +63,35 @@ class CqlServerTest {
       samples.forEach(sample -> wanted.put(sample.cid(), sample.name()));
       assertEquals(wanted, found);
     }
+  }
+
+  @Tag("nodes")
+  @Test
+  void theSelfTestPassesAndTheStatusHasPartitionStatistics() throws Exception {
+    String keyspace = "statistics_" + ProcessHandle.current().pid();
+    Programs.Ended tested = PinfoldCommand.run(OnCql.command(keyspace, "selftest")).expect(0);
+    assertTrue(tested.output().contains("ok       consistency"), tested::toString);
+    try (ServerProcess server =
+        ServerProcess.start(
+            "cql-statistics",
+            directory.resolve("data"),
+            OnCql.options(keyspace, "--store", "cql"))) {
+      Pinset.of(server).pin(Cids.of("counted"));
+      server.stop();
+    }
+    JsonNode status =
+        JSON.readTree(
+            PinfoldCommand.run(OnCql.command(keyspace, "status", "--json")).expect(0).output());
+    assertEquals(keyspace, status.path("keyspace").asText());
+    assertEquals(
+        1,
+        status
+            .at("/statistics/ranges")
+            .valueStream()
+            .mapToLong(range -> range.path("pins").asLong())
+            .sum());
+    Programs.Ended text = PinfoldCommand.run(OnCql.command(keyspace, "status")).expect(0);
+    assertTrue(text.output().contains("256, each with 0 to 1 pins"), text::toString);
   }
 
   @Tag("nodes")

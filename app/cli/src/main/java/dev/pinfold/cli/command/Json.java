@@ -38,6 +38,15 @@ public final class Json {
     return object;
   }
 
+  /// Returns the components of a public record as an ordered map, to which more can be added.
+  public static Map<String, @Nullable Object> fields(Record record) {
+    Map<String, @Nullable Object> fields = new LinkedHashMap<>();
+    for (RecordComponent component : record.getClass().getRecordComponents()) {
+      fields.put(component.getName(), component(record, component));
+    }
+    return fields;
+  }
+
   public static String text(@Nullable Object value) {
     StringWriter out = new StringWriter();
     try (JsonGenerator generator = FACTORY.createGenerator(out)) {
@@ -68,14 +77,7 @@ public final class Json {
       }
       case Raw(String json) -> out.writeRawValue(json);
       case JsonNode node -> write(node, out);
-      case Record record -> {
-        out.writeStartObject();
-        for (RecordComponent component : record.getClass().getRecordComponents()) {
-          out.writeFieldName(component.getName());
-          write(component(record, component), out);
-        }
-        out.writeEndObject();
-      }
+      case Record record -> write(fields(record), out);
       case Long number -> out.writeNumber(number);
       case Integer number -> out.writeNumber(number);
       case Double number when !Double.isFinite(number) -> out.writeNull();

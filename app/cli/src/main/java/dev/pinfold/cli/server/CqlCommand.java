@@ -169,7 +169,7 @@ public final class CqlCommand {
   @Command(
       name = "status",
       description = {
-        "Shows the schema version, replication, schema agreement and table sizes.",
+        "Shows the schema version, replication, schema agreement, table sizes and hot slot ranges.",
         "Also reports problems with permissions, settings, unavailable nodes and repairs."
       },
       footer = {"", "Example:", "  pinfold cql status --json | jq .version"})
@@ -182,25 +182,27 @@ public final class CqlCommand {
       Output output = common.output();
       CqlStoreConfig config = node.read().cql();
       SchemaStatus status = new Schema(config.session(), output::note).status();
+      RangeReport ranges = null;
       if (status.exists()) {
-        status = status.with(examine(config));
+        try (DriverCql cql = CqlSessions.open(config.session(), Observer.NONE)) {
+          List<Checked> found =
+              new ClusterChecks(cql, config.development(), Clock.systemUTC()).runWithUpkeep();
+          status = status.with(found);
+          ranges = ClusterChecks.hasFault(found) ? null : RangeReport.read(cql);
+        }
       }
       if (output.isJson()) {
-        output.json(status);
+        Map<String, @Nullable Object> fields = Json.fields(status);
+        fields.put("statistics", ranges);
+        output.json(fields);
       } else {
-        print(status, output);
+        print(status, ranges, output);
       }
       boolean ready = status.exists() && status.agreed() && status.version() == status.known();
       return (ready ? ExitCode.DONE : ExitCode.FAILED).number();
     }
 
-    private static List<Checked> examine(CqlStoreConfig config) {
-      try (DriverCql cql = CqlSessions.open(config.session(), Observer.NONE)) {
-        return new ClusterChecks(cql, config.development(), Clock.systemUTC()).runWithUpkeep();
-      }
-    }
-
-    private static void print(SchemaStatus status, Output output) {
+    private static void print(SchemaStatus status, @Nullable RangeReport ranges, Output output) {
       line(output, "keyspace", status.keyspace() + (status.exists() ? "" : " (does not exist)"));
       line(output, "database", status.engine());
       line(output, "nodes", text(status.nodes()));
@@ -214,6 +216,9 @@ public final class CqlCommand {
             output,
             table.table(),
             table.bytes() == 0 ? "less than 1 MiB" : SizeText.of(table.bytes()));
+      }
+      if (ranges != null) {
+        ranges.print((name, value) -> line(output, name, value));
       }
       for (Checked checked : status.findings()) {
         if (checked.verdict() != Checked.Verdict.FINE) {

@@ -12,6 +12,7 @@ import dev.pinfold.node.metrics.UsageMetrics;
 import dev.pinfold.node.part.Components;
 import dev.pinfold.node.part.Part;
 import dev.pinfold.node.store.Backends;
+import dev.pinfold.node.store.HotRanges;
 import dev.pinfold.node.store.Store;
 import dev.pinfold.pins.jobs.Jobs;
 import dev.pinfold.pins.service.Housekeeping;
@@ -82,6 +83,9 @@ public record Leader(
     closing.add("metrics", metrics.offer(components));
     running.add(new Part.Running(Router.EMPTY, components::alerts));
     running.add(new Part.Running(Router.EMPTY, store.alerts()));
+    HotRanges hot = backends.hotRanges();
+    closing.add("metrics", metrics.offer(hot));
+    running.add(new Part.Running(Router.EMPTY, hot::alerts));
     for (Part.Starter starter : starters) {
       Part.Running part = starter.start(context);
       part.metrics().forEach(collector -> closing.add("metrics", metrics.offer(collector)));

@@ -139,6 +139,20 @@ public final class Backends implements Mover.Opener, AutoCloseable {
     return database;
   }
 
+  /// Returns the CQL store, or null if it is not open.
+  public @Nullable CqlPinStore cqlStore() {
+    return cluster;
+  }
+
+  /// Returns the hot slot ranges, which are empty unless the CQL store is open.
+  public HotRanges hotRanges() {
+    return new HotRanges(
+        () -> {
+          CqlPinStore opened = cluster;
+          return opened == null ? List.of() : opened.statistics().hot();
+        });
+  }
+
   private Database openDatabase() {
     BackupConfig backup = config.backup();
     Database opened =

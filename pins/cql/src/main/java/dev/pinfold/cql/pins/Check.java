@@ -19,6 +19,8 @@ import dev.pinfold.cql.pins.rows.PinRows;
 import dev.pinfold.cql.pins.rows.PinRows.RowKey;
 import dev.pinfold.cql.pins.rows.PrimaryRowReader;
 import dev.pinfold.cql.pins.rows.Stored;
+import dev.pinfold.cql.pins.stats.RangeSizes;
+import dev.pinfold.cql.pins.stats.SlotStatistics;
 import dev.pinfold.cql.pins.writers.Numbers;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.cql.session.Decision;
@@ -111,6 +113,7 @@ public final class Check {
   private final Coverage coverage;
   private final Coverage usageCoverage;
   private final Coverage placementCoverage;
+  private final SlotStatistics statistics;
   private final Misplaced misplaced;
   private final PreparedStatement range;
 
@@ -125,7 +128,9 @@ public final class Check {
       Coverage coverage,
       Coverage usageCoverage,
       Coverage placementCoverage,
+      SlotStatistics statistics,
       Misplaced misplaced) {
+    this.statistics = statistics;
     this.cql = cql;
     this.feed = feed;
     this.numbers = numbers;
@@ -168,6 +173,7 @@ public final class Check {
     private final Consumer<Finding> findings;
     private final long start = System.nanoTime();
     private final Map<CountSubject, long[]> sums = new TreeMap<>();
+    private final RangeSizes sizes = statistics.recount();
 
     /// Whether entries by tag and priority may be missing.
     private final boolean isPartial = !coverage.isWhole();
@@ -204,6 +210,7 @@ public final class Check {
       }
       if (repair && first == 0) {
         placementCoverage.complete();
+        statistics.correct(sizes);
       }
       age();
       boolean counted = first == 0 && feed.last() == before && numbers.isQuiet();
@@ -323,7 +330,9 @@ public final class Check {
           Pin pin = stored.pin();
           if (pin != null) {
             there.put(cid, stored);
-            entries.addAll(Lists.entriesOf(pin, requests(stored, pin, parts)));
+            List<PinRequest> all = requests(stored, pin, parts);
+            sizes.add(pin, all);
+            entries.addAll(Lists.entriesOf(pin, all));
           }
           orphans(cid, stored, batch.get(i));
         } else {

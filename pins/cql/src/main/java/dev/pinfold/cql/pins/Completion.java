@@ -9,6 +9,7 @@ import dev.pinfold.cql.pins.changes.Fence;
 import dev.pinfold.cql.pins.changes.Unfinished;
 import dev.pinfold.cql.pins.counts.CountDeltas;
 import dev.pinfold.cql.pins.counts.Counts;
+import dev.pinfold.cql.pins.stats.SlotStatistics;
 import dev.pinfold.cql.pins.writers.Numbers;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.cql.session.Mutations;
@@ -36,6 +37,7 @@ final class Completion {
   private final Counts counts;
   private final Numbers numbers;
   private final Unfinished unfinished;
+  private final SlotStatistics statistics;
 
   Completion(
       Cql cql,
@@ -44,7 +46,9 @@ final class Completion {
       Events events,
       Counts counts,
       Numbers numbers,
-      Unfinished unfinished) {
+      Unfinished unfinished,
+      SlotStatistics statistics) {
+    this.statistics = statistics;
     this.cql = cql;
     this.fence = fence;
     this.log = log;
@@ -73,6 +77,7 @@ final class Completion {
     for (Attempt attempt : attempts) {
       Applied change = applied(attempt);
       change.count(counts);
+      statistics.changed(attempt.cid, attempt.plan().change(), attempt::before);
       changes.add(change);
       attempt.outcome = attempt.plan().change().outcome();
     }

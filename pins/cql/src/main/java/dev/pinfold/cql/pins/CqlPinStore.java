@@ -17,6 +17,7 @@ import dev.pinfold.cql.pins.rows.History;
 import dev.pinfold.cql.pins.rows.PinRows;
 import dev.pinfold.cql.pins.rows.PrimaryRowReader;
 import dev.pinfold.cql.pins.rows.Slots;
+import dev.pinfold.cql.pins.stats.SlotStatistics;
 import dev.pinfold.cql.pins.writers.LeaseTimes;
 import dev.pinfold.cql.pins.writers.Numbers;
 import dev.pinfold.cql.pins.writers.Writers;
@@ -81,6 +82,7 @@ public final class CqlPinStore implements MovablePinStore {
   private final ChangePipeline writing;
   private final PastOperations operations;
   private final RetentionCleaner forgetting;
+  private final SlotStatistics statistics;
   private final Scans scans;
   private final Check check;
   private final CqlUsage usage;
@@ -94,7 +96,8 @@ public final class CqlPinStore implements MovablePinStore {
 
     // Primary data.
     Slots slots = Slots.open(cql);
-    PinRows rows = new PinRows(cql, slots);
+    this.statistics = new SlotStatistics(cql, slots, writers.number());
+    PinRows rows = new PinRows(cql, slots, statistics::read);
     History history = new History(cql, rows, slots);
     this.truth = new PrimaryRowReader(cql, rows);
 
@@ -120,7 +123,8 @@ public final class CqlPinStore implements MovablePinStore {
     Operations claimed = new Operations(cql);
     Batches batches = new Batches(rows);
     OperationClaims claims = new OperationClaims(cql, claimed, batches, truth, lists, numbers);
-    Completion completion = new Completion(cql, fence, log, events, counts, numbers, unfinished);
+    Completion completion =
+        new Completion(cql, fence, log, events, counts, numbers, unfinished, statistics);
     this.writing =
         new ChangePipeline(
             clock,
@@ -156,6 +160,7 @@ public final class CqlPinStore implements MovablePinStore {
             coverage,
             usageCoverage,
             placementCoverage,
+            statistics,
             new Misplaced(cql, slots, events, this));
     this.usage =
         new CqlUsage(counts, new CountsCheck(counts, numbers), usageCoverage, scans::awaitMoment);
@@ -204,6 +209,7 @@ public final class CqlPinStore implements MovablePinStore {
     Writers writers = Writers.open(cql, node, LeaseTimes.DEFAULT);
     CqlPinStore store = open(cql, rules, clock, writers, KnownPins.careful());
     store.recovery.start();
+    store.statistics.start();
     return store;
   }
 
@@ -493,6 +499,11 @@ public final class CqlPinStore implements MovablePinStore {
     return writers.loss();
   }
 
+  /// Returns this server's partition statistics.
+  public SlotStatistics statistics() {
+    return statistics;
+  }
+
   /// The check of secondary data against the pins.
   public Check check() {
     return check;
@@ -505,6 +516,7 @@ public final class CqlPinStore implements MovablePinStore {
     unfinished.close();
     lists.close();
     counts.close();
+    statistics.close();
     try {
       writers.close();
     } catch (ProblemException e) {

@@ -131,7 +131,7 @@ CREATE TABLE IF NOT EXISTS registry (
   PRIMARY KEY ((kind, bucket), id)
 );
 
--- Results of the last full scan of the pins, by slot range and kind of value.
+-- Statistics by slot range. prefix: the first 8 bits of the slot. stat: see StatsTable.
 CREATE TABLE IF NOT EXISTS partition_stats (
   prefix int, stat text, value bigint, updated timestamp,
   PRIMARY KEY ((prefix), stat)

@@ -163,6 +163,15 @@ public final class Counts implements AutoCloseable {
     return Arrays.stream(signed(subject)).map(sum -> Math.max(0, sum)).toArray();
   }
 
+  /// Reads the number of pins without a writer id.
+  public static long storedPins(Cql cql) {
+    long pins = 0;
+    for (Row row : cql.rows(cql.prepare(READ).bind(CountSubject.PINS.name()))) {
+      pins += CountRow.of(row, CountSubject.PINS).counts().getFirst();
+    }
+    return pins;
+  }
+
   /// Returns the sums of a subject, which may be negative.
   public long[] signed(CountSubject subject) {
     OwnCount count;

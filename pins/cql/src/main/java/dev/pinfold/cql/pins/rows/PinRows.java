@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -96,8 +97,15 @@ public final class PinRows {
   private final TupleType rowType =
       DataTypes.tupleOf(DataTypes.BLOB, DataTypes.TINYINT, DataTypes.BLOB);
   private final Slots slots;
+  private final Consumer<Cid> reads;
 
   public PinRows(Cql cql, Slots slots) {
+    this(cql, slots, _ -> {});
+  }
+
+  /// Creates statements and reports each [#read] to `reads`.
+  public PinRows(Cql cql, Slots slots, Consumer<Cid> reads) {
+    this.reads = reads;
     this.update = cql.prepare(UPDATE);
     this.updateIf = cql.prepare(UPDATE_IF);
     this.insert = cql.prepare(INSERT);
@@ -137,6 +145,7 @@ public final class PinRows {
 
   /// Reads rows of a CID in one unpaged statement, so that all of them are from the same change.
   public BoundStatement read(Cid cid, List<RowKey> rows) {
+    reads.accept(cid);
     List<TupleValue> keys = new ArrayList<>(rows.size());
     ByteBuffer bytes = ByteBuffer.wrap(cid.bytes());
     for (RowKey row : rows) {
