@@ -138,6 +138,12 @@ final class Snapshot implements AutoCloseable {
       return read(namespace, scan, selection);
     }
     Sort sort = selection.sorts() ? pushdown.sort(Objects.requireNonNull(selection.sort())) : null;
+    // The engine's own sort knows neither allowDiskUse nor the limit for temporary files.
+    boolean mayUseDisk = selection.context().memory().files().isAllowed();
+    boolean isLarge = selection.wanted() > ENGINE_SORT_MAX && (!sharded || !mayUseDisk);
+    if (sort != null && isLarge && !hasIndexFor(namespace, sort)) {
+      sort = null;
+    }
     // The planner uses the limit to cost an index that provides the sort order.
     int limit =
         sort == null || selection.wanted() > Integer.MAX_VALUE ? 0 : (int) selection.wanted();
@@ -146,7 +152,7 @@ final class Snapshot implements AutoCloseable {
     Stream<BsonDocument> documents = stream(found::next, found::close);
     Explanation plan = found.plan;
     plans.accept(plan);
-    if (sort != null && needsOwnSort(selection, plan)) {
+    if (sort != null && isLarge && !mayUseDisk && !plan.sort().equals("by index")) {
       documents.close();
       Found unsorted = guarded(() -> new Found(namespace, new Query(filter, Sort.NONE, 0, null)));
       return selection.among(stream(unsorted::next, unsorted::close));
@@ -189,12 +195,11 @@ final class Snapshot implements AutoCloseable {
     return sorted ? selection.matching(documents) : selection.among(documents);
   }
 
-  /// Returns whether a sort may become large. The engine's own sort knows neither `allowDiskUse`
-  /// nor the limit for temporary files.
-  private boolean needsOwnSort(Selection selection, Explanation plan) {
-    return !plan.sort().equals("by index")
-        && selection.wanted() > ENGINE_SORT_MAX
-        && (!sharded || !selection.context().memory().files().isAllowed());
+  /// Returns whether an index has the paths of a sort, and so may provide its order.
+  private boolean hasIndexFor(Namespace namespace, Sort sort) {
+    List<Path> paths = sort.fields().stream().map(Sort.Field::path).toList();
+    return catalog.require(namespace).indexes().stream()
+        .anyMatch(index -> index.paths().containsAll(paths));
   }
 
   private Pushdown pushdown(Namespace namespace, Selection selection, @Nullable Filter placement) {

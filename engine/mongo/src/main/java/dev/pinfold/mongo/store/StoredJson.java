@@ -10,7 +10,6 @@ import dev.pinfold.documents.value.ValueType;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.MemoryBudget;
 import dev.pinfold.mongo.values.Numbers;
-import dev.pinfold.mongo.values.Values;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,8 +21,6 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.IntUnaryOperator;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.bson.BSONException;
 import org.bson.BsonArray;
@@ -59,8 +56,10 @@ final class StoredJson {
   private static final long FIRST = Instant.parse("0000-01-01T00:00:00Z").toEpochMilli();
   private static final long LAST = Instant.parse("9999-12-31T23:59:59.999Z").toEpochMilli();
   private static final Pattern LONG = Pattern.compile("-?\\d{1,10}E0");
-  private static final Pattern DATE =
-      Pattern.compile("(\\d{4})-(\\d\\d)-(\\d\\d)T(\\d\\d):(\\d\\d):(\\d\\d)\\.(\\d{3})Z");
+
+  /// The form of a date, with 0 for any digit.
+  private static final String DATE = "0000-00-00T00:00:00.000Z";
+
   private static final Set<String> WRAPPERS =
       Set.of(
           "$oid",
@@ -229,6 +228,37 @@ final class StoredJson {
         : new BsonDouble(value);
   }
 
+  /// Tests the form of a date. A regular expression would take a quarter of the time of a scan.
+  private static boolean isDate(String text) {
+    boolean matches = text.length() == DATE.length();
+    for (int at = 0; matches && at < DATE.length(); at++) {
+      char each = text.charAt(at);
+      matches = DATE.charAt(at) == '0' ? each >= '0' && each <= '9' : each == DATE.charAt(at);
+    }
+    return matches;
+  }
+
+  private static BsonValue date(String text) {
+    long seconds =
+        LocalDateTime.of(
+                digits(text, 0, 4),
+                digits(text, 5, 7),
+                digits(text, 8, 10),
+                digits(text, 11, 13),
+                digits(text, 14, 16),
+                digits(text, 17, 19))
+            .toEpochSecond(ZoneOffset.UTC);
+    return new BsonDateTime(seconds * 1_000 + digits(text, 20, 23));
+  }
+
+  private static int digits(String text, int from, int to) {
+    int number = 0;
+    for (int at = from; at < to; at++) {
+      number = 10 * number + text.charAt(at) - '0';
+    }
+    return number;
+  }
+
   /// Returns the value that an Extended JSON wrapper represents, or the document itself if it is
   /// not a wrapper.
   private static BsonValue typed(BsonDocument document) {
@@ -242,20 +272,7 @@ final class StoredJson {
             : document;
       }
       if (document.size() == 1 && document.get("$date") instanceof BsonString text) {
-        Matcher parts = DATE.matcher(text.getValue());
-        IntUnaryOperator part = group -> Integer.parseInt(parts.group(group));
-        return parts.matches()
-            ? Values.of(
-                LocalDateTime.of(
-                        part.applyAsInt(1),
-                        part.applyAsInt(2),
-                        part.applyAsInt(3),
-                        part.applyAsInt(4),
-                        part.applyAsInt(5),
-                        part.applyAsInt(6))
-                    .toInstant(ZoneOffset.UTC)
-                    .plusMillis(part.applyAsInt(7)))
-            : document;
+        return isDate(text.getValue()) ? date(text.getValue()) : document;
       }
       Operation.check();
       return BsonDocument.parse(new BsonDocument("", document).toJson()).get("", document);
