@@ -3136,6 +3136,21 @@ paths:
                 $ref: "#/components/schemas/Feed"
         default:
           $ref: "#/components/responses/Problem"
+    delete:
+      operationId: cancelFeedRebuild
+      tags: [feeds]
+      summary: Cancel a running rebuild and keep the old data
+      parameters:
+        - $ref: "#/components/parameters/feed"
+      responses:
+        "202":
+          description: The command was accepted. `state` shows when it has taken effect.
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/Feed"
+        default:
+          $ref: "#/components/responses/Problem"
 components:
   securitySchemes:
     token:
@@ -3524,6 +3539,7 @@ components:
         refused: {type: integer}
         differences: {type: integer, description: The number of rows that the last check repaired.}
         checked: {type: string, format: date-time}
+        rebuild_cancelled: {type: boolean, description: Present if the last rebuild was cancelled.}
         failure: {type: string, description: The reason why the last step failed.}
         alerts:
           type: object

@@ -207,6 +207,7 @@ class RouteRulesTest {
     assertRoutes(
         """
         admin DELETE /v1/cluster/members/{name}
+        admin DELETE /v1/feeds/{name}/rebuild
         admin DELETE /v1/session
         admin POST /v1/cluster/compare
         admin POST /v1/cluster/transfer

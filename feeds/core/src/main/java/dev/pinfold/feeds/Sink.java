@@ -23,7 +23,7 @@ public interface Sink extends AutoCloseable {
     /// Replaces the live copy with the second copy, including its progress. Both must be closed.
     void promote() throws IOException;
 
-    /// Deletes the second copy, if it exists.
+    /// Deletes the second copy, if it exists. Never deletes an object that no feed created.
     void dropNext() throws IOException;
   }
 }

@@ -18,8 +18,12 @@ public final class Systems {
 
   private Systems() {}
 
+  /// Returns a command line. A list contributes its elements.
   private static List<String> words(Object... words) {
-    return Stream.of(words).map(String::valueOf).toList();
+    return Stream.of(words)
+        .<Object>flatMap(word -> word instanceof List<?> list ? list.stream() : Stream.of(word))
+        .map(String::valueOf)
+        .toList();
   }
 
   /// A command as a user without rights, who gets the system's directory.
@@ -134,7 +138,54 @@ public final class Systems {
             ""));
   }
 
+  /// Starts the PgBouncer of this machine in transaction mode, with one connection to PostgreSQL
+  /// for each user. It resets that connection after every transaction.
+  public static SystemProcess pgBouncer(SystemProcess postgres, String user) throws IOException {
+    SystemProcess system = new SystemProcess(false);
+    Path users =
+        Files.writeString(system.home().resolve("users"), "\"%s\" \"%s\"\n".formatted(user, SECRET));
+    Path settings =
+        Files.writeString(
+            system.home().resolve("pgbouncer.ini"),
+            """
+            [databases]
+            postgres = host=127.0.0.1 port=%d
+            [pgbouncer]
+            listen_addr = 127.0.0.1
+            listen_port = %d
+            unix_socket_dir =
+            auth_type = scram-sha-256
+            auth_file = %s
+            pool_mode = transaction
+            default_pool_size = 1
+            server_reset_query_always = 1
+            """
+                .formatted(postgres.port(), system.port(), users));
+    return system.run("process up", unprivileged(system, "/usr/sbin/pgbouncer", settings));
+  }
+
+  /// Starts a MongoDB router for the replica set `config`.
+  public static SystemProcess mongos(SystemProcess config) throws IOException {
+    Path program = Installed.conda("mongodb", "8").resolve("bin/mongos");
+    SystemProcess system = new SystemProcess(false);
+    return system.run(
+        "Waiting for connections",
+        words(
+            program,
+            "--bind_ip",
+            "127.0.0.1",
+            "--port",
+            system.port(),
+            "--nounixsocket",
+            "--configdb",
+            "config/127.0.0.1:" + config.port()));
+  }
+
   public static SystemProcess mongo(boolean fillable) throws IOException {
+    return mongo(fillable, List.of());
+  }
+
+  public static SystemProcess mongo(boolean fillable, List<String> options) throws IOException {
     Path program = Installed.conda("mongodb", "8").resolve("bin/mongod");
     SystemProcess system = new SystemProcess(fillable);
     return system.run(
@@ -149,7 +200,8 @@ public final class Systems {
             system.data(),
             "--nounixsocket",
             "--wiredTigerCacheSizeGB",
-            1));
+            1,
+            options));
   }
 
   public static SystemProcess neo4j(boolean fillable) throws IOException {
@@ -171,7 +223,7 @@ public final class Systems {
   }
 
   /// One that keeps nothing on disk.
-  public static SystemProcess redis() throws IOException {
+  public static SystemProcess redis(String... options) throws IOException {
     Path program = Installed.conda("redis-server", "8").resolve("bin/redis-server");
     SystemProcess system = new SystemProcess(false);
     return system.run(
@@ -185,7 +237,29 @@ public final class Systems {
             "--save",
             "",
             "--requirepass",
-            SECRET));
+            SECRET,
+            "--masterauth",
+            SECRET,
+            List.of(options)));
+  }
+
+  /// Starts a Sentinel without a password, which alone decides on failovers of the service `main`.
+  public static SystemProcess redisSentinel(SystemProcess primary) throws IOException {
+    Path program = Installed.conda("redis-server", "8").resolve("bin/redis-server");
+    SystemProcess system = new SystemProcess(false);
+    Path settings =
+        Files.writeString(
+            system.home().resolve("sentinel.conf"),
+            """
+            bind 127.0.0.1
+            port %d
+            sentinel monitor main 127.0.0.1 %d 1
+            sentinel auth-pass main %s
+            sentinel down-after-milliseconds main 2000
+            sentinel failover-timeout main 10000
+            """
+                .formatted(system.port(), primary.port(), SECRET));
+    return system.run("+slave", words(program, settings, "--sentinel"));
   }
 
   /// Varnish of this machine, which needs its modules.

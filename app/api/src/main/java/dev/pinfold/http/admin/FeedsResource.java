@@ -34,6 +34,7 @@ public record FeedsResource(Feeds feeds, Services services, Audit audit) {
           .add("POST /v1/feeds/{name}/resume", ADMINISTER, RETRY, NONE, api -> api::resume)
           .add("POST /v1/feeds/{name}/check", ADMINISTER, RETRY, NONE, api -> api::check)
           .add("POST /v1/feeds/{name}/rebuild", ADMINISTER, RETRY, NONE, api -> api::rebuild)
+          .add("DELETE /v1/feeds/{name}/rebuild", ADMINISTER, RETRY, NONE, api -> api::cancelRebuild)
           .add(
               "GET /v1/search",
               OWNER_READ,
@@ -87,6 +88,9 @@ public record FeedsResource(Feeds feeds, Services services, Audit audit) {
     if (status.checked() > 0) {
       json.text("checked", Rfc3339.format(Instant.ofEpochMilli(status.checked())));
     }
+    if (feed.isRebuildCancelled()) {
+      json.bool("rebuild_cancelled", true);
+    }
     if (status.failure() != null) {
       json.text("failure", status.failure());
     }
@@ -136,6 +140,11 @@ public record FeedsResource(Feeds feeds, Services services, Audit audit) {
   void rebuild(Exchange exchange) {
     Parameters.of(exchange);
     order(exchange, "rebuild", Feed::rebuild);
+  }
+
+  void cancelRebuild(Exchange exchange) {
+    Parameters.of(exchange);
+    order(exchange, "cancel the rebuild", Feed::cancelRebuild);
   }
 
   private void order(Exchange exchange, String words, Consumer<Feed> order) {

@@ -60,6 +60,9 @@ final class FeedSyncCommand extends DatabaseAction {
       description = "Build a new copy next to the old one, then switch to it.")
   boolean rebuild;
 
+  @Option(names = "--cancel-rebuild", description = "Cancel an unfinished rebuild.")
+  boolean cancelRebuild;
+
   @Option(
       names = "--yes",
       description = "Confirm deleting the sink's rows when the collection has almost none of them.")
@@ -97,6 +100,9 @@ final class FeedSyncCommand extends DatabaseAction {
             Clock.systemUTC())) {
       if (check) {
         feed.check();
+      }
+      if (cancelRebuild) {
+        feed.cancelRebuild();
       }
       if (rebuild) {
         feed.rebuild();

@@ -38,8 +38,13 @@ abstract class OrderCommand implements Callable<Integer> {
   /// @return the last status
   final JsonNode order(String path, Predicate<String> isDone, String... stuck)
       throws InterruptedException {
+    return await(FeedCommand.ask(server.admin(), "POST", name, path), isDone, stuck);
+  }
+
+  final JsonNode await(JsonNode first, Predicate<String> isDone, String... stuck)
+      throws InterruptedException {
     ApiClient admin = server.admin();
-    JsonNode feed = FeedCommand.ask(admin, "POST", name, path);
+    JsonNode feed = first;
     String told = "";
     try (Progress progress = common.output().progress("rows", feed.path("rows").asLong())) {
       while (!noWait && !isDone.test(feed.path("state").asText())) {
@@ -126,12 +131,30 @@ abstract class OrderCommand implements Callable<Integer> {
   @Command(
       name = "rebuild",
       description = "Builds a new copy in the sink, then switches to it.",
-      footer = {"", "Examples:", "  pinfold feed rebuild search"})
+      footer = {
+        "",
+        "Examples:",
+        "  pinfold feed rebuild search",
+        "  pinfold feed rebuild search --cancel"
+      })
   static final class Rebuild extends OrderCommand {
+    @Option(names = "--cancel", description = "Cancel the running rebuild and keep the old copy.")
+    boolean cancel;
+
     @Override
     public Integer call() throws InterruptedException {
-      return tell(
-          order("/rebuild", "following"::equals, "paused", "held"), "the new copy is in use");
+      if (cancel) {
+        JsonNode feed = FeedCommand.ask(server.admin(), "DELETE", name, "/rebuild");
+        return tell(
+            await(feed, state -> !state.equals("rebuilding")),
+            feed.has("rebuild_cancelled") ? "the rebuild is cancelled" : "no rebuild is running");
+      }
+      JsonNode feed = order("/rebuild", "following"::equals, "paused", "held");
+      if (feed.has("rebuild_cancelled")) {
+        tell(feed, "the rebuild was cancelled");
+        return ExitCode.CONFLICT.number();
+      }
+      return tell(feed, "the new copy is in use");
     }
   }
 }

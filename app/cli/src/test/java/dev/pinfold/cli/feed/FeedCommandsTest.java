@@ -42,6 +42,11 @@ class FeedCommandsTest {
       assertSays(1, "lake", server.run("feed", "status", "pond"));
       assertSays(0, "paused", server.run("feed", "pause", "lake"));
       assertSays(0, "paused", server.run("feed", "ls"));
+      assertSays(0, "no rebuild is running", server.run("feed", "rebuild", "index", "--cancel"));
+      assertSays(0, "paused", server.run("feed", "pause", "index"));
+      assertSays(0, "submitted", server.run("feed", "rebuild", "index", "--no-wait"));
+      assertSays(0, "the rebuild is cancelled", server.run("feed", "rebuild", "index", "--cancel"));
+      assertSays(0, "index", server.run("feed", "resume", "index"));
       assertSays(0, "lake: pause", server.run("events"));
     }
     assertSays(0, "\"pins\":1", CommandRun.of("report", "--from", lake, "--json"));

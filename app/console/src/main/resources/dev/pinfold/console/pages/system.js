@@ -95,6 +95,7 @@ const feedsView = ({ feeds }) => [
     [t('status'), feed => [word('feed', feed.state), reason(feed.failure)], 'wide'],
     [t('backup.lag'), feed => t('seconds', { count: Math.floor(feed.lag_ms / 1000) })]
   ]),
+  feeds.filter(feed => feed.state === 'rebuilding').map(feed => command`pinfold feed rebuild ${feed.name} --cancel`),
   command`pinfold feed --help`
 ]
 

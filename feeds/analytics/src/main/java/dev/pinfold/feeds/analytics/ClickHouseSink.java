@@ -41,6 +41,8 @@ public final class ClickHouseSink implements Sink.Rebuildable {
   /// Codes of errors that blame a value: it cannot be parsed, is too large, or breaks a constraint.
   private static final Set<String> OF_DATA = Set.of("25", "26", "41", "72", "131", "469");
 
+  private static final String TABLE_TOO_LARGE = "359";
+
   private static final String AS_WRITTEN =
       " SETTINGS date_time_output_format = 'iso', output_format_json_quote_64bit_integers = 0, output_format_json_named_tuples_as_objects = 1 FORMAT JSONEachRow";
 
@@ -140,7 +142,27 @@ public final class ClickHouseSink implements Sink.Rebuildable {
 
   @Override
   public void dropNext() throws IOException {
-    run("DROP TABLE IF EXISTS " + name + "_next");
+    if (!isOurs(name + "_next")) {
+      return;
+    }
+    String drop = "DROP TABLE IF EXISTS " + name + "_next";
+    HttpResponse<byte[]> answer = send(drop);
+    // Servers before version 23.12 do not know the setting, so it is sent only if it is needed.
+    if (code(answer).equals(TABLE_TOO_LARGE)) {
+      answer = send(drop + " SETTINGS max_table_size_to_drop = 0");
+    }
+    link.body(answer);
+  }
+
+  /// Returns whether a table exists and has the columns that a feed adds to its rows.
+  private boolean isOurs(String table) throws IOException {
+    int dot = table.indexOf('.');
+    String sql =
+        "SELECT name FROM system.columns WHERE database = %s AND table = %s AND name IN ('stamp', 'removed', 'progress')"
+            .formatted(
+                dot < 0 ? "currentDatabase()" : literal(table.substring(0, dot)),
+                literal(table.substring(dot + 1)));
+    return select(sql).size() == 3;
   }
 
   @Override
@@ -149,10 +171,17 @@ public final class ClickHouseSink implements Sink.Rebuildable {
   }
 
   private byte[] run(String sql) throws IOException {
-    // Else a failure may come behind a status of success.
-    return link.body(
-        link.call(
-            "POST", "/?wait_end_of_query=1", "text/plain; charset=utf-8", sql.getBytes(UTF_8)));
+    return link.body(send(sql));
+  }
+
+  private HttpResponse<byte[]> send(String sql) throws IOException {
+    // Without the parameter, a failure may follow a status of success.
+    return link.call(
+        "POST", "/?wait_end_of_query=1", "text/plain; charset=utf-8", sql.getBytes(UTF_8));
+  }
+
+  private static String code(HttpResponse<byte[]> answer) {
+    return answer.headers().firstValue("X-ClickHouse-Exception-Code").orElse("");
   }
 
   private List<JsonNode> select(String sql) throws IOException {
@@ -226,7 +255,7 @@ public final class ClickHouseSink implements Sink.Rebuildable {
               "/?wait_end_of_query=1&query=" + URLEncoder.encode(sql, UTF_8),
               "application/x-ndjson",
               lines);
-      if (OF_DATA.contains(answer.headers().firstValue("X-ClickHouse-Exception-Code").orElse(""))) {
+      if (OF_DATA.contains(code(answer))) {
         throw new RefusedException(link.reason(answer), null);
       }
       link.body(answer);

@@ -209,6 +209,17 @@ public final class Feed implements AutoCloseable {
     order(given -> given.rebuild() == 0 ? given.withRebuild(clock.millis()) : given);
   }
 
+  /// Cancels the pending rebuild, if there is one. Its copy is deleted and the live copy stays. A
+  /// switch that has already begun is completed.
+  public void cancelRebuild() {
+    order(FeedCommands::withRebuildCancelled);
+  }
+
+  /// Returns whether the last rebuild was cancelled.
+  public boolean isRebuildCancelled() {
+    return orders.cancelled();
+  }
+
   /// A dead-lettered row.
   ///
   /// @param row the current row, or null if its deletion was rejected

@@ -9,8 +9,9 @@ import org.jspecify.annotations.Nullable;
 /// @param check the id of the last check command, or 0
 /// @param rebuild the id of the pending rebuild command, or 0
 /// @param mayEmpty whether the next full copy may delete all rows in the sink
-record FeedCommands(boolean paused, long check, long rebuild, boolean mayEmpty) {
-  static final FeedCommands NONE = new FeedCommands(false, 0, 0, false);
+/// @param cancelled whether the last rebuild was cancelled
+record FeedCommands(boolean paused, long check, long rebuild, boolean mayEmpty, boolean cancelled) {
+  static final FeedCommands NONE = new FeedCommands(false, 0, 0, false, false);
   private static final String KIND = "orders";
 
   static FeedCommands in(Notes notes) {
@@ -26,18 +27,27 @@ record FeedCommands(boolean paused, long check, long rebuild, boolean mayEmpty) 
   }
 
   FeedCommands withPaused(boolean value) {
-    return new FeedCommands(value, check, rebuild, mayEmpty);
+    return new FeedCommands(value, check, rebuild, mayEmpty, cancelled);
   }
 
   FeedCommands withCheck(long now) {
-    return new FeedCommands(paused, Math.max(check + 1, now), rebuild, mayEmpty);
+    return new FeedCommands(paused, Math.max(check + 1, now), rebuild, mayEmpty, cancelled);
   }
 
   FeedCommands withRebuild(long order) {
-    return new FeedCommands(paused, check, order, mayEmpty);
+    return new FeedCommands(paused, check, order, mayEmpty, false);
+  }
+
+  /// Completes a rebuild, unless it was cancelled or replaced meanwhile.
+  FeedCommands withRebuildDone(long order) {
+    return rebuild == order ? withRebuild(0) : this;
+  }
+
+  FeedCommands withRebuildCancelled() {
+    return rebuild == 0 ? this : new FeedCommands(paused, check, 0, mayEmpty, true);
   }
 
   FeedCommands withMayEmpty(boolean value) {
-    return new FeedCommands(paused, check, rebuild, value);
+    return new FeedCommands(paused, check, rebuild, value, cancelled);
   }
 }

@@ -35,6 +35,9 @@ final class FeedCopies {
   private @Nullable RetryingSynchronizer next;
   private long failures;
 
+  /// Whether the second copy was dropped since the last rebuild ran in this process.
+  private boolean discarded;
+
   FeedCopies(FeedPlan plan, Source source, Sink sink, Notes notes, Clock clock) {
     this.plan = plan;
     this.source = source;
@@ -61,13 +64,25 @@ final class FeedCopies {
       // The feed went to another system when it was ordered.
       fulfil.accept(given -> given.withRebuild(0));
     }
+    if (next != null && next.carrier().build() != orders.rebuild()) {
+      abandonNext();
+    }
+    if (orders.rebuild() != 0) {
+      discarded = false;
+    } else if (orders.cancelled() && !discarded && live.failure() == null) {
+      // One attempt suffices, because the next rebuild also drops what is left.
+      discarded = true;
+      if (sink instanceof Sink.Rebuildable twice) {
+        twice.dropNext();
+      }
+    }
     if (orders.rebuild() == 0 || carrier.isHeld() || !(sink instanceof Sink.Rebuildable twice)) {
       return wait;
     }
     if (progress != null && progress.build() == orders.rebuild()) {
       abandonNext();
       twice.dropNext();
-      fulfil.accept(given -> given.withRebuild(0));
+      fulfil.accept(given -> given.withRebuildDone(orders.rebuild()));
       return 0;
     }
     return Math.min(wait, rebuild(live, twice, orders));

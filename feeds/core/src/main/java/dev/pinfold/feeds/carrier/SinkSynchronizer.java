@@ -79,6 +79,10 @@ final class SinkSynchronizer {
     return progress != null && progress.whole() && !behind;
   }
 
+  long build() {
+    return build;
+  }
+
   DeadLetters aside() {
     return aside;
   }

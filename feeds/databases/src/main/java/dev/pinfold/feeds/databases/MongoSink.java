@@ -178,6 +178,15 @@ public final class MongoSink implements Sink.Rebuildable {
   @Override
   public Copy openNext() throws IOException {
     open().close();
+    if (isForeign(nextName)) {
+      throw new IOException(
+          nextName + " contains documents that no feed wrote: rename it, or cancel the rebuild");
+    }
+    if (isSharded(name) && !isSharded(nextName)) {
+      throw new IOException(
+          "%s is sharded, so its replacement must be too: run sh.shardCollection for %s, or cancel the rebuild"
+              .formatted(name, nextName));
+    }
     run(
         () ->
             database()
@@ -204,7 +213,40 @@ public final class MongoSink implements Sink.Rebuildable {
 
   @Override
   public void dropNext() throws IOException {
-    run(() -> collection(nextName).drop());
+    if (isForeign(nextName)) {
+      return;
+    }
+    if (isSharded(nextName)) {
+      // The operator created this collection, and the feed could not shard a new one.
+      Rows next = new Rows(nextName);
+      run(() -> collection("pinfold_feeds").deleteOne(next.ofProgress()));
+      run(() -> collection(nextName).deleteMany(Filters.empty()));
+    } else {
+      run(() -> collection(nextName).drop());
+    }
+  }
+
+  /// Returns whether a collection has documents, but no progress of a feed. A feed saves its
+  /// progress before its first row.
+  private boolean isForeign(String called) throws IOException {
+    return new Rows(called).progress() == null
+        && call(() -> collection(called).countDocuments(Filters.empty(), new CountOptions().limit(1))) > 0;
+  }
+
+  private boolean isSharded(String called) throws IOException {
+    return call(
+        () -> {
+          BsonDocument hello =
+              database().runCommand(new BsonDocument("isMaster", new BsonInt32(1)), BsonDocument.class);
+          if (!new BsonString("isdbgrid").equals(hello.get("msg"))
+              || database().listCollectionNames().filter(Filters.eq("name", called)).first() == null) {
+            return false;
+          }
+          return database()
+              .runCommand(new BsonDocument("collStats", new BsonString(called)), BsonDocument.class)
+              .getBoolean("sharded", BsonBoolean.FALSE)
+              .getValue();
+        });
   }
 
   @Override
@@ -248,6 +290,7 @@ public final class MongoSink implements Sink.Rebuildable {
 
   private final class Rows implements Copy {
     private final String called;
+    private @Nullable Boolean sharded;
 
     Rows(String called) {
       this.called = called;
@@ -288,8 +331,16 @@ public final class MongoSink implements Sink.Rebuildable {
 
     @Override
     public Map<String, Refusal> write(Batch batch) throws IOException {
+      if (sharded == null) {
+        sharded = isSharded(called);
+      }
+      // An upsert into a sharded collection must contain the shard key: `_id` or the key field.
+      String keyField = sharded ? kind.key() : "_id";
       Function<String, Bson> older =
-          key -> Filters.and(Filters.eq(key), Filters.not(Filters.gt("stamp", batch.stamp())));
+          key ->
+              Filters.and(
+                  new BsonDocument("_id", new BsonString(key)).append(keyField, new BsonString(key)),
+                  Filters.not(Filters.gt("stamp", batch.stamp())));
       List<WriteModel<BsonDocument>> writes = new ArrayList<>();
       for (Row row : batch.rows()) {
         writes.add(

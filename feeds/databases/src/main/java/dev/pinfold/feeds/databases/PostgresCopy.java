@@ -23,7 +23,9 @@ import org.jspecify.annotations.Nullable;
 /// Writes the tables of one schema. Each batch is a transaction that first raises the fencing token
 /// in `pinfold_feed`, which locks out older writers. Rows are sent as one JSON array and unpacked
 /// by the server, so writes and comparisons use the same SQL expressions.
-record PostgresCopy(PostgresLink link, Row.Kind kind) implements Copy {
+///
+/// @param prefix the prefix of the table names, for which `@` stands in the SQL of this class
+record PostgresCopy(PostgresLink link, Row.Kind kind, String prefix) implements Copy {
   /// A table, and what it gets of the rows `given`.
   private record Part(String table, String columns, String wanted) {}
 
@@ -66,8 +68,8 @@ record PostgresCopy(PostgresLink link, Row.Kind kind) implements Copy {
 
   private static final String OWNERS =
       """
-      INSERT INTO owners (id, name) SELECT owner_id, max(owner) FROM asked GROUP BY 1
-      ON CONFLICT (id) DO UPDATE SET name = excluded.name WHERE owners.name <> excluded.name
+      INSERT INTO @owners (id, name) SELECT owner_id, max(owner) FROM asked GROUP BY 1
+      ON CONFLICT (id) DO UPDATE SET name = excluded.name WHERE @owners.name <> excluded.name
       """;
 
   private static final List<Part> DOCUMENTS =
@@ -106,6 +108,14 @@ record PostgresCopy(PostgresLink link, Row.Kind kind) implements Copy {
             "{placements}", Column.join(Column.after("peer", PinRow.PLACEMENT_COLUMNS), define));
   }
 
+  private List<String> run(String sql, Object... parameters) throws IOException {
+    return link.run(sql.replace("@", prefix), parameters);
+  }
+
+  private List<String> read(String sql, Object... parameters) throws IOException {
+    return link.read(sql.replace("@", prefix), parameters);
+  }
+
   private List<Part> parts() {
     return kind == Row.Kind.PINS ? PINS : DOCUMENTS;
   }
@@ -135,15 +145,15 @@ record PostgresCopy(PostgresLink link, Row.Kind kind) implements Copy {
 
   @Override
   public @Nullable String progress() throws IOException {
-    return link.read("SELECT progress FROM pinfold_feed WHERE progress IS NOT NULL").stream()
+    return read("SELECT progress FROM @pinfold_feed WHERE progress IS NOT NULL").stream()
         .findAny()
         .orElse(null);
   }
 
   private void fence(long stamp) throws IOException {
     String raise =
-        "INSERT INTO pinfold_feed AS f (stamp) VALUES (?) ON CONFLICT (single) DO UPDATE SET stamp = excluded.stamp WHERE f.stamp <= excluded.stamp RETURNING 1";
-    if (link.run(raise, stamp).isEmpty()) {
+        "INSERT INTO @pinfold_feed AS f (stamp) VALUES (?) ON CONFLICT (single) DO UPDATE SET stamp = excluded.stamp WHERE f.stamp <= excluded.stamp RETURNING 1";
+    if (run(raise, stamp).isEmpty()) {
       throw new IOException(
           "write rejected: another server has written to the sink with a newer fencing token");
     }
@@ -152,7 +162,7 @@ record PostgresCopy(PostgresLink link, Row.Kind kind) implements Copy {
   @Override
   public void save(String progress, long stamp) throws IOException {
     fence(stamp);
-    link.run("UPDATE pinfold_feed SET progress = ?", progress);
+    run("UPDATE @pinfold_feed SET progress = ?", progress);
     link.commit();
   }
 
@@ -162,20 +172,20 @@ record PostgresCopy(PostgresLink link, Row.Kind kind) implements Copy {
     Object keys = batch.keys().toArray(String[]::new);
     List<String> owners =
         kind == Row.Kind.PINS
-            ? link.run("SELECT DISTINCT owner_id FROM requests WHERE cid = ANY (?)", keys)
+            ? run("SELECT DISTINCT owner_id FROM @requests WHERE cid = ANY (?)", keys)
             : List.of();
-    link.run(
-        "DELETE FROM " + parts().getFirst().table() + " WHERE " + kind.key() + " = ANY (?)", keys);
+    run(
+        "DELETE FROM @" + parts().getFirst().table() + " WHERE " + kind.key() + " = ANY (?)", keys);
     StringBuilder insert = new StringBuilder(given());
     for (Part part : parts()) {
       insert.append(
-          ", into_%1$s AS (INSERT INTO %1$s (%2$s) %3$s) "
+          ", into_%1$s AS (INSERT INTO @%1$s (%2$s) %3$s) "
               .formatted(part.table(), part.columns(), part.wanted()));
     }
-    link.run(insert + (kind == Row.Kind.PINS ? OWNERS : "SELECT 1"), array(batch.rows()));
+    run(insert + (kind == Row.Kind.PINS ? OWNERS : "SELECT 1"), array(batch.rows()));
     if (!owners.isEmpty()) {
-      link.run(
-          "DELETE FROM owners o WHERE id = ANY (?::int[]) AND (SELECT max(created) FROM requests WHERE owner_id = o.id) IS NULL",
+      run(
+          "DELETE FROM @owners o WHERE id = ANY (?::int[]) AND (SELECT max(created) FROM @requests WHERE owner_id = o.id) IS NULL",
           (Object) owners.toArray(String[]::new));
     }
     link.commit();
@@ -187,7 +197,7 @@ record PostgresCopy(PostgresLink link, Row.Kind kind) implements Copy {
     StringJoiner all = new StringJoiner(" UNION ", given(), "");
     for (Part part : parts()) {
       String found =
-          "SELECT %s FROM %s WHERE %3$s = ANY (ARRAY(SELECT %3$s FROM given))"
+          "SELECT %s FROM @%s WHERE %3$s = ANY (ARRAY(SELECT %3$s FROM given))"
               .formatted(part.columns(), part.table(), kind.key());
       all.add(
           "SELECT " + kind.key() + " FROM (" + part.wanted() + " EXCEPT " + found + ") missing");
@@ -204,10 +214,10 @@ record PostgresCopy(PostgresLink link, Row.Kind kind) implements Copy {
               + ") surplus");
     }
     if (kind == Row.Kind.PINS) {
-      all.add("SELECT cid FROM asked JOIN owners o ON o.id = owner_id WHERE o.name <> owner");
+      all.add("SELECT cid FROM asked JOIN @owners o ON o.id = owner_id WHERE o.name <> owner");
     }
     try {
-      Set<String> keys = new HashSet<>(link.read(all.toString(), array(rows)));
+      Set<String> keys = new HashSet<>(read(all.toString(), array(rows)));
       return rows.stream().filter(row -> keys.contains(row.key())).toList();
     } catch (RefusedException _) {
       // One of them is no value for PostgreSQL, so it is not there.
@@ -224,8 +234,8 @@ record PostgresCopy(PostgresLink link, Row.Kind kind) implements Copy {
   @Override
   public Page<String> keys(@Nullable String after, int max) throws IOException {
     return Page.ofKeys(
-        link.read(
-            "SELECT %1$s FROM %2$s WHERE %1$s > ? ORDER BY 1 LIMIT ?"
+        read(
+            "SELECT %1$s FROM @%2$s WHERE %1$s > ? ORDER BY 1 LIMIT ?"
                 .formatted(kind.key(), parts().getFirst().table()),
             after == null ? "" : after,
             max),

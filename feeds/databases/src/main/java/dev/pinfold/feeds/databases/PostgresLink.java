@@ -17,24 +17,29 @@ import java.util.regex.Pattern;
 import org.postgresql.Driver;
 
 /// A PostgreSQL connection whose search path is one schema. A failed statement rolls back its
-/// transaction.
+/// transaction. The connection keeps no session state, so it works through a pooler such as
+/// PgBouncer in transaction mode.
 final class PostgresLink implements Closeable {
   /// Classes of errors that blame a value: it is invalid, breaks a constraint, or is too large.
   private static final Pattern OF_DATA = Pattern.compile("(22|23|54).*");
 
   private final Connection connection;
+  private final String settings;
+  private boolean inTransaction;
 
   /// @param limit for each answer
   PostgresLink(Remote remote, String schema, Duration limit) throws IOException {
+    // The timeout ends the transaction of a server that was lost, which would block its successor.
+    this.settings =
+        "SET LOCAL search_path = \"%s\", pg_temp; SET LOCAL jit = off; SET LOCAL idle_in_transaction_session_timeout = '30s'"
+            .formatted(schema);
     Properties options = new Properties();
     options.setProperty("ApplicationName", "pinfold");
-    options.setProperty("currentSchema", '"' + schema + '"');
     options.setProperty("connectTimeout", String.valueOf(Remote.CONNECTING.toSeconds()));
     options.setProperty("socketTimeout", String.valueOf(limit.toSeconds()));
     options.setProperty("tcpKeepAlive", "true");
-    // A plan that was made for empty tables must not stay; a transaction of a lost server must end.
+    // A plan that was made for empty tables must not be reused, and poolers lose named statements.
     options.setProperty("prepareThreshold", "0");
-    options.setProperty("options", "-c jit=off -c idle_in_transaction_session_timeout=30s");
     options.compute("user", (_, _) -> remote.user());
     options.compute("password", (_, _) -> remote.secret());
     if (remote.authorities() != null) {
@@ -54,6 +59,10 @@ final class PostgresLink implements Closeable {
 
   /// Runs a statement, and returns the first column of its rows.
   List<String> run(String sql, Object... parameters) throws IOException {
+    if (!inTransaction) {
+      inTransaction = true;
+      run(settings);
+    }
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
       for (int i = 0; i < parameters.length; i++) {
         statement.setObject(i + 1, parameters[i]);
@@ -78,6 +87,7 @@ final class PostgresLink implements Closeable {
   }
 
   void commit() throws IOException {
+    inTransaction = false;
     try {
       connection.commit();
     } catch (SQLException e) {
@@ -87,6 +97,7 @@ final class PostgresLink implements Closeable {
 
   private IOException failure(SQLException cause) {
     String reason = "PostgreSQL: " + cause.getMessage();
+    inTransaction = false;
     try {
       connection.rollback();
     } catch (SQLException e) {

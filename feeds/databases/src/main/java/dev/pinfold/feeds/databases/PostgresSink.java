@@ -1,5 +1,6 @@
 package dev.pinfold.feeds.databases;
 
+import java.sql.SQLException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pinfold.feeds.Copy;
@@ -14,9 +15,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 
-/// Stores rows in the tables of a PostgreSQL schema. A rebuild fills a second schema and then
-/// replaces the rows of the first in one transaction, which preserves user-added grants, indexes
-/// and views.
+/// Stores rows in the tables of a PostgreSQL schema. A rebuild fills staging tables in the same
+/// schema and then replaces the live rows in one transaction, which preserves user-added grants,
+/// indexes and views. The staging tables are unlogged, so publications do not include them. A crash
+/// of PostgreSQL empties them together with their progress, which restarts the rebuild.
 ///
 /// @param schema a name consisting of lower-case letters, digits and `_`
 public record PostgresSink(Remote remote, String schema, Row.Kind kind)
@@ -24,44 +26,93 @@ public record PostgresSink(Remote remote, String schema, Row.Kind kind)
   private static final Pace PACE =
       new Pace(100, 5_000, Duration.ofMillis(200), Duration.ofSeconds(10));
 
+  private static final String STAGING = "pinfold_next_";
+  private static final String STAGING_COMMENT = "A temporary table of a Pinfold feed rebuild.";
+  private static final String DEPENDENT_OBJECTS = "2BP01";
+
+  /// Finds the `events` table of an earlier version, if a publication prevents deletions from it.
+  private static final String LACKS_IDENTITY =
+      """
+      SELECT 1 FROM pg_class c WHERE oid = to_regclass('events') AND relreplident = 'd'
+        AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary)
+        AND EXISTS (SELECT FROM pg_publication_tables WHERE schemaname = ? AND tablename = 'events')
+      """;
+
   @Override
   public Pace pace() {
     return PACE;
   }
 
-  private String next() {
-    return schema + "_next";
-  }
-
-  private PostgresLink connect(String name, Duration limit) throws IOException {
-    return new PostgresLink(remote, name, limit);
+  private PostgresLink connect(Duration limit) throws IOException {
+    return new PostgresLink(remote, schema, limit);
   }
 
   @Override
   public Copy open() throws IOException {
-    return open(schema);
+    return open("");
   }
 
-  private Copy open(String name) throws IOException {
-    PostgresLink link = connect(name, Remote.CALLING);
+  @Override
+  public Copy openNext() throws IOException {
+    return open(STAGING);
+  }
+
+  private Copy open(String prefix) throws IOException {
+    PostgresLink link = connect(Remote.CALLING);
     try {
       // Check first: the user may own the schema but lack the permission to create one.
-      if (link.run("SELECT 1 FROM pg_namespace WHERE nspname = ?", name).isEmpty()) {
-        link.run("CREATE SCHEMA \"" + name + "\"");
+      if (link.run("SELECT 1 FROM pg_namespace WHERE nspname = ?", schema).isEmpty()) {
+        link.run("CREATE SCHEMA \"" + schema + "\"");
       }
-      if (!isOurs(link)) {
-        link.run(script("feed") + script(kind.name().toLowerCase(Locale.ROOT)));
+      if (prefix.isEmpty()) {
+        createLive(link);
+      } else {
+        createStaging(link);
       }
       link.commit();
-      return new PostgresCopy(link, kind);
+      return new PostgresCopy(link, kind, prefix);
     } catch (IOException e) {
       link.close();
       throw e;
     }
   }
 
-  private static boolean isOurs(PostgresLink link) throws IOException {
-    return !link.run("SELECT 1 WHERE to_regclass('pinfold_feed') IS NOT NULL").isEmpty();
+  private void createLive(PostgresLink link) throws IOException {
+    if (link.run("SELECT 1 WHERE to_regclass('pinfold_feed') IS NOT NULL").isEmpty()) {
+      link.run(script());
+    } else if (kind == Row.Kind.PINS && !link.run(LACKS_IDENTITY, schema).isEmpty()) {
+      link.run("ALTER TABLE events REPLICA IDENTITY FULL");
+    }
+  }
+
+  /// Creates the tables and indexes of the script under their staging names.
+  private void createStaging(PostgresLink link) throws IOException {
+    if (hasStaging(link)) {
+      return;
+    }
+    for (String statement : script().split(";\\s*\n", -1)) {
+      if (statement.startsWith("CREATE TABLE") || statement.startsWith("CREATE INDEX")) {
+        link.run(
+            statement
+                .replaceAll("(TABLE|ON|REFERENCES) (?=[a-z])", "$1 " + STAGING)
+                .replace("CREATE TABLE", "CREATE UNLOGGED TABLE"));
+      }
+    }
+    for (String table : tables()) {
+      link.run("COMMENT ON TABLE " + STAGING + table + " IS '" + STAGING_COMMENT + "'");
+    }
+  }
+
+  /// Returns whether all staging tables exist and were created by a feed.
+  private boolean hasStaging(PostgresLink link) throws IOException {
+    String sql =
+        "SELECT 1 FROM unnest(?::text[]) t WHERE obj_description(to_regclass(t), 'pg_class') = ?";
+    String[] names = tables().stream().map(STAGING::concat).toArray(String[]::new);
+    return link.run(sql, names, STAGING_COMMENT).size() == names.length;
+  }
+
+  private String script() throws IOException {
+    return script("feed") + script(kind.name().toLowerCase(Locale.ROOT));
   }
 
   static String script(String name) throws IOException {
@@ -71,37 +122,51 @@ public record PostgresSink(Remote remote, String schema, Row.Kind kind)
     }
   }
 
-  @Override
-  public Copy openNext() throws IOException {
-    return open(next());
-  }
-
   private List<String> tables() {
     return kind == Row.Kind.PINS
         ? List.of("pinfold_feed", "owners", "pins", "requests", "placements", "events")
         : List.of("pinfold_feed", "documents");
   }
 
+  private void deleteRows(PostgresLink link, String prefix) throws IOException {
+    for (String table : tables().reversed()) {
+      link.run("DELETE FROM " + prefix + table);
+    }
+  }
+
   @Override
   public void promote() throws IOException {
-    try (PostgresLink link = connect(schema, Duration.ofHours(12))) {
-      for (String table : tables().reversed()) {
-        link.run("DELETE FROM " + table);
+    try (PostgresLink link = connect(Duration.ofHours(12))) {
+      if (link.run("SELECT 1 FROM " + STAGING + "pinfold_feed WHERE progress IS NOT NULL")
+          .isEmpty()) {
+        throw new IOException("PostgreSQL has emptied the staging tables, so the rebuild restarts");
       }
+      createLive(link);
+      deleteRows(link, "");
       for (String table : tables()) {
-        link.run("INSERT INTO " + table + " SELECT * FROM " + next() + "." + table);
+        link.run("INSERT INTO " + table + " SELECT * FROM " + STAGING + table);
       }
       link.commit();
     }
   }
 
+  /// Drops the staging tables, or only empties them if other objects depend on them.
   @Override
   public void dropNext() throws IOException {
-    try (PostgresLink link = connect(next(), Remote.CALLING)) {
-      if (isOurs(link)) {
-        link.run("DROP TABLE " + String.join(", ", tables()) + " CASCADE");
-        link.commit();
+    try (PostgresLink link = connect(Remote.CALLING)) {
+      if (!hasStaging(link)) {
+        return;
       }
+      try {
+        link.run("DROP TABLE " + STAGING + String.join(", " + STAGING, tables()));
+      } catch (IOException e) {
+        if (!(e.getCause() instanceof SQLException cause
+            && DEPENDENT_OBJECTS.equals(cause.getSQLState()))) {
+          throw e;
+        }
+        deleteRows(link, STAGING);
+      }
+      link.commit();
     }
   }
 

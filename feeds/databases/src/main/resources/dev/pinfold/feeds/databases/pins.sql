@@ -37,6 +37,7 @@ CREATE TABLE events (
   details text NOT NULL
 );
 CREATE INDEX ON events (cid);
+ALTER TABLE events REPLICA IDENTITY FULL;
 COMMENT ON TABLE events IS 'The most recent events of each pin. They are deleted with the pin.';
 
 CREATE VIEW usage_by_owner AS

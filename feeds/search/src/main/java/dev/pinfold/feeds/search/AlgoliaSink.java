@@ -84,7 +84,12 @@ public final class AlgoliaSink implements Sink.Rebuildable {
   @Override
   public Copy openNext() throws IOException {
     Index index = new Index(nextName);
-    if (index.settings() == null) {
+    JsonNode settings = index.settings();
+    if (settings != null && !isOurs(settings)) {
+      throw new IOException(
+          nextName + " already exists and was not created by a feed: rename it, or cancel the rebuild");
+    }
+    if (settings == null) {
       index.await(
           new Index(name)
               .post(
@@ -110,7 +115,8 @@ public final class AlgoliaSink implements Sink.Rebuildable {
   @Override
   public void dropNext() throws IOException {
     Index next = new Index(nextName);
-    if (next.settings() != null) {
+    JsonNode settings = next.settings();
+    if (settings != null && isOurs(settings)) {
       next.await(call(() -> client.customDelete("1/indexes/" + nextName)));
     }
   }
@@ -118,6 +124,10 @@ public final class AlgoliaSink implements Sink.Rebuildable {
   @Override
   public void close() throws IOException {
     client.close();
+  }
+
+  private static boolean isOurs(JsonNode settings) {
+    return settings.path("userData").has("pinfold");
   }
 
   private static JsonNode call(Supplier<Object> call) throws IOException {

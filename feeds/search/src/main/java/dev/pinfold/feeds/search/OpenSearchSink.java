@@ -34,6 +34,8 @@ public final class OpenSearchSink implements Sink.Rebuildable {
   private static final Pace PACE =
       new Pace(100, 5_000, Duration.ofMillis(500), Duration.ofSeconds(10));
 
+  private static final String TOMBSTONE_LIFETIME = "index.gc_deletes";
+
   private final OpenSearchLink link;
   private final String alias;
   private final String nextAlias;
@@ -66,9 +68,22 @@ public final class OpenSearchSink implements Sink.Rebuildable {
       ObjectNode index = definition(kind);
       // An alias has one such index, so of two servers that make one, one fails.
       index.putObject("aliases").putObject(name).put("is_write_index", true);
-      link.call("PUT", "/" + alias + "-" + System.currentTimeMillis(), index);
+      create("/" + alias + "-" + System.currentTimeMillis(), index);
     }
     return new Index(name);
+  }
+
+  /// Creates an index. Serverless services reject the setting for the lifetime of tombstones; their
+  /// default is shorter, and a check repairs the effect of a write that is delayed beyond it.
+  private void create(String path, ObjectNode index) throws IOException {
+    HttpResponse<byte[]> answer =
+        link.http().call("PUT", path, "application/json", RowJson.write(index));
+    if (answer.statusCode() == 400 && link.http().reason(answer).contains(TOMBSTONE_LIFETIME)) {
+      index.withObject("settings").remove(TOMBSTONE_LIFETIME);
+      link.call("PUT", path, index);
+    } else {
+      link.http().body(answer);
+    }
   }
 
   static ObjectNode definition(Row.Kind kind) throws IOException {

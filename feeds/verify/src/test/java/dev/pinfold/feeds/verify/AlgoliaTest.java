@@ -1,5 +1,9 @@
 package dev.pinfold.feeds.verify;
 
+import org.junit.jupiter.api.Test;
+import dev.pinfold.feeds.Copy;
+import dev.pinfold.feeds.Batch;
+import dev.pinfold.feeds.DocumentRow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -42,6 +46,20 @@ final class AlgoliaTest extends SinkContract {
   @Override
   void empty() throws Exception {
     assertEquals(0, post("clear").count());
+  }
+
+  @Test
+  void aRebuildKeepsAForeignIndex() throws Exception {
+    String live = name;
+    name = live + "-next";
+    try (Sink other = sink(Row.Kind.DOCUMENTS);
+        Copy copy = other.open()) {
+      assertEquals(Map.of(), copy.write(new Batch(List.of(new DocumentRow("mine", "1")), Map.of(), 1)));
+    }
+    name = live;
+    cancelBlockedRebuild();
+    name = live + "-next";
+    assertEquals(Map.of("mine", json("1")), documents());
   }
 
   private Stream<JsonNode> post(String what) throws Exception {

@@ -1,5 +1,7 @@
 package dev.pinfold.feeds.verify;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.feeds.Remote;
 import dev.pinfold.feeds.Row;
@@ -68,6 +70,30 @@ final class ClickHouseTest extends SinkContract {
 
   private Stream<JsonNode> select(String sql) throws IOException {
     return run(sql + " FORMAT JSONEachRow").lines().map(SinkContract::json);
+  }
+
+  @Test
+  void aRebuildDropsAnOldTableAboveTheDropLimit() throws Exception {
+    pins.change(100, 50);
+    Feed feed = feed();
+    carry(feed);
+    run("SET max_table_size_to_drop = 1");
+    try {
+      assertThrows(IOException.class, () -> run("DROP TABLE @_rows"));
+      feed.rebuild();
+      carry(feed);
+    } finally {
+      run("SET max_table_size_to_drop = DEFAULT");
+    }
+    assertEqual();
+    assertEquals("0", run("EXISTS TABLE @_next").strip());
+  }
+
+  @Test
+  void aRebuildKeepsAForeignTable() throws Exception {
+    run("CREATE TABLE @_next ENGINE = MergeTree ORDER BY word AS SELECT 'mine' AS word");
+    cancelBlockedRebuild();
+    assertEquals("mine", run("SELECT * FROM @_next").strip());
   }
 
   @Test

@@ -1,5 +1,7 @@
 package dev.pinfold.feeds.verify;
 
+import org.junit.jupiter.api.Test;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
@@ -61,6 +63,14 @@ final class MongoTest extends SinkContract {
   AutoCloseable rejectAllRows(Flaky connection) {
     run("{collMod: '" + name + "', validator: {absent: {$exists: true}}}");
     return () -> run("{collMod: '" + name + "', validator: {}}");
+  }
+
+  @Test
+  void aRebuildKeepsAForeignCollection() throws Exception {
+    run("{insert: '" + name + "_next', documents: [{_id: 'mine'}]}");
+    cancelBlockedRebuild();
+    name += "_next";
+    assertEquals(List.of(json("{\"_id\": \"mine\"}")), all().toList());
   }
 
   private void run(String command) {

@@ -1,5 +1,10 @@
 package dev.pinfold.feeds.verify;
 
+import com.sun.net.httpserver.HttpServer;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -108,6 +113,43 @@ final class OpenSearchTest extends SinkContract {
     call(remote(), "PUT", "/" + name + "/_settings", "{\"index.blocks.write\": null}");
     awaitCurrent(feed);
     assertEqual();
+  }
+
+  @Test
+  void aRebuildKeepsAForeignIndex() throws Exception {
+    call(remote(), "PUT", "/" + name + "-next/_doc/1", "{}");
+    cancelBlockedRebuild();
+    assertTrue(json(call(remote(), "GET", "/" + name + "-next/_doc/1", "")).path("found").asBoolean());
+  }
+
+  /// A proxy rejects the setting as Elastic Cloud Serverless does.
+  @Test
+  void createsItsIndexWithoutASettingThatIsUnavailable() throws Exception {
+    HttpServer proxy =
+        HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
+    proxy.createContext(
+        "/",
+        exchange -> {
+          try (exchange) {
+            String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+            boolean rejects = body.contains("gc_deletes");
+            String answer =
+                rejects
+                    ? "Settings [index.gc_deletes] are not available when running in serverless mode"
+                    : call(remote(), exchange.getRequestMethod(), exchange.getRequestURI().toString(), body);
+            exchange.sendResponseHeaders(rejects ? 400 : 200, 0);
+            exchange.getResponseBody().write(answer.getBytes(UTF_8));
+          }
+        });
+    proxy.start();
+    try {
+      pins.change(100, 50);
+      URI url = URI.create("http://127.0.0.1:" + proxy.getAddress().getPort());
+      carry(feed(pins.source, new OpenSearchSink(Remote.open(url), name, Row.Kind.PINS)));
+      assertEqual();
+    } finally {
+      proxy.stop(0);
+    }
   }
 
   @Test

@@ -1,5 +1,8 @@
 package dev.pinfold.feeds.verify;
 
+import java.time.Clock;
+import dev.pinfold.feeds.Copy;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -98,6 +101,89 @@ final class PostgresTest extends SinkContract {
     assertEquals(
         List.of("no room"),
         run("SELECT details FROM events WHERE kind = 'failed' AND peer = 'south'"));
+  }
+
+  @Test
+  void worksBehindPgBouncerWithARoleThatOwnsOnlyItsSchema() throws Exception {
+    run("CREATE ROLE feed LOGIN PASSWORD '" + Systems.SECRET + "'");
+    run("CREATE SCHEMA " + name + " AUTHORIZATION feed");
+    try (SystemProcess pool = Systems.pgBouncer(system, "feed")) {
+      Remote remote = new Remote(pool.url("postgresql", "/postgres"), "feed", Systems.SECRET, null);
+      Feed feed = feed(pins.source.withEvents(), new PostgresSink(remote, name, Row.Kind.PINS), Clock.systemUTC());
+      for (int round = 0; round < 2; round++) {
+        pins.change(300, 100);
+        feed.rebuild();
+        carry(feed);
+        assertEqual();
+        assertEquals(0, check(feed));
+      }
+    }
+    assertEquals(
+        List.of("events", "owners", "pinfold_feed", "pins", "placements", "requests"),
+        run("SELECT tablename FROM pg_tables WHERE tableowner = 'feed' ORDER BY 1"));
+  }
+
+  @Test
+  void worksUnderAPublicationOfAllTables() throws Exception {
+    pins.change(100, 50);
+    Feed feed = feed();
+    carry(feed);
+    run("CREATE PUBLICATION everything FOR ALL TABLES");
+    try {
+      pins.change(100, 50);
+      carry(feed);
+      // Earlier versions created the table this way.
+      run("ALTER TABLE events REPLICA IDENTITY DEFAULT");
+      pins.change(100, 50);
+      carry(feed);
+      assertEqual();
+      openNext().close();
+      assertEquals(
+          List.of(), run("SELECT tablename FROM pg_publication_tables WHERE schemaname = current_schema AND tablename ~ '_next_'"));
+      feed.rebuild();
+      carry(feed);
+      assertEqual();
+    } finally {
+      run("DROP PUBLICATION everything");
+    }
+  }
+
+  private Copy openNext() throws IOException {
+    return ((PostgresSink) sink(Row.Kind.PINS)).openNext();
+  }
+
+  @Test
+  void aRebuildKeepsAViewOnItsStagingTables() throws Exception {
+    pins.change(100, 50);
+    openNext().close();
+    run("CREATE VIEW staged AS SELECT count(*) FROM pinfold_next_pins");
+    Feed feed = feed();
+    for (int round = 0; round < 2; round++) {
+      feed.rebuild();
+      carry(feed);
+      assertEqual();
+      assertEquals(List.of("0"), run("TABLE staged"));
+    }
+  }
+
+  @Test
+  void aRebuildKeepsAForeignTableWithItsStagingName() throws Exception {
+    run("CREATE SCHEMA " + name + "; CREATE TABLE pinfold_next_pins AS SELECT 'mine'");
+    cancelBlockedRebuild();
+    assertEquals(List.of("mine"), run("TABLE pinfold_next_pins"));
+  }
+
+  @Test
+  void aCrashBeforeTheSwitchKeepsTheLiveRows() throws Exception {
+    pins.change(100, 50);
+    carry(feed());
+    try (Copy next = openNext()) {
+      next.save("{}", 1);
+    }
+    system.kill();
+    system.start();
+    assertThrows(IOException.class, ((PostgresSink) sink(Row.Kind.PINS))::promote);
+    assertEqual();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.pinfold.feeds.verify;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -271,6 +272,46 @@ abstract class SinkContract extends WithPins {
             return status.state() == FeedStatus.State.FOLLOWING;
           });
     }
+    awaitCurrent(feed);
+    feed.close();
+    assertEqual();
+  }
+
+  @Test
+  void aCancelledRebuildLeavesOnlyTheLiveCopy() throws Exception {
+    pins.change(200, 100);
+    Sink sink = sink(Row.Kind.PINS);
+    Feed feed = feed(pins.source, sink, Clock.systemUTC());
+    assumeTrue(sink instanceof Sink.Rebuildable, "it has no second copy");
+    carry(feed);
+    Sink.Rebuildable twice = (Sink.Rebuildable) sink;
+    try (Copy next = twice.openNext()) {
+      next.save("{}", 1);
+      assertEquals(Map.of(), next.write(new Batch(pins.source.page(null, 5).items(), Map.of(), 2)));
+      next.save("{}", 3);
+    }
+    feed.rebuild();
+    feed.cancelRebuild();
+    assertEquals(pins.source.count(), carry(feed).carried());
+    assertEqual();
+    try (Copy next = twice.openNext()) {
+      assertNull(next.progress());
+      assertEquals(List.of(), next.keys(null, 10).items());
+    }
+  }
+
+  /// Asserts that a rebuild fails because of a user's object, and that the feed resumes after the
+  /// rebuild is cancelled.
+  void cancelBlockedRebuild() throws Exception {
+    pins.change(50, 50);
+    Feed feed = feed();
+    feed.start(() -> false);
+    awaitCurrent(feed);
+    feed.rebuild();
+    await(feed, status -> status.failure() != null);
+    assertEquals(FeedStatus.State.REBUILDING, feed.status().state());
+    feed.cancelRebuild();
+    pins.change(50, 50);
     awaitCurrent(feed);
     feed.close();
     assertEqual();
