@@ -143,7 +143,8 @@ public final class Systems {
   public static SystemProcess pgBouncer(SystemProcess postgres, String user) throws IOException {
     SystemProcess system = new SystemProcess(false);
     Path users =
-        Files.writeString(system.home().resolve("users"), "\"%s\" \"%s\"\n".formatted(user, SECRET));
+        Files.writeString(
+            system.home().resolve("users"), "\"%s\" \"%s\"\n".formatted(user, SECRET));
     Path settings =
         Files.writeString(
             system.home().resolve("pgbouncer.ini"),

@@ -34,7 +34,8 @@ public record FeedsResource(Feeds feeds, Services services, Audit audit) {
           .add("POST /v1/feeds/{name}/resume", ADMINISTER, RETRY, NONE, api -> api::resume)
           .add("POST /v1/feeds/{name}/check", ADMINISTER, RETRY, NONE, api -> api::check)
           .add("POST /v1/feeds/{name}/rebuild", ADMINISTER, RETRY, NONE, api -> api::rebuild)
-          .add("DELETE /v1/feeds/{name}/rebuild", ADMINISTER, RETRY, NONE, api -> api::cancelRebuild)
+          .add(
+              "DELETE /v1/feeds/{name}/rebuild", ADMINISTER, RETRY, NONE, api -> api::cancelRebuild)
           .add(
               "GET /v1/search",
               OWNER_READ,

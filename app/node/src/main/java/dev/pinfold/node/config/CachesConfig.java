@@ -1,6 +1,7 @@
 package dev.pinfold.node.config;
 
 import dev.pinfold.feeds.Remote;
+import dev.pinfold.feeds.caches.RedisAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,15 +13,17 @@ import org.jspecify.annotations.Nullable;
 /// @param redis null if Redis is not used
 /// @param sharedFor how long an HTTP cache may serve a response; zero disables HTTP caching
 /// @param purge the purge endpoint; null disables purging
-public record CachesConfig(@Nullable Remote redis, Duration sharedFor, @Nullable Remote purge) {
+/// @param purgesPerHour the most keys to purge in an hour; 0 for no limit
+public record CachesConfig(
+    @Nullable Remote redis, Duration sharedFor, @Nullable Remote purge, long purgesPerHour) {
   private static final Setting<@Nullable URI> REDIS =
       unset(
           "redis.url",
           ValueTypes.scalar(
               "a Redis URL",
-              "redis://HOST:PORT, rediss://HOST:PORT for TLS",
+              "redis://HOST:PORT, redis-sentinel://HOST:PORT#NAME; rediss for TLS",
               (text, _) -> address(text)),
-          "URL of the Redis server. null disables Redis.");
+          "URL of the Redis server, cluster or Sentinels. Separate several hosts with commas. null disables Redis.");
   private static final Setting<@Nullable String> USER =
       unset("redis.user", ValueTypes.tag(), "Redis user name. null uses the default user.");
   private static final Setting<@Nullable Path> PASSWORD =
@@ -52,9 +55,16 @@ public record CachesConfig(@Nullable Remote redis, Duration sharedFor, @Nullable
           "http-cache.purge-secret-file",
           ValueTypes.file(),
           "File with the API key for purge requests.");
+  private static final Setting<Long> PURGE_RATE =
+      new Setting<>(
+          "http-cache.purges-per-hour",
+          ValueTypes.number(0, 1_000_000_000),
+          "0",
+          "Maximum number of keys that this server purges in an hour. Beyond that rate, one purge"
+              + " of all responses replaces the waiting keys. 0 disables the limit.");
 
   static final List<Setting<?>> ALL =
-      List.of(REDIS, USER, PASSWORD, AUTHORITIES, SHARED_FOR, PURGE, PURGE_KEY);
+      List.of(REDIS, USER, PASSWORD, AUTHORITIES, SHARED_FOR, PURGE, PURGE_KEY, PURGE_RATE);
 
   private static <T> Setting<@Nullable T> unset(String path, ValueType<T> type, String about) {
     return new Setting<>(path, ValueTypes.protecting(type), "null", about);
@@ -64,7 +74,7 @@ public record CachesConfig(@Nullable Remote redis, Duration sharedFor, @Nullable
     if (text.contains("@")) {
       throw new UnsuitableValueException("must not contain credentials; use redis.secret-file");
     }
-    return text.matches("rediss?://[\\w.-]+(:\\d{1,5})?(/\\d{0,2})?") ? URI.create(text) : null;
+    return RedisAddress.parse(text) == null ? null : URI.create(text);
   }
 
   static CachesConfig read(ConfigReader reader, StoreKind store) {
@@ -74,6 +84,7 @@ public record CachesConfig(@Nullable Remote redis, Duration sharedFor, @Nullable
     Path authorities = reader.get(AUTHORITIES);
     Duration sharedFor = reader.get(SHARED_FOR).truncatedTo(ChronoUnit.SECONDS);
     URI purge = reader.get(PURGE);
+    long purgesPerHour = reader.get(PURGE_RATE);
     String key = reader.load(PURGE_KEY, file -> SecretFiles.token(file).text());
     needs(
         reader,
@@ -85,7 +96,7 @@ public record CachesConfig(@Nullable Remote redis, Duration sharedFor, @Nullable
     needs(
         reader,
         AUTHORITIES,
-        redis != null && redis.getScheme().equals("rediss"),
+        redis != null && redis.getScheme().startsWith("rediss"),
         "a rediss:// URL");
     needs(reader, PURGE, !sharedFor.isZero(), SHARED_FOR.path());
     needs(
@@ -94,10 +105,12 @@ public record CachesConfig(@Nullable Remote redis, Duration sharedFor, @Nullable
         purge == null || purge.getUserInfo() == null,
         "its credentials to be in " + PURGE_KEY.path() + ", not in the URL");
     needs(reader, PURGE_KEY, purge != null, PURGE.path());
+    needs(reader, PURGE_RATE, purge != null, PURGE.path());
     return new CachesConfig(
         redis == null ? null : new Remote(redis, user, password, authorities),
         sharedFor,
-        purge == null ? null : new Remote(purge, null, key, null));
+        purge == null ? null : new Remote(purge, null, key, null),
+        purgesPerHour);
   }
 
   private static void needs(ConfigReader reader, Setting<?> key, boolean has, String what) {

@@ -18,6 +18,6 @@ final class RedisCheck {
         : Finding.warning(
             SUBJECT,
             "cannot use " + redis.url() + ": " + failure,
-            "check the server and the redis.* keys; until then, all reads go to the store");
+            "check the server, the redis.* keys and the ACL user (docs/operations/caching.md); until then, all reads go to the store");
   }
 }

@@ -10,6 +10,7 @@ import ch.qos.logback.core.encoder.Encoder;
 import dev.pinfold.node.config.LogConfig;
 import dev.pinfold.node.config.LogFormat;
 import dev.pinfold.node.config.LogLevel;
+import java.util.List;
 import org.slf4j.LoggerFactory;
 
 /// Configures Logback.
@@ -62,10 +63,12 @@ public final class Logs {
     Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     root.setLevel(level);
     root.addAppender(appender);
-    // Ratis logs a stack trace for every failed call. The member logs one summary instead.
-    context
-        .getLogger("org.apache.ratis")
-        .setLevel(level.isGreaterOrEqual(Level.INFO) ? Level.OFF : Level.INFO);
+    // These libraries log every failed call. Their callers log one summary instead.
+    for (String library : List.of("org.apache.ratis", "io.lettuce.core.cluster")) {
+      context
+          .getLogger(library)
+          .setLevel(level.isGreaterOrEqual(Level.INFO) ? Level.OFF : Level.INFO);
+    }
     if (level.equals(Level.INFO)) {
       for (String talkative : TALKATIVE) {
         context.getLogger(talkative).setLevel(Level.WARN);

@@ -47,7 +47,7 @@ record Caches(
       buckets = new SharedBuckets(channel)::take;
     }
     if (config.purge() != null) {
-      Purger purger = new Purger(config.purge());
+      Purger purger = new Purger(config.purge(), config.purgesPerHour());
       closing.add("purges", purger::close);
       closing.add("purge metrics", metrics.offer(() -> collect(purger)));
       failures.put("purge", purger::failure);

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
@@ -94,7 +95,7 @@ public final class Channel implements AutoCloseable {
       unheard = 0;
       link.reset();
     }
-    link.connect(prefix + "news", this::hear);
+    link.connect(prefix, prefix + "news", this::hear);
     tell(List.of());
   }
 
@@ -158,8 +159,10 @@ public final class Channel implements AutoCloseable {
       return null;
     }
     return "the shared cache is bypassed, because "
-        + (news.hears(self) ? "another server" : "this server")
-        + " cannot reach Redis";
+        + (news.hears(self)
+            ? "another server cannot reach Redis"
+            : "this server cannot use Redis: "
+                + Objects.requireNonNullElse(link.lastFailure(), "its messages do not arrive"));
   }
 
   @Override

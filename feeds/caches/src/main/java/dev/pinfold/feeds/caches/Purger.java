@@ -9,9 +9,7 @@ import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -34,12 +32,9 @@ public final class Purger implements AutoCloseable {
   /// Tags in a header of 8 KiB.
   private static final int TAGS_MAX = 100;
 
-  /// More are purged at once, with all others.
-  private static final int WAITING_MAX = 2_000;
-
   private final Remote remote;
   private final HttpLink link;
-  private final Set<String> waiting = new HashSet<>();
+  private final PurgeQueue waiting;
   private final LongAdder failures = new LongAdder();
   private final Seldom seldom = new Seldom();
   private final PeriodicTask task =
@@ -47,7 +42,9 @@ public final class Purger implements AutoCloseable {
   private volatile @Nullable String lastFailure;
 
   /// @param remote whose secret is sent as `Fastly-Key`
-  public Purger(Remote remote) {
+  /// @param keysPerHour the rate limit; 0 for none
+  public Purger(Remote remote, long keysPerHour) {
+    this.waiting = new PurgeQueue(keysPerHour, System::nanoTime);
     this.remote = remote;
     this.link = new HttpLink(remote);
     task.startAfter(PAUSE);
@@ -67,7 +64,7 @@ public final class Purger implements AutoCloseable {
       @Override
       public void changed(Collection<String> subjects) {
         cache.changed(subjects);
-        add(tags.apply(subjects));
+        waiting.add(tags.apply(subjects));
       }
     };
   }
@@ -81,22 +78,9 @@ public final class Purger implements AutoCloseable {
     return lastFailure;
   }
 
-  private synchronized void add(Collection<String> tags) {
-    waiting.addAll(tags);
-    if (waiting.size() > WAITING_MAX || waiting.contains(ALL)) {
-      waiting.clear();
-      waiting.add(ALL);
-    }
-  }
-
-  private synchronized List<List<String>> take() {
-    List<List<String>> groups = waiting.stream().gather(Gatherers.windowFixed(TAGS_MAX)).toList();
-    waiting.clear();
-    return groups;
-  }
-
   private Duration purge() throws IOException {
-    for (List<String> tags : take()) {
+    for (List<String> tags :
+        waiting.take().stream().gather(Gatherers.windowFixed(TAGS_MAX)).toList()) {
       HttpRequest.Builder request =
           HttpRequest.newBuilder(remote.url())
               .header("Surrogate-Key", String.join(" ", tags))
@@ -117,7 +101,7 @@ public final class Purger implements AutoCloseable {
     // Only close() interrupts a request.
     if (!Thread.currentThread().isInterrupted()) {
       failures.increment();
-      add(List.of(ALL));
+      waiting.add(List.of(ALL));
       String message = "cannot purge the HTTP cache at " + remote + ": " + failure;
       lastFailure = message;
       seldom.say("", more -> LOG.log(System.Logger.Level.WARNING, message + more));

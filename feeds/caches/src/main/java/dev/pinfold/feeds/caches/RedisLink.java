@@ -1,21 +1,14 @@
 package dev.pinfold.feeds.caches;
 
+import dev.pinfold.base.Backoff;
 import dev.pinfold.base.Seldom;
 import dev.pinfold.feeds.Remote;
-import io.lettuce.core.ClientOptions;
-import io.lettuce.core.RedisClient;
+import dev.pinfold.feeds.caches.RedisConnector.Connections;
 import io.lettuce.core.RedisException;
 import io.lettuce.core.RedisFuture;
-import io.lettuce.core.RedisURI;
-import io.lettuce.core.SocketOptions;
-import io.lettuce.core.SslOptions;
-import io.lettuce.core.StaticCredentialsProvider;
-import io.lettuce.core.api.StatefulRedisConnection;
-import io.lettuce.core.api.async.RedisAsyncCommands;
+import io.lettuce.core.cluster.api.async.RedisClusterAsyncCommands;
 import io.lettuce.core.pubsub.RedisPubSubAdapter;
-import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -34,75 +27,62 @@ import org.jspecify.annotations.Nullable;
 final class RedisLink implements AutoCloseable {
   private static final System.Logger LOG = System.getLogger(RedisLink.class.getName());
   private static final Duration SLOW = Duration.ofMillis(250);
-  private static final Duration CONNECTING = Duration.ofSeconds(2);
 
-  private record Open(
-      StatefulRedisConnection<String, String> calls,
-      StatefulRedisPubSubConnection<String, String> channel) {}
-
-  private final RedisClient client;
-  private final AtomicReference<@Nullable Open> open = new AtomicReference<>();
+  private final RedisConnector connector;
+  private final AtomicReference<@Nullable Connections> open = new AtomicReference<>();
   private final Seldom seldom = new Seldom();
+  private final Backoff backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(1));
+  private long attemptNanos = System.nanoTime();
+  private volatile @Nullable String lastFailure;
 
   RedisLink(Remote remote) {
-    this.client = client(remote);
+    this.connector = new RedisConnector(remote);
   }
 
-  /// Creates a client without connecting.
-  static RedisClient client(Remote remote) {
-    RedisURI address = RedisURI.create(remote.url());
-    address.setTimeout(CONNECTING);
-    if (remote.secret() != null) {
-      address.setCredentialsProvider(
-          new StaticCredentialsProvider(remote.user(), remote.secret().toCharArray()));
-    }
-    ClientOptions.Builder options =
-        ClientOptions.builder()
-            .autoReconnect(false)
-            .socketOptions(SocketOptions.builder().connectTimeout(CONNECTING).build());
-    if (remote.authorities() != null) {
-      options.sslOptions(SslOptions.builder().trustManager(remote.authorities().toFile()).build());
-    }
-    RedisClient client = RedisClient.create(address);
-    client.setOptions(options.build());
-    return client;
-  }
-
-  /// Connects, unless it is connected. Called by one thread.
-  void connect(String name, Consumer<String> messages) {
-    if (open.get() != null) {
+  /// Connects and subscribes, unless it is connected or backing off. Called by one thread.
+  void connect(String prefix, String name, Consumer<String> messages) {
+    if (open.get() != null || System.nanoTime() - attemptNanos < 0) {
       return;
     }
-    StatefulRedisPubSubConnection<String, String> channel = null;
+    Connections connections = null;
     try {
-      channel = client.connectPubSub();
-      channel.addListener(
-          new RedisPubSubAdapter<>() {
-            @Override
-            public void message(String on, String message) {
-              messages.accept(message);
-            }
-          });
-      channel.sync().subscribe(name);
-      open.set(new Open(client.connect(), channel));
+      connections = connector.connect(prefix);
+      connections
+          .channel()
+          .addListener(
+              new RedisPubSubAdapter<>() {
+                @Override
+                public void message(String on, String message) {
+                  messages.accept(message);
+                }
+              });
+      connections.channel().sync().subscribe(name);
+      open.set(connections);
+      backoff.reset();
     } catch (RedisException e) {
-      if (channel != null) {
-        channel.close();
+      if (connections != null) {
+        connections.close();
       }
+      attemptNanos = System.nanoTime() + backoff.next().toNanos();
       tell(e);
     }
+  }
+
+  /// Returns the reason for the most recent failure, or null if there has been none.
+  @Nullable String lastFailure() {
+    return lastFailure;
   }
 
   /// Sends a command, in order after those already sent.
   ///
   /// @return a supplier that waits for the response, and returns null on failure
   <T> Supplier<@Nullable T> send(
-      Function<RedisAsyncCommands<String, String>, RedisFuture<T>> command) {
-    Open used = open.get();
+      Function<RedisClusterAsyncCommands<String, String>, RedisFuture<T>> command) {
+    Connections used = open.get();
     if (used == null) {
       return () -> null;
     }
-    Future<T> answer = command.apply(used.calls().async());
+    Future<T> answer = command.apply(used.commands());
     return () -> {
       try {
         return answer.get(SLOW.toMillis(), TimeUnit.MILLISECONDS);
@@ -121,27 +101,29 @@ final class RedisLink implements AutoCloseable {
     end(open.get());
   }
 
-  private void end(@Nullable Open used) {
+  private void end(@Nullable Connections used) {
     if (used != null && open.compareAndSet(used, null)) {
-      Future<?> _ = used.calls().closeAsync();
-      Future<?> _ = used.channel().closeAsync();
+      used.close();
     }
   }
 
   private void tell(Exception failure) {
+    String reason =
+        failure instanceof TimeoutException
+            ? "no response within " + SLOW.toMillis() + " ms"
+            : RedisConnector.reason(failure);
+    lastFailure = reason;
     seldom.say(
         "",
         more ->
             LOG.log(
                 System.Logger.Level.WARNING,
-                "Redis failed, falling back to the store: "
-                    + Objects.requireNonNullElse(failure.getCause(), failure)
-                    + more));
+                "Redis failed, falling back to the store: " + reason + more));
   }
 
   @Override
   public void close() {
     open.set(null);
-    client.shutdown();
+    connector.close();
   }
 }

@@ -1,28 +1,24 @@
 package dev.pinfold.feeds.caches;
 
 import dev.pinfold.feeds.Remote;
-import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisException;
-import io.lettuce.core.ScriptOutputType;
-import io.lettuce.core.api.StatefulRedisConnection;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Checks the connection to Redis, without changing anything.
+/// Checks that the shared cache can use Redis. It writes one key, which expires after a second.
 public final class RedisProbe {
+  private static final String PREFIX = "pinfold:doctor:";
 
   private RedisProbe() {}
 
-  /// Connects, authenticates and runs a script, as the shared cache does.
+  /// Connects, authenticates and runs each command of the shared cache.
   ///
   /// @return why that failed, or null if it succeeded
   public static @Nullable String failure(Remote redis) {
-    try (RedisClient client = RedisLink.client(redis);
-        StatefulRedisConnection<String, String> connection = client.connect()) {
-      Long _ = connection.sync().eval("return 1", ScriptOutputType.INTEGER);
+    try (RedisConnector connector = new RedisConnector(redis)) {
+      connector.connect(PREFIX).channel().sync().subscribe(PREFIX + "news");
       return null;
     } catch (RedisException e) {
-      return String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage());
+      return RedisConnector.reason(e);
     }
   }
 }

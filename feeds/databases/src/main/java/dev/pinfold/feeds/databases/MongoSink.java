@@ -230,16 +230,21 @@ public final class MongoSink implements Sink.Rebuildable {
   /// progress before its first row.
   private boolean isForeign(String called) throws IOException {
     return new Rows(called).progress() == null
-        && call(() -> collection(called).countDocuments(Filters.empty(), new CountOptions().limit(1))) > 0;
+        && call(
+                () ->
+                    collection(called).countDocuments(Filters.empty(), new CountOptions().limit(1)))
+            > 0;
   }
 
   private boolean isSharded(String called) throws IOException {
     return call(
         () -> {
           BsonDocument hello =
-              database().runCommand(new BsonDocument("isMaster", new BsonInt32(1)), BsonDocument.class);
+              database()
+                  .runCommand(new BsonDocument("isMaster", new BsonInt32(1)), BsonDocument.class);
           if (!new BsonString("isdbgrid").equals(hello.get("msg"))
-              || database().listCollectionNames().filter(Filters.eq("name", called)).first() == null) {
+              || database().listCollectionNames().filter(Filters.eq("name", called)).first()
+                  == null) {
             return false;
           }
           return database()
@@ -339,7 +344,8 @@ public final class MongoSink implements Sink.Rebuildable {
       Function<String, Bson> older =
           key ->
               Filters.and(
-                  new BsonDocument("_id", new BsonString(key)).append(keyField, new BsonString(key)),
+                  new BsonDocument("_id", new BsonString(key))
+                      .append(keyField, new BsonString(key)),
                   Filters.not(Filters.gt("stamp", batch.stamp())));
       List<WriteModel<BsonDocument>> writes = new ArrayList<>();
       for (Row row : batch.rows()) {

@@ -174,8 +174,7 @@ record PostgresCopy(PostgresLink link, Row.Kind kind, String prefix) implements 
         kind == Row.Kind.PINS
             ? run("SELECT DISTINCT owner_id FROM @requests WHERE cid = ANY (?)", keys)
             : List.of();
-    run(
-        "DELETE FROM @" + parts().getFirst().table() + " WHERE " + kind.key() + " = ANY (?)", keys);
+    run("DELETE FROM @" + parts().getFirst().table() + " WHERE " + kind.key() + " = ANY (?)", keys);
     StringBuilder insert = new StringBuilder(given());
     for (Part part : parts()) {
       insert.append(

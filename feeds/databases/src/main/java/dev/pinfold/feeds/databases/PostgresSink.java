@@ -1,6 +1,5 @@
 package dev.pinfold.feeds.databases;
 
-import java.sql.SQLException;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.pinfold.feeds.Copy;
@@ -10,6 +9,7 @@ import dev.pinfold.feeds.Row;
 import dev.pinfold.feeds.Sink;
 import java.io.IOException;
 import java.io.InputStream;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

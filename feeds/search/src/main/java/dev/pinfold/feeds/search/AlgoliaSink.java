@@ -87,7 +87,8 @@ public final class AlgoliaSink implements Sink.Rebuildable {
     JsonNode settings = index.settings();
     if (settings != null && !isOurs(settings)) {
       throw new IOException(
-          nextName + " already exists and was not created by a feed: rename it, or cancel the rebuild");
+          nextName
+              + " already exists and was not created by a feed: rename it, or cancel the rebuild");
     }
     if (settings == null) {
       index.await(

@@ -1,6 +1,7 @@
 package dev.pinfold.feeds.caches;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpServer;
@@ -10,14 +11,46 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PurgerTest {
+
+  @ParameterizedTest
+  @ValueSource(ints = {100, 100_000})
+  void theRateLimitHoldsAndLosesNoChange(int perHour) {
+    AtomicLong nanos = new AtomicLong();
+    PurgeQueue queue = new PurgeQueue(perHour, nanos::get);
+    queue.add(List.of("first"));
+    assertEquals(List.of("first"), queue.take());
+    int purged = 1;
+    Set<String> stale = new HashSet<>();
+    for (int step = 0; step < 5 * 3_600; step++) {
+      List<String> keys =
+          IntStream.range(20 * step, 20 * step + 20).mapToObj(String::valueOf).toList();
+      queue.add(keys);
+      stale.addAll(keys);
+      nanos.addAndGet(200_000_000);
+      List<String> taken = queue.take();
+      purged += taken.size();
+      if (taken.contains(Purger.ALL)) {
+        stale = new HashSet<>();
+      }
+      taken.forEach(stale::remove);
+      assertTrue(taken.isEmpty() ? perHour == 100 : stale.isEmpty(), "step " + step);
+    }
+    assertTrue(purged <= perHour && purged > 0.9 * perHour, purged + " keys");
+  }
 
   @Test
   @Timeout(60)
@@ -43,7 +76,7 @@ class PurgerTest {
         });
     cache.start();
     URI url = URI.create("http://127.0.0.1:" + cache.getAddress().getPort() + "/purge");
-    try (Purger purger = new Purger(new Remote(url, null, "key", null))) {
+    try (Purger purger = new Purger(new Remote(url, null, "key", null), 0)) {
       purger.behind(ReadCache.NONE, subjects -> subjects).changed(List.of("pin"));
       assertEquals("POST pin key null", purges.take());
       assertEquals("POST " + Purger.ALL + " key null", purges.take());

@@ -1,12 +1,11 @@
 package dev.pinfold.feeds.verify;
 
-import org.junit.jupiter.api.Test;
-import dev.pinfold.feeds.Copy;
-import dev.pinfold.feeds.Batch;
-import dev.pinfold.feeds.DocumentRow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.feeds.Batch;
+import dev.pinfold.feeds.Copy;
+import dev.pinfold.feeds.DocumentRow;
 import dev.pinfold.feeds.Row;
 import dev.pinfold.feeds.Sink;
 import dev.pinfold.feeds.search.AlgoliaSink;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 @Tag("feeds")
 final class AlgoliaTest extends SinkContract {
@@ -54,7 +54,8 @@ final class AlgoliaTest extends SinkContract {
     name = live + "-next";
     try (Sink other = sink(Row.Kind.DOCUMENTS);
         Copy copy = other.open()) {
-      assertEquals(Map.of(), copy.write(new Batch(List.of(new DocumentRow("mine", "1")), Map.of(), 1)));
+      assertEquals(
+          Map.of(), copy.write(new Batch(List.of(new DocumentRow("mine", "1")), Map.of(), 1)));
     }
     name = live;
     cancelBlockedRebuild();

@@ -1,7 +1,8 @@
 package dev.pinfold.feeds.verify;
 
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.feeds.Remote;
 import dev.pinfold.feeds.Row;

@@ -1,14 +1,11 @@
 package dev.pinfold.feeds.verify;
 
-import com.sun.net.httpserver.HttpServer;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.URI;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.sun.net.httpserver.HttpServer;
 import dev.pinfold.feeds.Remote;
 import dev.pinfold.feeds.Row;
 import dev.pinfold.feeds.Sink;
@@ -17,6 +14,9 @@ import dev.pinfold.feeds.search.OpenSearchSink;
 import dev.pinfold.systems.SystemProcess;
 import dev.pinfold.systems.Systems;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -119,7 +119,8 @@ final class OpenSearchTest extends SinkContract {
   void aRebuildKeepsAForeignIndex() throws Exception {
     call(remote(), "PUT", "/" + name + "-next/_doc/1", "{}");
     cancelBlockedRebuild();
-    assertTrue(json(call(remote(), "GET", "/" + name + "-next/_doc/1", "")).path("found").asBoolean());
+    assertTrue(
+        json(call(remote(), "GET", "/" + name + "-next/_doc/1", "")).path("found").asBoolean());
   }
 
   /// A proxy rejects the setting as Elastic Cloud Serverless does.
@@ -136,7 +137,11 @@ final class OpenSearchTest extends SinkContract {
             String answer =
                 rejects
                     ? "Settings [index.gc_deletes] are not available when running in serverless mode"
-                    : call(remote(), exchange.getRequestMethod(), exchange.getRequestURI().toString(), body);
+                    : call(
+                        remote(),
+                        exchange.getRequestMethod(),
+                        exchange.getRequestURI().toString(),
+                        body);
             exchange.sendResponseHeaders(rejects ? 400 : 200, 0);
             exchange.getResponseBody().write(answer.getBytes(UTF_8));
           }

@@ -1,11 +1,10 @@
 package dev.pinfold.feeds.verify;
 
-import java.time.Clock;
-import dev.pinfold.feeds.Copy;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.feeds.Copy;
 import dev.pinfold.feeds.Remote;
 import dev.pinfold.feeds.Row;
 import dev.pinfold.feeds.Sink;
@@ -19,6 +18,7 @@ import dev.pinfold.systems.Systems;
 import java.io.IOException;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -109,7 +109,11 @@ final class PostgresTest extends SinkContract {
     run("CREATE SCHEMA " + name + " AUTHORIZATION feed");
     try (SystemProcess pool = Systems.pgBouncer(system, "feed")) {
       Remote remote = new Remote(pool.url("postgresql", "/postgres"), "feed", Systems.SECRET, null);
-      Feed feed = feed(pins.source.withEvents(), new PostgresSink(remote, name, Row.Kind.PINS), Clock.systemUTC());
+      Feed feed =
+          feed(
+              pins.source.withEvents(),
+              new PostgresSink(remote, name, Row.Kind.PINS),
+              Clock.systemUTC());
       for (int round = 0; round < 2; round++) {
         pins.change(300, 100);
         feed.rebuild();
@@ -139,7 +143,9 @@ final class PostgresTest extends SinkContract {
       assertEqual();
       openNext().close();
       assertEquals(
-          List.of(), run("SELECT tablename FROM pg_publication_tables WHERE schemaname = current_schema AND tablename ~ '_next_'"));
+          List.of(),
+          run(
+              "SELECT tablename FROM pg_publication_tables WHERE schemaname = current_schema AND tablename ~ '_next_'"));
       feed.rebuild();
       carry(feed);
       assertEqual();

@@ -50,7 +50,8 @@ final class ShardedMongoTest extends WithPins {
       admin(client, "{transitionFromDedicatedConfigServer: 1}");
       admin(client, "{shardCollection: 'feeds.pins', key: {cid: 'hashed'}}");
       Remote remote = Remote.open(router.url("mongodb", "/feeds"));
-      Feed feed = feed(pins.source, new MongoSink(remote, "pins", Row.Kind.PINS), Clock.systemUTC());
+      Feed feed =
+          feed(pins.source, new MongoSink(remote, "pins", Row.Kind.PINS), Clock.systemUTC());
       for (int round = 0; round < 2; round++) {
         pins.change(300, 100);
         carry(feed);
@@ -65,7 +66,8 @@ final class ShardedMongoTest extends WithPins {
           client.getDatabase("feeds").getCollection("pins").find().into(new ArrayList<>()).stream()
               .flatMap(found -> Pins.lines(SinkContract.json(found.toJson())))
               .toList());
-      Document statistics = client.getDatabase("feeds").runCommand(new Document("collStats", "pins"));
+      Document statistics =
+          client.getDatabase("feeds").runCommand(new Document("collStats", "pins"));
       assertEquals(2, statistics.get("shards", Document.class).size());
       feed.close();
     }
