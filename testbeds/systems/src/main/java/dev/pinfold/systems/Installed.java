@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Installs the programs that tests need into the user's cache, on first use.
 final class Installed {
@@ -47,6 +48,18 @@ final class Installed {
             prefix.toString(),
             spec)
         .resolve("node_modules");
+  }
+
+  /// Returns the interpreter of a virtual environment with packages from PyPI.
+  ///
+  /// @param name the name of the environment, which must change with the requirements
+  static Path pip(String name, String... requirements) throws IOException {
+    Path prefix = CACHE.resolve(name);
+    String script =
+        "python3 -m venv \"$0\" && \"$0/bin/python\" -m pip install --quiet --no-compile \"$@\"";
+    Stream<String> command = Stream.of("sh", "-c", script, prefix.toString());
+    return once(prefix, Stream.concat(command, Stream.of(requirements)).toArray(String[]::new))
+        .resolve("bin/python");
   }
 
   /// A directory with an artefact and all that it needs, apart from Pinfold's own libraries.

@@ -91,6 +91,47 @@ public final class Systems {
         words("node", resource(system, "algolia.cjs"), system.port(), system.data(), SECRET));
   }
 
+  /// The BigQuery emulator bqemulator. It accepts any credentials.
+  public static SystemProcess bigQuery(boolean fillable) throws IOException {
+    Path python =
+        Installed.pip(
+            "bqemulator-1.4.0",
+            "bqemulator==1.4.0",
+            "numpy",
+            "duckdb==1.5.5",
+            "duckdb-extension-spatial==1.5.5");
+    SystemProcess system = new SystemProcess(fillable);
+    return system.run(
+        "rest.listen",
+        words(
+            "env",
+            "HOME=" + system.home(),
+            python,
+            resource(system, "run-bqemulator.py"),
+            system.port(),
+            Ports.free(),
+            system.data()));
+  }
+
+  /// The Snowflake emulator fakesnow. It accepts any credentials, and creates the database and
+  /// schema that a client names.
+  public static SystemProcess snowflake(boolean fillable) throws IOException {
+    Path python =
+        Installed.pip(
+            "fakesnow-0.12.1", "fakesnow[server]==0.12.1", "snowflake-connector-python==4.8.1");
+    SystemProcess system = new SystemProcess(fillable);
+    return system.run(
+        "Uvicorn running",
+        words(
+            "env",
+            "TMPDIR=" + system.home(),
+            "SNOWFLAKE_DISABLE_PLATFORM_DETECTION=true",
+            python,
+            resource(system, "run-fakesnow.py"),
+            system.port(),
+            system.data()));
+  }
+
   public static SystemProcess postgres(boolean fillable) throws IOException {
     SystemProcess system = new SystemProcess(fillable);
     Path home = system.home().resolve("postgres");

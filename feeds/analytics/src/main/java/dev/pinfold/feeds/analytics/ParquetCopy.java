@@ -1,10 +1,7 @@
 package dev.pinfold.feeds.analytics;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import dev.pinfold.base.Disk;
 import dev.pinfold.base.MemoryPool;
-import dev.pinfold.base.SipHash;
 import dev.pinfold.feeds.Batch;
 import dev.pinfold.feeds.Copy;
 import dev.pinfold.feeds.Page;
@@ -22,12 +19,9 @@ import java.time.LocalDate;
 import java.time.YearMonth;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Buffers rows as JSON lines, which DuckDB converts to a Parquet file on each save, at midnight,
@@ -53,8 +47,8 @@ final class ParquetCopy implements Copy {
   /// When the files and the lines last had all changes; null if not since this was opened.
   private @Nullable Instant current;
 
-  /// Whether the table `known` has all rows of the files and the lines.
-  private boolean knows;
+  /// The digests of all rows in the files and the lines during a full scan, otherwise null.
+  private @Nullable Digests digests;
 
   ParquetCopy(ParquetFiles files, Row.Kind kind, Path scratch, Clock clock) throws IOException {
     this.files = files;
@@ -135,8 +129,8 @@ final class ParquetCopy implements Copy {
     lastStamp = batch.stamp();
     byte[] more = lines(batch);
     Files.write(lines, more, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-    if (knows) {
-      learn(rowsOf(Files.write(scratch.resolve("batch.ndjson"), more)));
+    if (digests != null) {
+      digests.add(kind.key(), rowsOf(Files.write(scratch.resolve("batch.ndjson"), more)));
     }
     return Map.of();
   }
@@ -155,7 +149,7 @@ final class ParquetCopy implements Copy {
                       json);
                   json.writeBooleanField("removed", false);
                   json.writeNumberField("stamp", batch.stamp());
-                  json.writeNumberField("digest", digest(row));
+                  json.writeNumberField("digest", Digests.of(row));
                 });
           }
           for (Map.Entry<String, Instant> removed : batch.removed().entrySet()) {
@@ -174,11 +168,6 @@ final class ParquetCopy implements Copy {
                 });
           }
         });
-  }
-
-  private static long digest(Row row) {
-    byte[] line = RowJson.bytes(json -> RowJson.line(json, row::columns));
-    return SipHash.hash(0, 0, line, 0, line.length);
   }
 
   private String rowsOf(Path ndjson) {
@@ -206,68 +195,45 @@ final class ParquetCopy implements Copy {
     }
   }
 
-  private void learn(String rows) throws IOException {
-    duck.run("INSERT INTO known SELECT " + kind.key() + ", stamp, digest FROM " + rows);
-  }
-
-  private void know() throws IOException {
-    if (knows) {
-      return;
+  private Digests digests() throws IOException {
+    if (digests != null) {
+      return digests;
     }
-    duck.run("CREATE OR REPLACE TABLE known (key VARCHAR, stamp BIGINT, digest BIGINT)");
+    Digests loaded = new Digests(duck);
     for (String name : files.names()) {
       Path file = files.local(name, scratch);
-      learn(Duck.rowsOf(List.of(file)));
+      loaded.add(kind.key(), Duck.rowsOf(List.of(file)));
       if (file.startsWith(scratch)) {
         Files.delete(file);
       }
     }
     if (Files.exists(lines)) {
-      learn(rowsOf(lines));
+      loaded.add(kind.key(), rowsOf(lines));
     }
     // A key whose files were deleted is still in the opening, so its removal must be written too.
     // This digest matches no row, and any row of the key supersedes it.
     for (String name : history.latestOpening()) {
       Path file = files.local(name, scratch);
-      learn("(SELECT cid, 0 AS stamp, 1 AS digest FROM " + Duck.rowsOf(List.of(file)) + ")");
+      loaded.add(
+          kind.key(),
+          "(SELECT cid, 0 AS stamp, 1 AS digest FROM " + Duck.rowsOf(List.of(file)) + ")");
       if (file.startsWith(scratch)) {
         Files.delete(file);
       }
     }
-    duck.run(
-        "CREATE OR REPLACE TABLE known AS SELECT key, max(stamp) AS stamp, arg_max(digest, stamp) AS digest FROM known GROUP BY key ORDER BY key");
-    knows = true;
-  }
-
-  /// What some keys have now, as `expression`; nothing for those without a row.
-  private Set<String> present(List<String> keys, String expression) throws IOException {
-    Set<String> found = new HashSet<>();
-    duck.each(
-        found::add,
-        "SELECT "
-            + expression
-            + " FROM known WHERE key IN (SELECT unnest(from_json(?, '[\"VARCHAR\"]'))) GROUP BY key HAVING arg_max(digest, stamp) <> 0",
-        new String(RowJson.write(keys), UTF_8));
-    return found;
+    loaded.sort();
+    digests = loaded;
+    return loaded;
   }
 
   @Override
   public List<Row> differing(List<Row> rows) throws IOException {
-    know();
-    Set<String> digests = present(rows.stream().map(Row::key).toList(), "arg_max(digest, stamp)");
-    return rows.stream().filter(row -> !digests.contains(String.valueOf(digest(row)))).toList();
+    return digests().differing(rows);
   }
 
   @Override
   public Page<String> keys(@Nullable String after, int max) throws IOException {
-    know();
-    List<String> keys = new ArrayList<>();
-    duck.each(
-        keys::add,
-        "SELECT key FROM known WHERE key > ? AND digest <> 0 ORDER BY key LIMIT " + max,
-        after == null ? "" : after);
-    Page<String> page =
-        new Page<>(List.copyOf(present(keys, "key")), Page.ofKeys(keys, max).next());
+    Page<String> page = digests().keys(after, max);
     if (page.next() == null) {
       distrust();
     }
@@ -276,8 +242,10 @@ final class ParquetCopy implements Copy {
 
   @Override
   public void distrust() throws IOException {
-    knows = false;
-    duck.run("DROP TABLE IF EXISTS known");
+    if (digests != null) {
+      digests.drop();
+      digests = null;
+    }
   }
 
   @Override

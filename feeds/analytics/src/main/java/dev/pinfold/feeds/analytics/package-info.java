@@ -1,4 +1,5 @@
-/// Sinks for column stores (Parquet and ClickHouse), and reports over the Parquet files.
+/// Sinks for column stores (Parquet, ClickHouse and cloud data warehouses), and reports over the
+/// Parquet files.
 @NullMarked
 package dev.pinfold.feeds.analytics;
 
