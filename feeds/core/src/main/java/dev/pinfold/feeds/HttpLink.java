@@ -11,11 +11,13 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /// An HTTP client for a sink, with limits on time and response size. It does not follow redirects,
 /// so credentials are sent to one address only.
@@ -25,12 +27,47 @@ public final class HttpLink implements AutoCloseable {
   private static final int ANSWER_BYTES_MAX = 256 << 20;
   private static final int REASON_BYTES_MAX = 500;
 
+  /// Authenticates requests. Must be thread-safe.
+  @FunctionalInterface
+  public interface Authorizer extends AutoCloseable {
+    /// Returns the headers to add to a request.
+    Map<String, String> headers(String method, URI uri, byte[] body) throws IOException;
+
+    @Override
+    default void close() {}
+
+    /// Uses basic authentication, or an API key if there is a secret but no user.
+    ///
+    /// @param remotes supplies the current credentials for each request
+    static Authorizer of(Supplier<Remote> remotes) {
+      return (_, _, _) -> {
+        Remote remote = remotes.get();
+        if (remote.user() != null) {
+          String both = remote.user() + ":" + Objects.requireNonNullElse(remote.secret(), "");
+          return Map.of(
+              "Authorization", "Basic " + Base64.getEncoder().encodeToString(both.getBytes(UTF_8)));
+        }
+        return remote.secret() == null
+            ? Map.of()
+            : Map.of("Authorization", "ApiKey " + remote.secret());
+      };
+    }
+  }
+
   private final Remote remote;
+  private final Authorizer authorizer;
   private final HttpClient client;
 
   /// @throws dev.pinfold.base.ProblemException `unusable_tls_files`
   public HttpLink(Remote remote) {
+    this(remote, Authorizer.of(() -> remote));
+  }
+
+  /// @param authorizer used instead of the remote's credentials, and closed with this link
+  /// @throws dev.pinfold.base.ProblemException `unusable_tls_files`
+  public HttpLink(Remote remote, Authorizer authorizer) {
     this.remote = remote;
+    this.authorizer = authorizer;
     HttpClient.Builder builder =
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
@@ -46,17 +83,12 @@ public final class HttpLink implements AutoCloseable {
   /// @param path the path and query, appended to the base URL
   public HttpResponse<byte[]> call(String method, String path, String type, byte[] body)
       throws IOException {
+    URI uri = URI.create(remote.url().toString().replaceFirst("/+$", "") + path);
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create(remote.url().toString().replaceFirst("/+$", "") + path))
+        HttpRequest.newBuilder(uri)
             .header("Content-Type", type)
             .method(method, HttpRequest.BodyPublishers.ofByteArray(body));
-    if (remote.user() != null) {
-      String both = remote.user() + ":" + Objects.requireNonNullElse(remote.secret(), "");
-      request.header(
-          "Authorization", "Basic " + Base64.getEncoder().encodeToString(both.getBytes(UTF_8)));
-    } else if (remote.secret() != null) {
-      request.header("Authorization", "ApiKey " + remote.secret());
-    }
+    authorizer.headers(method, uri, body).forEach(request::header);
     return send(request.build(), Remote.CALLING);
   }
 
@@ -114,5 +146,6 @@ public final class HttpLink implements AutoCloseable {
   @Override
   public void close() {
     client.shutdownNow();
+    authorizer.close();
   }
 }

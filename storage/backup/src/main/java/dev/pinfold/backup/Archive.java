@@ -57,21 +57,12 @@ public final class Archive implements AutoCloseable {
     return text(DATABASE);
   }
 
-  /// Assigns the archive to a database. Fails if it belongs to another one.
+  /// Assigns the archive to a database. Fails if it belongs to another one, or if the target lacks
+  /// conditional writes.
   ///
   /// @throws ProblemException `backup_of_another_database`, `backup_target_unsuitable`
   void claim(String identity) {
-    if (database() == null
-        && putIfAbsent(DATABASE, identity.getBytes(UTF_8))
-        && putIfAbsent(DATABASE, identity.getBytes(UTF_8))) {
-      delete(List.of(DATABASE));
-      throw new ProblemException(
-          Problem.of(
-              Problem.Kind.INVALID,
-              "backup_target_unsuitable",
-              location()
-                  + " ignores If-None-Match, so it cannot prevent concurrent writers: use a store with conditional writes"));
-    }
+    boolean created = database() == null && putIfAbsent(DATABASE, identity.getBytes(UTF_8));
     if (!identity.equals(database())) {
       throw new ProblemException(
           Problem.of(
@@ -79,6 +70,18 @@ public final class Archive implements AutoCloseable {
               "backup_of_another_database",
               location()
                   + " contains the backup of another database: restore that backup, or choose another location"));
+    }
+    // An archive can be copied to another store, so every claim tests the conditional write.
+    if (putIfAbsent(DATABASE, identity.getBytes(UTF_8))) {
+      if (created) {
+        delete(List.of(DATABASE));
+      }
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.INVALID,
+              "backup_target_unsuitable",
+              location()
+                  + " ignores If-None-Match, so it cannot prevent concurrent writers: use a store with conditional writes"));
     }
   }
 

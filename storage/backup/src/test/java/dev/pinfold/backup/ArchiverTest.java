@@ -234,4 +234,15 @@ class ArchiverTest extends WithLedger {
     assertProblem("backup_target_unsuitable", ledger::begin);
     assertProblem("backup_target_unsuitable", ledger::archive);
   }
+
+  @Test
+  void anExistingArchiveOnSuchATargetIsRefusedAndKept() throws Exception {
+    ledger.begin();
+    target.overwrites = true;
+    ledger.write(1);
+    try (Archiver restarted = ledger.archiver(ledger.database)) {
+      assertProblem("backup_target_unsuitable", restarted::step);
+    }
+    assertEquals(ledger.database.identity(), ledger.archive.database());
+  }
 }

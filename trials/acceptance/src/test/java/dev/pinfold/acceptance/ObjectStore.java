@@ -27,6 +27,7 @@ final class ObjectStore implements AutoCloseable {
   private final Path directory;
   private final ServerSocket line = listen();
   private final int port;
+  private String secret = SECRET;
   private Process process;
 
   /// Starts it; the test is left out where there is no `minio` on the `PATH`.
@@ -40,11 +41,23 @@ final class ObjectStore implements AutoCloseable {
       this.port = free.getLocalPort();
     }
     Files.createDirectories(directory.resolve("drive/pins"));
-    Files.writeString(
-        credentials(),
-        "[default]\naws_access_key_id = pinfold\naws_secret_access_key = " + SECRET + "\n");
+    writeCredentials();
     start();
     Thread.startVirtualThread(this::accept);
+  }
+
+  private void writeCredentials() throws IOException {
+    Files.writeString(
+        credentials(),
+        "[default]\naws_access_key_id = pinfold\naws_secret_access_key = " + secret + "\n");
+  }
+
+  /// Revokes the secret key, and writes a new one to the credentials file.
+  void rotateKey() throws Exception {
+    kill();
+    secret += "-rotated";
+    start();
+    writeCredentials();
   }
 
   private static ServerSocket listen() throws IOException {
@@ -79,7 +92,7 @@ final class ObjectStore implements AutoCloseable {
                 "MINIO_ROOT_USER",
                 "pinfold",
                 "MINIO_ROOT_PASSWORD",
-                SECRET,
+                secret,
                 "MINIO_UPDATE",
                 "off",
                 "MINIO_BROWSER",

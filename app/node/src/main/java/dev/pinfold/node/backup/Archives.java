@@ -1,6 +1,7 @@
 package dev.pinfold.node.backup;
 
 import dev.pinfold.backup.Archive;
+import dev.pinfold.backup.targets.AwsCredentialSource;
 import dev.pinfold.backup.targets.Bucket;
 import dev.pinfold.backup.targets.DirectoryTarget;
 import dev.pinfold.backup.targets.S3Target;
@@ -31,7 +32,12 @@ public final class Archives {
 
   private static Target target(BackupConfig config) {
     Bucket bucket = config.bucket();
-    return bucket == null ? new DirectoryTarget(Path.of(config.to())) : new S3Target(bucket);
+    if (bucket == null) {
+      return new DirectoryTarget(Path.of(config.to()));
+    }
+    return config.defaultCredentials()
+        ? new S3Target(bucket, AwsCredentialSource.defaultChain())
+        : new S3Target(bucket);
   }
 
   /// Returns whether the destination has the backup of a database. Needs no encryption key.

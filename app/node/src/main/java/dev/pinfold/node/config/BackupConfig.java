@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// The configuration of the continuous backup of the embedded database.
 /// @param to the destination: a bucket URL or an absolute path
 /// @param bucket the destination bucket; null if the destination is a directory
+/// @param defaultCredentials whether the bucket is accessed with the AWS SDK's provider chain
 /// @param key the encryption key; null disables encryption
 /// @param verifyEvery the interval of test restores; zero disables them
 /// @param verifyIn the parent directory for test restores
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 public record BackupConfig(
     String to,
     @Nullable Bucket bucket,
+    boolean defaultCredentials,
     @Nullable KeySource key,
     boolean restoreIfEmpty,
     Duration every,
@@ -42,6 +44,7 @@ public record BackupConfig(
         new BackupConfig(
             to,
             bucket(reader, to),
+            reader.get(BackupSettings.S3_DEFAULT_CREDENTIALS),
             key(reader),
             reader.get(BackupSettings.RESTORE_IF_EMPTY),
             every,
@@ -93,6 +96,12 @@ public record BackupConfig(
     if (endpoint != null && endpoint.getUserInfo() != null) {
       reader.wrong(
           BackupSettings.S3_ENDPOINT, "must not contain credentials", "backup.s3.credentials-file");
+    }
+    if (credentials != null && reader.get(BackupSettings.S3_DEFAULT_CREDENTIALS)) {
+      reader.wrong(
+          BackupSettings.S3_DEFAULT_CREDENTIALS,
+          "conflicts with backup.s3.credentials-file",
+          "only one of the two keys");
     }
     if (authorities != null && endpoint != null && endpoint.getScheme().equals("http")) {
       reader.wrong(

@@ -146,8 +146,16 @@ final class BackupSettings {
           ValueTypes.protecting(ValueTypes.file()),
           "null",
           "Credentials file in the format of ~/.aws/credentials; its \"default\" profile is"
-              + " used. null uses the environment variables AWS_ACCESS_KEY_ID and"
-              + " AWS_SECRET_ACCESS_KEY.");
+              + " used, and changes take effect without a restart. null uses the environment"
+              + " variables AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.");
+  static final Setting<Boolean> S3_DEFAULT_CREDENTIALS =
+      KEYS.define(
+          "s3.default-credentials",
+          ValueTypes.flag(),
+          "false",
+          "Use the default credentials provider chain of the AWS SDK, which includes web"
+              + " identity, container and instance roles. It contacts STS or the instance"
+              + " metadata service.");
   static final Setting<@Nullable Path> S3_CA_FILE =
       KEYS.define(
           "s3.ca-file",

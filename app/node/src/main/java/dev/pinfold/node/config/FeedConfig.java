@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 /// @param url the sink's URL or an absolute directory path; empty for Algolia's default hosts
 /// @param there the name of the target index, table, schema, collection or folder
 /// @param collection the source collection; null for pins
+/// @param secret null without a secret file, or if that file contains AWS credentials
+/// @param defaultCredentials whether the cloud's SDK may search for credentials
+/// @param signing null unless requests are signed for Amazon OpenSearch Service
 /// @param bucket null unless files are written to an object store
 /// @param heartbeat null for the sink's default
 public record FeedConfig(
@@ -24,12 +28,18 @@ public record FeedConfig(
     @Nullable String collection,
     List<String> where,
     @Nullable String user,
-    @Nullable Secret secret,
+    @Nullable SecretFile secret,
+    boolean defaultCredentials,
+    @Nullable Signing signing,
     @Nullable Path authorities,
     @Nullable Bucket bucket,
     @Nullable Duration heartbeat,
     Duration checkEvery,
     Duration alertAfter) {
+
+  /// The settings for AWS Signature Version 4.
+  /// @param credentials an AWS credentials file; null for the environment or the provider chain
+  public record Signing(String region, @Nullable Path credentials) {}
 
   /// Reads a feed's keys. Returns null if its sink type is missing or invalid.
   static @Nullable FeedConfig read(ConfigReader reader, FeedSettings keys) {
@@ -52,6 +62,12 @@ public record FeedConfig(
     String what = reader.get(keys.what);
     Path authorities = reader.get(keys.caFile);
     Bucket bucket = bucket(reader, keys, url, authorities);
+    String awsRegion = reader.get(keys.awsRegion);
+    Signing signing =
+        awsRegion == null || to != SinkKind.OPENSEARCH
+            ? null
+            : new Signing(awsRegion, reader.load(keys.secretFile, file -> file));
+    Function<Path, Secret> format = to.isWarehouse() ? SecretFiles::key : SecretFiles::password;
     FeedConfig config =
         new FeedConfig(
             keys.feed,
@@ -62,13 +78,18 @@ public record FeedConfig(
             what.equals("pins") ? null : what.substring(what.indexOf('/') + 1),
             Objects.requireNonNullElse(where, List.of()),
             reader.get(keys.user),
-            bucket == null ? reader.load(keys.secretFile, SecretFiles::password) : null,
+            bucket == null && signing == null
+                ? reader.load(keys.secretFile, file -> new SecretFile(file, format))
+                : null,
+            reader.get(keys.defaultCredentials),
+            signing,
             authorities,
             bucket,
             reader.get(keys.heartbeat),
             reader.get(keys.checkEvery),
             reader.get(keys.alertAfter));
     config.checkForms(reader, keys);
+    config.checkCredentials(reader, keys);
     for (Setting<?> key : config.unused(keys)) {
       if (reader.given().containsKey(key.path())) {
         reader.wrong(key, "has no effect on this feed", "omitting the key");
@@ -106,7 +127,30 @@ public record FeedConfig(
     if (to == SinkKind.NEO4J && collection != null) {
       reader.wrong(keys.what, "neo4j feeds do not support documents", "pins");
     }
-    boolean needsBoth = to == SinkKind.ALGOLIA || (to == SinkKind.MONGODB && user != null);
+  }
+
+  private void checkCredentials(ConfigReader reader, FeedSettings keys) {
+    if (defaultCredentials && reader.given().containsKey(keys.secretFile.path())) {
+      reader.wrong(
+          keys.defaultCredentials,
+          "conflicts with " + keys.secretFile.path(),
+          "only one of the two keys");
+    }
+    if (to == SinkKind.BIGQUERY) {
+      // An emulator needs no credentials.
+      boolean lacks = secret == null && !defaultCredentials && !url.contains("endpoint=http:");
+      if (lacks && reader.sound(keys.secretFile, keys.defaultCredentials)) {
+        reader.wrong(
+            keys.secretFile,
+            "is required for bigquery unless default-credentials is true",
+            "a file with the JSON key of a service account");
+      }
+      return;
+    }
+    boolean needsBoth =
+        to == SinkKind.ALGOLIA
+            || to == SinkKind.SNOWFLAKE
+            || (to == SinkKind.MONGODB && user != null);
     if (needsBoth && secret == null && reader.sound(keys.secretFile)) {
       reader.wrong(
           keys.secretFile, "is required for " + to.word(), "a file with the key or password");
@@ -130,8 +174,17 @@ public record FeedConfig(
       unused.addAll(
           bucket == null ? List.of(keys.user, keys.secretFile, keys.caFile) : List.of(keys.user));
     }
+    if (signing == null) {
+      unused.add(keys.awsRegion);
+    }
+    if (signing != null || to == SinkKind.BIGQUERY) {
+      unused.add(keys.user);
+    } else if (bucket == null) {
+      unused.add(keys.defaultCredentials);
+    }
     String address = bucket == null ? url : String.valueOf(bucket.endpoint());
     if (to == SinkKind.ALGOLIA
+        || to.isWarehouse()
         || address.matches("(?i)http:.*|.*[?&](ssl|tls)\\w*=(?!true|verify-full).*")) {
       unused.add(keys.caFile);
     }

@@ -39,6 +39,8 @@ final class FeedSettings {
   final Setting<@Nullable List<String>> where;
   final Setting<@Nullable String> user;
   final Setting<@Nullable Path> secretFile;
+  final Setting<Boolean> defaultCredentials;
+  final Setting<@Nullable String> awsRegion;
   final Setting<@Nullable Path> caFile;
   final Setting<@Nullable URI> endpoint;
   final Setting<String> region;
@@ -89,8 +91,22 @@ final class FeedSettings {
         unset(
             "secret-file",
             ValueTypes.file(),
-            "File with the password or API key. For an object store, a file in the format of"
-                + " ~/.aws/credentials.");
+            "File with the password or key; changes take effect without a restart. For an object"
+                + " store or with aws-region, a file in the format of ~/.aws/credentials.");
+    defaultCredentials =
+        keys.define(
+            "default-credentials",
+            ValueTypes.flag(),
+            "false",
+            "Use the default credentials provider chain of the AWS SDK or, for BigQuery, Google's"
+                + " Application Default Credentials. Both may contact the cloud's metadata"
+                + " service.");
+    awsRegion =
+        unset(
+            "aws-region",
+            BackupSettings.S3_REGION.type(),
+            "Region of an Amazon OpenSearch Service domain or serverless collection. If set,"
+                + " requests are signed with SigV4.");
     caFile =
         unset(
             "ca-file",

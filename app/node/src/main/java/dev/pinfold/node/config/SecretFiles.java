@@ -30,6 +30,16 @@ final class SecretFiles {
     return new Secret(line);
   }
 
+  /// Reads a key or password that may have several lines.
+  /// @throws UnsuitableValueException if the file is empty
+  static Secret key(Path file) {
+    String key = text(file).strip();
+    if (key.isEmpty()) {
+      throw new UnsuitableValueException(file + " must not be empty");
+    }
+    return new Secret(key);
+  }
+
   /// Reads users and passwords from a YAML file.
   /// @throws UnsuitableValueException if the file is invalid or lists no users
   static Map<String, Secret> credentials(Path file, boolean usersAreOwners) {

@@ -23,11 +23,29 @@ public enum SinkKind {
       "(bolt|neo4j)(\\+s)?://[^/]+/?",
       "bolt://HOST:7687, neo4j+s://HOST",
       "[a-z][a-z0-9.-]*",
-      "neo4j");
+      "neo4j"),
+  BIGQUERY(
+      "bigquery://[a-z][a-z0-9-]*/\\w+"
+          + Forms.parameters("location=[\\w-]+|endpoint=https?://[^/?#&]+/?"),
+      "bigquery://PROJECT/DATASET, optionally with ?location=LOCATION&endpoint=URL",
+      Forms.TABLE,
+      "pinfold"),
+  SNOWFLAKE(
+      "snowflake://[\\w.-]+(:\\d+)?/\\w+/\\w+"
+          + Forms.parameters("(warehouse|role|account)=[\\w-]+|ssl=off"),
+      "snowflake://ACCOUNT.snowflakecomputing.com/DATABASE/SCHEMA, optionally with ?warehouse=NAME&role=NAME",
+      Forms.TABLE,
+      "pinfold");
 
   private static final class Forms {
     static final String HTTP = "https?://[^?#]+";
     static final String INDEX = "[a-z0-9][a-z0-9_-]*";
+    static final String TABLE = "[a-z][a-z0-9_]*";
+
+    /// Returns the pattern of an optional query whose parameters each match the given pattern.
+    static String parameters(String each) {
+      return "(\\?(" + each + ")(&(" + each + "))*)?";
+    }
   }
 
   final String urls;
@@ -44,6 +62,11 @@ public enum SinkKind {
 
   public String word() {
     return name().toLowerCase(Locale.ROOT);
+  }
+
+  /// Returns whether this sink needs an optional driver.
+  boolean isWarehouse() {
+    return this == BIGQUERY || this == SNOWFLAKE;
   }
 
   /// Returns whether this sink can serve the server's searches.

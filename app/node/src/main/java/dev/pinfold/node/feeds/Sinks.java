@@ -1,13 +1,19 @@
 package dev.pinfold.node.feeds;
 
+import dev.pinfold.backup.targets.AwsCredentialSource;
+import dev.pinfold.backup.targets.Bucket;
 import dev.pinfold.backup.targets.DirectoryTarget;
 import dev.pinfold.backup.targets.S3Target;
+import dev.pinfold.feeds.HttpLink;
 import dev.pinfold.feeds.Remote;
 import dev.pinfold.feeds.Row;
 import dev.pinfold.feeds.Sink;
 import dev.pinfold.feeds.analytics.ClickHouseSink;
+import dev.pinfold.feeds.analytics.Drivers;
 import dev.pinfold.feeds.analytics.ParquetFiles;
 import dev.pinfold.feeds.analytics.ParquetSink;
+import dev.pinfold.feeds.analytics.Warehouse;
+import dev.pinfold.feeds.analytics.WarehouseSink;
 import dev.pinfold.feeds.carrier.FeedPlan;
 import dev.pinfold.feeds.databases.MongoSink;
 import dev.pinfold.feeds.databases.Neo4jSink;
@@ -19,6 +25,8 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Creates the sink of a configured feed.
 public final class Sinks {
@@ -29,23 +37,52 @@ public final class Sinks {
   public static Sink of(FeedConfig config, Path scratch, Clock clock) {
     Row.Kind kind = config.collection() == null ? Row.Kind.PINS : Row.Kind.DOCUMENTS;
     String name = config.there();
+    Supplier<Remote> remotes = () -> remote(config);
     return switch (config.to()) {
-      case OPENSEARCH, ELASTICSEARCH -> new OpenSearchSink(remote(config), name, kind);
+      case OPENSEARCH, ELASTICSEARCH ->
+          new OpenSearchSink(new HttpLink(remote(config), authorizer(config)), name, kind);
       case ALGOLIA ->
-          new AlgoliaSink(
-              Objects.requireNonNull(config.user()),
-              Objects.requireNonNull(config.secret()).text(),
-              config.url().isEmpty() ? null : URI.create(config.url()),
-              name,
-              kind);
-      case CLICKHOUSE -> new ClickHouseSink(remote(config), name, kind);
+          ReconnectingSink.of(
+              remotes,
+              remote ->
+                  new AlgoliaSink(
+                      Objects.requireNonNull(remote.user()),
+                      Objects.requireNonNull(remote.secret()),
+                      config.url().isEmpty() ? null : remote.url(),
+                      name,
+                      kind));
+      case CLICKHOUSE ->
+          ReconnectingSink.of(remotes, remote -> new ClickHouseSink(remote, name, kind));
       case PARQUET -> new ParquetSink(files(config), kind, scratch, clock);
-      case POSTGRESQL -> new PostgresSink(remote(config), name, kind);
-      case MONGODB -> new MongoSink(remote(config), name, kind);
-      case NEO4J -> new Neo4jSink(remote(config), name);
+      case POSTGRESQL ->
+          ReconnectingSink.of(remotes, remote -> new PostgresSink(remote, name, kind));
+      case MONGODB -> ReconnectingSink.of(remotes, remote -> new MongoSink(remote, name, kind));
+      case NEO4J -> ReconnectingSink.of(remotes, remote -> new Neo4jSink(remote, name));
+      case BIGQUERY, SNOWFLAKE -> {
+        Warehouse.Driver driver = Drivers.installed(config.to().word());
+        yield new WarehouseSink(
+            () -> driver.connect(remote(config), kind, config.defaultCredentials()),
+            name,
+            kind,
+            scratch);
+      }
     };
   }
 
+  static HttpLink.Authorizer authorizer(FeedConfig config) {
+    FeedConfig.Signing signing = config.signing();
+    return signing == null
+        ? HttpLink.Authorizer.of(() -> remote(config))
+        : new SigV4Authorizer(awsCredentials(config, signing.credentials()), signing.region());
+  }
+
+  private static AwsCredentialSource awsCredentials(FeedConfig config, @Nullable Path file) {
+    return config.defaultCredentials()
+        ? AwsCredentialSource.defaultChain()
+        : AwsCredentialSource.of(file);
+  }
+
+  /// Returns the sink's address with its current secret.
   private static Remote remote(FeedConfig config) {
     return new Remote(
         URI.create(config.url()),
@@ -56,10 +93,11 @@ public final class Sinks {
 
   /// Opens the files of a Parquet feed. The caller must close their target.
   public static ParquetFiles files(FeedConfig config) {
+    Bucket bucket = config.bucket();
     return new ParquetFiles(
-        config.bucket() == null
+        bucket == null
             ? new DirectoryTarget(Path.of(config.url()))
-            : new S3Target(config.bucket()),
+            : new S3Target(bucket, awsCredentials(config, bucket.credentials())),
         config.there());
   }
 

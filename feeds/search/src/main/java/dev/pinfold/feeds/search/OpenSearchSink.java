@@ -42,7 +42,12 @@ public final class OpenSearchSink implements Sink.Rebuildable {
   private final Row.Kind kind;
 
   public OpenSearchSink(Remote remote, String alias, Row.Kind kind) {
-    this.link = new OpenSearchLink(new HttpLink(remote));
+    this(new HttpLink(remote), alias, kind);
+  }
+
+  /// @param http closed with this sink
+  public OpenSearchSink(HttpLink http, String alias, Row.Kind kind) {
+    this.link = new OpenSearchLink(http);
     this.alias = alias;
     this.nextAlias = alias + "-next";
     this.kind = kind;

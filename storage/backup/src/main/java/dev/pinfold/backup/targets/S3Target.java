@@ -11,18 +11,16 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.EnvironmentVariableCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.RetryableException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
-import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -32,9 +30,8 @@ import software.amazon.awssdk.services.s3.model.S3Error;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.utils.Md5Utils;
 
-/// Stores objects in an S3 bucket. The store must support `If-None-Match` on uploads.
-///
-/// It connects only to its endpoint, and never asks a cloud metadata service for credentials.
+/// Stores objects in an S3 bucket. [#putIfAbsent] requires a store that supports `If-None-Match` on
+/// uploads.
 public final class S3Target implements Target {
 
   private static final Duration CONNECT = Duration.ofSeconds(5);
@@ -46,14 +43,29 @@ public final class S3Target implements Target {
   private static final int DELETED_AT_ONCE = 1_000;
   private static final int PRECONDITION_FAILED = 412;
   private static final int CONFLICT = 409;
+  private static final int BAD_REQUEST = 400;
+  private static final int NOT_IMPLEMENTED = 501;
+
+  /// Matches the error code or message of a store that rejects a conditional upload with HTTP 400.
+  private static final Pattern UNSUPPORTED =
+      Pattern.compile("(?i)NotImplemented|If-None-Match|condition");
 
   private final Bucket bucket;
   private final S3Client client;
 
-  /// Creates a client without connecting to the store.
+  /// Creates a client without connecting to the store. It connects only to its endpoint, and never
+  /// asks a cloud metadata service for credentials.
   ///
   /// @throws ProblemException `backup_credentials`, `unusable_tls_files`
   public S3Target(Bucket bucket) {
+    this(bucket, AwsCredentialSource.of(bucket.credentials()));
+  }
+
+  /// Creates a client without connecting to the store.
+  ///
+  /// @param credentials used instead of those of the bucket, and closed with this target
+  /// @throws ProblemException `unusable_tls_files`
+  public S3Target(Bucket bucket, AwsCredentialSource credentials) {
     this.bucket = bucket;
     var http = UrlConnectionHttpClient.builder().connectionTimeout(CONNECT).socketTimeout(SILENCE);
     Path authorities = bucket.authorities();
@@ -65,7 +77,7 @@ public final class S3Target implements Target {
             .httpClientBuilder(http)
             .region(Region.of(bucket.region()))
             .defaultsMode(DefaultsMode.STANDARD)
-            .credentialsProvider(credentials(bucket.credentials()))
+            .credentialsProvider(credentials)
             .overrideConfiguration(calls -> calls.apiCallTimeout(CALL))
             // Content-MD5 is the checksum that all stores support.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
@@ -77,36 +89,6 @@ public final class S3Target implements Target {
       builder.endpointOverride(bucket.endpoint()).forcePathStyle(true);
     }
     this.client = builder.build();
-  }
-
-  private static AwsCredentialsProvider credentials(@Nullable Path file) {
-    try {
-      AwsCredentialsProvider provider =
-          file == null
-              ? EnvironmentVariableCredentialsProvider.create()
-              : ProfileCredentialsProvider.builder()
-                  .profileName("default")
-                  .profileFile(
-                      ProfileFile.builder()
-                          .type(ProfileFile.Type.CREDENTIALS)
-                          .content(file)
-                          .build())
-                  .build();
-      provider.resolveCredentials();
-      return provider;
-    } catch (RuntimeException _) {
-      // Omit the cause, which may quote secrets from the file.
-      throw new ProblemException(
-          Problem.of(
-              Problem.Kind.INVALID,
-              "backup_credentials",
-              file == null
-                  ? "the object store needs credentials: specify a credentials file, or set"
-                      + " AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
-                  : file
-                      + " must have the lines [default], aws_access_key_id = ... and"
-                      + " aws_secret_access_key = ..., in UTF-8 without a byte order mark"));
-    }
   }
 
   @Override
@@ -128,6 +110,7 @@ public final class S3Target implements Target {
         RequestBody.fromBytes(bytes));
   }
 
+  /// @throws ProblemException `backup_target_unsuitable` if the store rejects the condition
   @Override
   public boolean putIfAbsent(String name, byte[] bytes) throws IOException {
     try {
@@ -138,8 +121,27 @@ public final class S3Target implements Target {
           && (refusal.statusCode() == PRECONDITION_FAILED || refusal.statusCode() == CONFLICT)) {
         return false;
       }
+      if (e instanceof S3Exception refusal && rejectsConditions(refusal)) {
+        throw new ProblemException(
+            Problem.of(
+                Problem.Kind.INVALID,
+                "backup_target_unsuitable",
+                location()
+                    + " rejects If-None-Match with HTTP "
+                    + refusal.statusCode()
+                    + ", so it cannot prevent concurrent writers: use a store with conditional writes"),
+            e);
+      }
       throw failed(e);
     }
+  }
+
+  private static boolean rejectsConditions(S3Exception refusal) {
+    AwsErrorDetails details = refusal.awsErrorDetails();
+    return refusal.statusCode() == NOT_IMPLEMENTED
+        || (refusal.statusCode() == BAD_REQUEST
+            && details != null
+            && UNSUPPORTED.matcher(details.errorCode() + " " + details.errorMessage()).find());
   }
 
   @Override

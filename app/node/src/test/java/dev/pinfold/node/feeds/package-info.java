@@ -1,0 +1,4 @@
+@NullMarked
+package dev.pinfold.node.feeds;
+
+import org.jspecify.annotations.NullMarked;
