@@ -81,7 +81,7 @@ launch() {
       # This option exists on Linux only.
       if [ -d /sys/kernel/mm/transparent_hugepage ]; then set -- -XX:+UseTransparentHugePages "$@"; fi
       ;;
-    import | export | restore | backup | migrate | events | db | zfs) set -- -XX:+UseSerialGC "$@" ;;
+    import | export | restore | backup | migrate | events | db | zfs | cql) set -- -XX:+UseSerialGC "$@" ;;
     # Short commands do not benefit from the optimizing JIT compiler.
     *) set -- -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData "$@" ;;
   esac

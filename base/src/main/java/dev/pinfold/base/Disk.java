@@ -69,6 +69,20 @@ public final class Disk {
     }
   }
 
+  /// Converts an I/O failure to the problem `disk_full` or `storage_failed`.
+  ///
+  /// @param doing what failed, such as "write to /tmp/runs"
+  public static ProblemException failure(IOException cause, String doing) {
+    return new ProblemException(
+        Problem.of(
+            Problem.Kind.UNAVAILABLE,
+            String.valueOf(cause.getMessage()).contains("No space left")
+                ? "disk_full"
+                : "storage_failed",
+            "could not " + doing + ": " + cause),
+        cause);
+  }
+
   /// Describes an I/O failure. For the most common ones, Java's message has only the file name.
   public static String reason(IOException failure) {
     return switch (failure) {

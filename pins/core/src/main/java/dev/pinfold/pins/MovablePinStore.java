@@ -55,6 +55,13 @@ public interface MovablePinStore extends PinStore {
   @SuppressWarnings("deprecation") // Deprecated in PinStore only.
   void awaitSettled();
 
+  /// Starts or resumes a bulk load. The caller closes it.
+  ///
+  /// @return null if this store has no bulk load, or has pins and no unfinished load
+  default @Nullable BulkLoad bulkLoad() {
+    return null;
+  }
+
   /// Names the store and its branch. Numbers of changes mean something only under the same name.
   default String history() {
     return getClass().getSimpleName();

@@ -43,7 +43,7 @@ class ArchitectureTest {
     LAYERS.put("pins.lists", List.of("session", "pins.rows"));
     LAYERS.put("pins.changes", List.of("session", "pins.rows", "pins.writers", "pins.counts"));
     LAYERS.put(
-        "pins",
+        "pins.load",
         List.of(
             "session",
             "pins.rows",
@@ -52,6 +52,17 @@ class ArchitectureTest {
             "pins.lists",
             "pins.stats",
             "pins.changes"));
+    LAYERS.put(
+        "pins",
+        List.of(
+            "session",
+            "pins.rows",
+            "pins.writers",
+            "pins.counts",
+            "pins.lists",
+            "pins.stats",
+            "pins.changes",
+            "pins.load"));
     LAYERS.put("selftest", List.of("session", "schema", "pins"));
     LAYERS.put("capacity", List.of("pins"));
   }

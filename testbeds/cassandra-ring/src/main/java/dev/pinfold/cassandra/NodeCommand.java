@@ -74,7 +74,7 @@ record NodeCommand(ServerJava java, ServerClassPath classPath) {
     return command;
   }
 
-  private static List<String> access() {
+  static List<String> access() {
     List<String> options = new ArrayList<>();
     EXPORTS.forEach(name -> options.add("--add-exports=" + name + "=ALL-UNNAMED"));
     OPENS.forEach(name -> options.add("--add-opens=" + name + "=ALL-UNNAMED"));

@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -254,6 +255,11 @@ public final class RingNode {
     } finally {
       Files.delete(output);
     }
+  }
+
+  /// Returns the processor time that its current process has used.
+  public Duration processorTime() {
+    return process().flatMap(running -> running.info().totalCpuDuration()).orElseThrow();
   }
 
   /// Where clients reach it.

@@ -33,7 +33,8 @@ final class OnCql {
     return arguments.toArray(String[]::new);
   }
 
-  private static List<String> where(String keyspace) {
+  /// The options that select a keyspace.
+  static List<String> where(String keyspace) {
     String hosts =
         RING.contactPoints().stream()
             .map(at -> at.getAddress().getHostAddress() + ":" + at.getPort())

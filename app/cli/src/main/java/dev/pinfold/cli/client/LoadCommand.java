@@ -1,5 +1,6 @@
 package dev.pinfold.cli.client;
 
+import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
@@ -9,12 +10,15 @@ import dev.pinfold.cli.command.NextStep;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.OutputFile;
 import dev.pinfold.cli.command.Progress;
+import dev.pinfold.cli.command.StageProgress;
 import dev.pinfold.cli.server.NodeOptions;
+import dev.pinfold.cql.pins.load.LoadOptions;
 import dev.pinfold.http.admin.LocalImport;
 import dev.pinfold.http.exchange.ClusterLine;
 import dev.pinfold.node.Load;
 import dev.pinfold.node.config.NodeConfig;
-import dev.pinfold.pins.documents.PinLoad;
+import dev.pinfold.node.config.StoreKind;
+import dev.pinfold.pins.BulkLoad;
 import dev.pinfold.pins.service.Owner;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -36,22 +40,24 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "load",
     description =
-        "Bulk-loads pins into a new store, offline. This is faster than an import, but only"
-            + " for a server that has never run.",
+        "Bulk-loads pins into a new embedded store or an empty CQL keyspace, offline. This is"
+            + " faster than an import, but no server may be running on the store.",
     footer = {
       "",
       "Examples:",
       "  pinfold load state.json --config pinfold-server/pinfold.yaml",
       "  pinfold load --pinned state.json.gz --data /srv/pinfold",
-      "Accepts the same files as \"pinfold import\". The load is atomic: the store is created"
-          + " completely or not at all. Run the same command again to resume an interrupted load,"
-          + " unless it reads from a pipe. The load temporarily needs about twice the size of the"
-          + " uncompressed export in disk space."
+      "  pinfold load --store cql --cql-hosts db1 state.json",
+      "  pinfold load --store cql --sstables out --cassandra /opt/cassandra state.json",
+      "Accepts the same files as \"pinfold import\". No server starts on the store until the load"
+          + " has finished. Run the same command again to resume an interrupted load, unless it"
+          + " was still reading from a pipe. The load temporarily needs about twice the size of"
+          + " the uncompressed export in the data directory."
     })
 public final class LoadCommand implements Callable<Integer> {
 
   private static final long MARK_EVERY_NANOS = Duration.ofSeconds(30).toNanos();
-  private static final String AGAIN = "no store was created: run the command again";
+  private static final String AGAIN = "the load is unfinished: run the command again";
 
   @Mixin CommonOptions common = new CommonOptions();
   @Mixin NodeOptions node = new NodeOptions();
@@ -69,6 +75,30 @@ public final class LoadCommand implements Callable<Integer> {
           "Assume that the allocated peers already have each pin. Agents then report only"
               + " missing pins instead of confirming every pin.")
   boolean pinned;
+
+  @Option(
+      names = "--sstables",
+      paramLabel = "DIR",
+      description =
+          "For Cassandra: write SSTables to this directory instead of sending rows. Import them,"
+              + " then run the same command again to finish the load.")
+  @Nullable Path sstables;
+
+  @Option(
+      names = "--cassandra",
+      paramLabel = "DIR",
+      defaultValue = "${env:CASSANDRA_HOME:-/usr/share/cassandra}",
+      description =
+          "The Cassandra installation that writes the SSTables (default: CASSANDRA_HOME, or"
+              + " /usr/share/cassandra).")
+  Path cassandra = Path.of("");
+
+  @Option(
+      names = "--cassandra-java",
+      paramLabel = "COMMAND",
+      defaultValue = "java",
+      description = "The Java 11 or 17 that runs that installation (default: java).")
+  String cassandraJava = "";
 
   private boolean isWhole = true;
 
@@ -108,12 +138,13 @@ public final class LoadCommand implements Callable<Integer> {
           config,
           source(),
           pinned,
+          sstables(config),
           (services, load) -> {
             String name = Objects.requireNonNullElse(lines.owner, config.cluster().owner());
             Owner owner = services.owners().ensure(name);
             LocalImport into = new LocalImport(services, owner, overrides, lines.nameFrom);
             if (readAll(into, load, report)) {
-              finish(load, config.data());
+              finish(load, config);
             } else {
               isWhole = false;
               note("no_pins", "the input contains no pins, so no store was created");
@@ -131,6 +162,15 @@ public final class LoadCommand implements Callable<Integer> {
       };
     }
     return (isWhole ? ExitCode.DONE : ExitCode.INVALID).number();
+  }
+
+  private LoadOptions.@Nullable SsTables sstables(NodeConfig config) {
+    Path directory = sstables;
+    if (directory != null && config.store() != StoreKind.CQL) {
+      throw new ProblemException(
+          Problem.of(Problem.Kind.INVALID, "usage", "--sstables requires --store cql"));
+    }
+    return directory == null ? null : new LoadOptions.SsTables(directory, cassandra, cassandraJava);
   }
 
   private static ProblemException withNext(ProblemException e, String next) {
@@ -157,9 +197,10 @@ public final class LoadCommand implements Callable<Integer> {
   }
 
   /// @return whether there are any pins
-  private boolean readAll(LocalImport into, PinLoad load, ImportReport report) throws IOException {
+  private boolean readAll(LocalImport into, Load.Target load, ImportReport report)
+      throws IOException {
     Place place = Place.parse(load.position());
-    boolean any = load.position() != null;
+    boolean any = load.position() != null || !load.isReading();
     if (any) {
       isWhole = place.refused() == 0;
       note(
@@ -169,6 +210,9 @@ public final class LoadCommand implements Callable<Integer> {
                   ? ""
                   : String.format(
                       "; the %,d entries rejected earlier are not listed again", place.refused())));
+    }
+    if (!load.isReading()) {
+      return true;
     }
     while (place.file() < files.size()) {
       ImportResponse answer = read(into, load, report, place);
@@ -184,7 +228,7 @@ public final class LoadCommand implements Callable<Integer> {
     return any;
   }
 
-  private ImportResponse read(LocalImport into, PinLoad load, ImportReport report, Place from)
+  private ImportResponse read(LocalImport into, Load.Target load, ImportReport report, Place from)
       throws IOException {
     String file = files.get(from.file());
     ImportResponse answer = new ImportResponse(file, from.line(), report, _ -> {});
@@ -220,27 +264,40 @@ public final class LoadCommand implements Callable<Integer> {
     }
   }
 
-  private void mark(PinLoad load, Place place) {
+  private void mark(Load.Target load, Place place) {
     if (isRepeatable()) {
       load.mark(place.text());
     }
   }
 
-  private void finish(PinLoad load, Path data) {
-    Output output = common.output();
-    long pins;
-    try (Progress progress = output.progress("records sorted", 0)) {
-      pins =
-          load.finish(
-              records -> {
-                common.interruption().check();
-                progress.at(records);
-              });
+  private void finish(Load.Target load, NodeConfig config) {
+    BulkLoad.Status status;
+    try (StageProgress progress = new StageProgress(common)) {
+      status = load.finish(now -> progress.at(now.unit(), now.done(), now.total()));
     }
+    Output output = common.output();
+    long pins = status.pins();
+    if (config.store() != StoreKind.CQL) {
+      if (output.isJson()) {
+        output.json(Json.object("pins", pins, "data", config.data().toString()));
+      } else {
+        output.line(
+            String.format(
+                "the store in %s has %,d pins and is ready to serve", config.data(), pins));
+      }
+      return;
+    }
+    String keyspace = config.cql().session().keyspace();
     if (output.isJson()) {
-      output.json(Json.object("pins", pins, "data", data.toString()));
+      output.json(Json.object("pins", pins, "keyspace", keyspace, "finished", status.finished()));
+    } else if (status.finished()) {
+      output.line(
+          String.format("the keyspace %s has %,d pins and is ready to serve", keyspace, pins));
     } else {
-      output.line(String.format("the store in %s has %,d pins and is ready to serve", data, pins));
+      Path tables = Objects.requireNonNull(sstables).resolve(keyspace);
+      output.line(String.format("wrote the SSTables of %,d pins; import them:", pins));
+      output.line("  for table in " + tables + "/*; do sstableloader -d HOST \"$table\"; done");
+      output.line("then run this command again to open the keyspace to servers");
     }
   }
 

@@ -5,7 +5,7 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Output;
-import dev.pinfold.cli.command.Progress;
+import dev.pinfold.cli.command.StageProgress;
 import dev.pinfold.cql.pins.Check;
 import dev.pinfold.cql.pins.CqlPinStore;
 import dev.pinfold.cql.pins.CqlRegistry;
@@ -18,6 +18,7 @@ import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.pins.Registry;
 import dev.pinfold.pins.rules.PinRules;
 import dev.pinfold.pins.service.OwnerNumbers;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -65,6 +66,14 @@ final class CqlCheckCommand implements Callable<Integer> {
       description = "The first part to check, out of " + Check.PARTS + " (default: 0).")
   int firstPart;
 
+  @Option(
+      names = "--temp-dir",
+      paramLabel = "DIR",
+      defaultValue = "${sys:java.io.tmpdir}",
+      description =
+          "The directory for a temporary file of about 100 bytes per pin (default: the system's).")
+  Path temporary = Path.of("");
+
   private long wrong;
 
   @Override
@@ -104,7 +113,7 @@ final class CqlCheckCommand implements Callable<Integer> {
   private ExitCode run(CqlPinStore store, Registry registry, Output output) {
     settle(store, output);
     int[] next = {firstPart};
-    try (Progress progress = output.progress("parts of " + Check.PARTS, Check.PARTS - firstPart)) {
+    try (StageProgress progress = new StageProgress(common)) {
       Check.Report report =
           store
               .check()
@@ -112,11 +121,13 @@ final class CqlCheckCommand implements Callable<Integer> {
                   firstPart,
                   rate,
                   repair,
+                  temporary,
                   finding -> print(finding, output),
+                  entries -> progress.at("list entries", entries, 0),
                   part -> {
                     next[0] = part + 1;
-                    progress.at(part + 1L - firstPart);
-                    common.interruption().check();
+                    progress.at(
+                        "parts of " + Check.PARTS, part + 1L - firstPart, Check.PARTS - firstPart);
                   });
       new OwnerNumbers(
               registry,

@@ -181,7 +181,12 @@ class LoadCommandTest {
   void whatFailsLeavesNothingInTheWay() throws IOException {
     assertSays(3, "no store was created", CommandRun.of(words(file("empty.json", ""))));
     assertSays(3, "name", CommandRun.of(words("--name-from", "name", export())));
-    assertSays(3, "embedded", CommandRun.of(words("--store", "cql", export())));
+    assertSays(3, "requires --store cql", CommandRun.of(words("--sstables", "out", export())));
+    assertSays(
+        3,
+        "embedded",
+        CommandRun.of(
+            words("--store=replicated", "--cluster=a=127.0.0.1:1", "--member=a", export())));
     try (Stream<Path> left = Files.list(data())) {
       assertEquals(List.of(), left.toList());
     }

@@ -4,6 +4,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.pins.CqlPinStore;
 import dev.pinfold.cql.pins.CqlRegistry;
+import dev.pinfold.cql.pins.load.LoadOptions;
 import dev.pinfold.cql.schema.Checked;
 import dev.pinfold.cql.schema.ClusterChecks;
 import dev.pinfold.cql.schema.Schema;
@@ -127,7 +128,7 @@ public final class Backends implements Mover.Opener, AutoCloseable {
       backend =
           switch (kind) {
             case EMBEDDED, REPLICATED -> embedded(replicated == null ? openDatabase() : replicated);
-            case CQL -> cql();
+            case CQL -> cql(kind == config.store() ? null : loadOptions("migration", null));
           };
       opened.put(kind, backend);
     }
@@ -172,7 +173,20 @@ public final class Backends implements Mover.Opener, AutoCloseable {
         new DocumentRegistry(opened));
   }
 
-  private Backend cql() {
+  /// Opens the CQL store for [a bulk load][dev.pinfold.pins.MovablePinStore#bulkLoad].
+  ///
+  /// @param source see [LoadOptions]
+  public synchronized Backend cqlToLoad(String source, LoadOptions.@Nullable SsTables sstables) {
+    return cql(loadOptions(source, sstables));
+  }
+
+  private LoadOptions loadOptions(String source, LoadOptions.@Nullable SsTables sstables) {
+    Path work = config.data().resolve("load-" + config.cql().session().keyspace());
+    return new LoadOptions(work, source, sstables);
+  }
+
+  /// @param load null unless the store may be the target of a bulk load
+  private Backend cql(@Nullable LoadOptions load) {
     CqlStoreConfig settings = config.cql();
     if (settings.development()) {
       new Schema(settings.session(), Backends::say)
@@ -185,7 +199,11 @@ public final class Backends implements Mover.Opener, AutoCloseable {
       List<Checked> found = new ClusterChecks(cql, settings.development(), clock).run();
       found.forEach(Backends::say);
       ClusterChecks.require(found);
-      CqlPinStore pins = CqlPinStore.open(cql, new PinRules(config.retry()), clock, name());
+      PinRules rules = new PinRules(config.retry());
+      CqlPinStore pins =
+          load == null
+              ? CqlPinStore.open(cql, rules, clock, name())
+              : CqlPinStore.openToLoad(cql, rules, clock, name(), load);
       open = true;
       closing.add("pin store", pins::close);
       cluster = pins;

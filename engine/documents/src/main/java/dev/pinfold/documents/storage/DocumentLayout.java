@@ -1,5 +1,6 @@
 package dev.pinfold.documents.storage;
 
+import dev.pinfold.base.sort.SortRecord;
 import dev.pinfold.documents.value.Edit;
 import dev.pinfold.documents.value.NodeNames;
 import dev.pinfold.documents.value.Packed;
@@ -37,7 +38,7 @@ public final class DocumentLayout {
   private DocumentLayout() {}
 
   /// A record to be written whole.
-  public record Put(byte[] key, byte[] value) {}
+  public record Put(byte[] key, byte[] value) implements SortRecord {}
 
   /// An edit of one record, with its steps counted from the record's value. It commutes with edits
   /// of other places of the record, so it is valid for as long as the writer's locks are held,

@@ -1,5 +1,6 @@
 package dev.pinfold.documents.storage;
 
+import dev.pinfold.base.Disk;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.io.IOException;
@@ -57,13 +58,6 @@ final class StorageFailure {
   }
 
   static ProblemException of(IOException e, String doing) {
-    return new ProblemException(
-        Problem.of(
-            Problem.Kind.UNAVAILABLE,
-            String.valueOf(e.getMessage()).contains("No space left")
-                ? "disk_full"
-                : "storage_failed",
-            "could not " + doing + ": " + e),
-        e);
+    return Disk.failure(e, doing);
   }
 }

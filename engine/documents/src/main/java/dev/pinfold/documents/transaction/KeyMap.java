@@ -1,6 +1,6 @@
 package dev.pinfold.documents.transaction;
 
-import dev.pinfold.documents.storage.KeyOrder;
+import dev.pinfold.base.sort.RadixSort;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -90,7 +90,7 @@ final class KeyMap<V> {
       keys[values.size()] = entry.getKey().bytes();
       values.add(entry.getValue());
     }
-    for (int place : KeyOrder.of(keys)) {
+    for (int place : RadixSort.order(keys)) {
       action.accept(keys[place], values.get(place));
     }
   }

@@ -6,6 +6,7 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Threads;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.pins.BulkLoad;
 import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinImage;
@@ -88,6 +89,14 @@ public final class Move implements AutoCloseable {
   private long notBefore = System.nanoTime();
 
   private volatile double perSecond;
+
+  /// The running bulk load of the target, or null.
+  @GuardedBy("lock")
+  private @Nullable BulkCopy bulk;
+
+  /// Whether the target may offer a bulk load that has not been opened.
+  @GuardedBy("lock")
+  private boolean mayLoad = true;
 
   private Move(
       Backend from, Backend to, Serving serving, List<String> kinds, Clock clock, MoveState state) {
@@ -265,6 +274,7 @@ public final class Move implements AutoCloseable {
       require(allowed);
       saveInBoth(state.with(next));
       failure = null;
+      closeBulk();
     } finally {
       lock.unlock();
     }
@@ -435,11 +445,16 @@ public final class Move implements AutoCloseable {
       owed = false;
     }
     long end = leaving().lastChange();
-    int followed = follow();
+    // A bulk load must be the only writer of its target.
+    BulkCopy loading = before.phase() == Phase.COPYING ? bulk() : null;
+    boolean busy = loading == null && follow() > 0;
     int pins = 0;
     if (!before.paused() && began - notBefore >= 0) {
       switch (before.phase()) {
-        case COPYING -> pins = copy();
+        case COPYING -> {
+          pins = loading == null ? copy() : load(loading);
+          busy = true;
+        }
         case CATCHING_UP -> {
           if (follower.number() >= end) {
             save(state.with(Phase.VERIFYING).withCompared("", 0, 0));
@@ -450,7 +465,7 @@ public final class Move implements AutoCloseable {
       }
     }
     if (pins == 0) {
-      if (followed > 0 || state.phase() != before.phase()) {
+      if (busy || state.phase() != before.phase()) {
         return Duration.ZERO;
       }
       long until = notBefore - System.nanoTime();
@@ -488,6 +503,51 @@ public final class Move implements AutoCloseable {
       save(state.with(Phase.COPYING).withNumber(from.pins().lastChange()));
       follower = follower(state);
       return 0;
+    }
+  }
+
+  @GuardedBy("lock")
+  private @Nullable BulkCopy bulk() {
+    if (mayLoad) {
+      BulkLoad load = to.pins().bulkLoad();
+      bulk = load == null ? null : new BulkCopy(from.pins(), load, state.started());
+      mayLoad = false;
+    }
+    return bulk;
+  }
+
+  /// @return the number of pins read from the source
+  @GuardedBy("lock")
+  private int load(BulkCopy loading) {
+    boolean failed = true;
+    try {
+      int pins = 0;
+      if (loading.isReading()) {
+        pins = loading.read(stepPins());
+        // The cursor stays at the start, for an ordinary copy if the load is lost.
+        save(state.withCopied("", loading.copied() - state.copied()));
+      } else if (!loading.write()) {
+        closeBulk();
+        if (loading.isOwn()) {
+          save(state.with(Phase.CATCHING_UP));
+        }
+      }
+      failed = false;
+      return pins;
+    } finally {
+      if (failed) {
+        mayLoad = true;
+        closeBulk();
+      }
+    }
+  }
+
+  @GuardedBy("lock")
+  private void closeBulk() {
+    BulkCopy open = bulk;
+    bulk = null;
+    if (open != null) {
+      open.close();
     }
   }
 
@@ -601,6 +661,12 @@ public final class Move implements AutoCloseable {
       thread.join();
     } catch (InterruptedException _) {
       Thread.currentThread().interrupt();
+    }
+    lock.lock();
+    try {
+      closeBulk();
+    } finally {
+      lock.unlock();
     }
   }
 }

@@ -5,7 +5,8 @@
 ///    └────────────── abort ────────────┘            └── (back) → the other way round, READY
 /// ```
 ///
-/// 1. The move records the source's last change number and copies every pin.
+/// 1. The move records the source's last change number and copies every pin: by a bulk load if
+///    the target is empty and offers one.
 /// 2. It follows the change feed and copies every changed pin again.
 /// 3. It compares every pin in both stores.
 /// 4. The switch blocks writes, waits for the follower to reach the end of the feed, copies

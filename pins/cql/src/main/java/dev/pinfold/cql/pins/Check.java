@@ -17,7 +17,7 @@ import dev.pinfold.cql.pins.lists.PlacementIndex;
 import dev.pinfold.cql.pins.rows.Columns;
 import dev.pinfold.cql.pins.rows.PinRows;
 import dev.pinfold.cql.pins.rows.PinRows.RowKey;
-import dev.pinfold.cql.pins.rows.PrimaryRowReader;
+import dev.pinfold.cql.pins.rows.Slots;
 import dev.pinfold.cql.pins.rows.Stored;
 import dev.pinfold.cql.pins.stats.RangeSizes;
 import dev.pinfold.cql.pins.stats.SlotStatistics;
@@ -33,12 +33,11 @@ import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.model.RequestRef;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,6 +45,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -64,6 +64,9 @@ import org.jspecify.annotations.Nullable;
 /// as
 ///   complete. Until then, they are not reported as errors.
 /// - If pins restored from a backup are older than the feed, the feed's start is moved back.
+///
+/// The check scans the lists once and then the pins once, and joins the two through a sorted file
+/// ([ScannedEntries]). It reads single rows only to confirm an error.
 ///
 /// A wrong checksum is only reported, because the correct value is unknown.
 ///
@@ -84,6 +87,9 @@ public final class Check {
   /// Maximum number of rows in a batch, without those of its last pin: each request of a pin may
   /// have a row.
   private static final int ROWS = 4 * BATCH;
+
+  /// Number of list entries that count as one pin for the rate limit.
+  private static final int ENTRIES_PER_PIN = 8;
 
   private static final long CLOCKS_DIFFER_MICROS = 10_000_000;
 
@@ -107,7 +113,7 @@ public final class Check {
   private final FeedReader feed;
   private final Numbers numbers;
   private final PinRows pinRows;
-  private final PrimaryRowReader truth;
+  private final Slots slots;
   private final Lists lists;
   private final CountsCheck counts;
   private final Coverage coverage;
@@ -122,7 +128,7 @@ public final class Check {
       FeedReader feed,
       Numbers numbers,
       PinRows pinRows,
-      PrimaryRowReader truth,
+      Slots slots,
       Lists lists,
       Counts counts,
       Coverage coverage,
@@ -135,7 +141,7 @@ public final class Check {
     this.feed = feed;
     this.numbers = numbers;
     this.pinRows = pinRows;
-    this.truth = truth;
+    this.slots = slots;
     this.lists = lists;
     this.counts = new CountsCheck(counts, numbers);
     this.coverage = coverage;
@@ -149,21 +155,43 @@ public final class Check {
                 + " FROM pins WHERE token(slot) > ? AND token(slot) <= ?");
   }
 
-  /// Checks the parts in order, starting at `first`.
+  /// Runs a check with its temporary file in the default directory.
+  public Report run(
+      int first, int rate, boolean repair, Consumer<Finding> findings, IntConsumer done) {
+    Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
+    return run(first, rate, repair, temporary, findings, _ -> {}, done);
+  }
+
+  /// Scans the lists, and then checks the parts in order, starting at `first`.
   ///
   /// @param first the zero-based first part; counts are compared only if it is 0
   /// @param rate the maximum number of pins per second
   /// @param repair whether to repair errors
+  /// @param temporary a directory with about 15 bytes of space per list entry
   /// @param findings receives errors as they are found
+  /// @param listed receives the number of list entries scanned so far
   /// @param done receives the number of each finished part
   public Report run(
-      int first, int rate, boolean repair, Consumer<Finding> findings, IntConsumer done) {
-    Run run = new Run(rate, repair, findings);
-    Report report = run.run(first, done);
-    // What was moved is counted where it is now.
-    return run.moved == 0
-        ? report
-        : new Run(rate, repair, findings).run(first, done).with(report.findings());
+      int first,
+      int rate,
+      boolean repair,
+      Path temporary,
+      Consumer<Finding> findings,
+      LongConsumer listed,
+      IntConsumer done) {
+    long earlier = 0;
+    for (boolean again = false; ; again = true) {
+      try (ScannedEntries scanned = new ScannedEntries(slots, temporary)) {
+        Run run = new Run(rate, repair, findings, scanned);
+        run.scanLists(listed);
+        Report report = run.run(first, done).with(earlier);
+        // A second run counts the moved pins where they are now.
+        if (again || run.moved == 0) {
+          return report;
+        }
+        earlier = report.findings();
+      }
+    }
   }
 
   /// One run.
@@ -171,6 +199,7 @@ public final class Check {
     private final int rate;
     private final boolean repair;
     private final Consumer<Finding> findings;
+    private final ScannedEntries scanned;
     private final long start = System.nanoTime();
     private final Map<CountSubject, long[]> sums = new TreeMap<>();
     private final RangeSizes sizes = statistics.recount();
@@ -187,16 +216,29 @@ public final class Check {
     /// The number of the first change that a pin remembers.
     private long oldest = Long.MAX_VALUE;
 
+    private long listedEntries;
     private long moved;
     private long walked;
     private long pins;
     private long requests;
     private long found;
 
-    Run(int rate, boolean repair, Consumer<Finding> findings) {
+    Run(int rate, boolean repair, Consumer<Finding> findings, ScannedEntries scanned) {
+      this.scanned = scanned;
       this.rate = rate;
       this.repair = repair;
       this.findings = findings;
+    }
+
+    void scanLists(LongConsumer listed) {
+      lists.scan(
+          entry -> {
+            scanned.add(entry);
+            if (++listedEntries % ENTRIES_PER_PIN == 0) {
+              pace(1);
+              listed.accept(listedEntries);
+            }
+          });
     }
 
     Report run(int first, IntConsumer done) {
@@ -213,7 +255,9 @@ public final class Check {
         statistics.correct(sizes);
       }
       age();
-      boolean counted = first == 0 && feed.last() == before && numbers.isQuiet();
+      // The end of an idle feed also advances, so it cannot be compared.
+      boolean counted =
+          first == 0 && feed.changes(before, 1).changes().isEmpty() && numbers.isQuiet();
       if (counted) {
         for (String wrong : counts.compare(sums, repair, usageCoverage.isWhole())) {
           tell("wrong_counts", null, wrong, repair);
@@ -306,41 +350,31 @@ public final class Check {
     /// @param batch the rows of each pin
     private void compare(List<List<Row>> batch) {
       pace(batch.size());
-      List<List<PrimaryRowReader.Wanted>> wanted = new ArrayList<>();
+      Map<Cid, Stored> there = new HashMap<>();
+      Set<Entry> unseen = new HashSet<>();
+      List<Stored> placed = new ArrayList<>();
+      // The pages of a scan may mix two changes of a pin, so each error is confirmed by isStill.
       for (List<Row> rows : batch) {
         Cid cid = PinRows.cid(rows.getFirst());
-        wanted.add(
-            PrimaryRowReader.parts(summed(cid, rows)).stream()
-                .map(ids -> new PrimaryRowReader.Wanted(cid, ids, null))
-                .toList());
-      }
-      // The pages of a scan may mix two changes; this read does not.
-      Iterator<PrimaryRowReader.Seen> seen =
-          truth.read(wanted.stream().flatMap(List::stream).toList()).iterator();
-      Map<Cid, Stored> there = new HashMap<>();
-      List<Stored> placed = new ArrayList<>();
-      Set<Entry> entries = new HashSet<>();
-      for (int i = 0; i < batch.size(); i++) {
-        List<PrimaryRowReader.Seen> parts = wanted.get(i).stream().map(_ -> seen.next()).toList();
-        Stored stored = parts.getFirst().stored();
-        placed.add(stored);
-        // A concurrent change writes its own secondary data.
-        if (parts.stream().allMatch(part -> part.stored().number() == stored.number())) {
-          Cid cid = wanted.get(i).getFirst().cid();
-          Pin pin = stored.pin();
-          if (pin != null) {
-            there.put(cid, stored);
-            List<PinRequest> all = requests(stored, pin, parts);
-            sizes.add(pin, all);
-            entries.addAll(Lists.entriesOf(pin, all));
+        Stored stored = summed(cid, rows.getFirst());
+        Pin pin = stored.pin();
+        if (pin != null) {
+          there.put(cid, stored);
+          if (!PlacementIndex.entriesOf(pin).stream().allMatch(scanned::contains)) {
+            placed.add(stored);
           }
-          orphans(cid, stored, batch.get(i));
-        } else {
-          isWhole = false;
+          List<PinRequest> all = requests(stored, pin, rows);
+          sizes.add(pin, all);
+          for (Entry entry : Lists.entriesOf(pin, all)) {
+            if (!scanned.contains(entry)) {
+              unseen.add(entry);
+            }
+          }
         }
+        orphans(cid, stored, rows);
       }
       Map<Cid, Set<Entry>> missing = new HashMap<>();
-      for (Entry entry : lists.missing(entries)) {
+      for (Entry entry : lists.missing(unseen)) {
         missing.computeIfAbsent(entry.cid(), _ -> new HashSet<>()).add(entry);
       }
       missing.forEach((cid, some) -> missing(cid, Objects.requireNonNull(there.get(cid)), some));
@@ -377,31 +411,18 @@ public final class Check {
           && Objects.equals(a.getByteBuffer("cid"), b.getByteBuffer("cid"));
     }
 
-    /// Compares the checksum of a pin, and adds the pin to the counts.
-    ///
-    /// @return its requests, by its own row or by theirs
-    private List<RequestId> summed(Cid cid, List<Row> rows) {
-      Set<RequestId> ids = new LinkedHashSet<>();
-      for (Row row : rows) {
-        if (row.getByte("part") == PinRows.REQUEST) {
-          ids.add(PinRows.id(Objects.requireNonNull(row.getByteBuffer("key"))));
-        }
-      }
-      boolean whole = rows.getFirst().getByte("part") == PinRows.PIN;
-      Stored stored = whole ? PinRows.stored(cid, rows.getFirst()) : Stored.NOTHING;
+    /// Decodes the first row of a pin, compares its checksum, and adds the pin to the counts.
+    private Stored summed(Cid cid, Row first) {
+      Stored stored =
+          first.getByte("part") == PinRows.PIN ? PinRows.stored(cid, first) : Stored.NOTHING;
       Pin pin = stored.pin();
       if (pin != null) {
         pins++;
         oldest = Math.min(oldest, stored.number());
         CountDeltas.of(null, pin).addTo(sums);
-        sum(cid, rows.getFirst(), Columns.of(pin, stored.number(), stored.leadVersion()));
-        for (RequestRef ref : pin.requests()) {
-          if (!ref.id().equals(pin.lead())) {
-            ids.add(ref.id());
-          }
-        }
+        sum(cid, first, stored.columns());
       }
-      return List.copyOf(ids);
+      return stored;
     }
 
     private void pace(int more) {
@@ -420,7 +441,7 @@ public final class Check {
     }
 
     private void sum(Cid cid, Row row, Map<String, Object> columns) {
-      if (Columns.checksum(columns) != row.getInt("checksum")) {
+      if (!Objects.equals(columns.get("checksum"), row.getInt("checksum"))) {
         tell("wrong_sum", cid, "part " + row.getByte("part"), false);
       }
     }
@@ -428,17 +449,23 @@ public final class Check {
     // ---- requests and lists
 
     /// The existing requests of a pin.
-    private List<PinRequest> requests(Stored stored, Pin pin, List<PrimaryRowReader.Seen> parts) {
+    private List<PinRequest> requests(Stored stored, Pin pin, List<Row> rows) {
+      Map<RequestId, PinRequest> present = new HashMap<>();
+      for (Row row : rows) {
+        if (row.getByte("part") == PinRows.REQUEST) {
+          RequestId id = PinRows.id(Objects.requireNonNull(row.getByteBuffer("key")));
+          present.put(id, PinRows.request(id, pin.cid(), row, pin.status()));
+        }
+      }
       List<PinRequest> all = new ArrayList<>();
       for (RequestRef ref : pin.requests()) {
-        PinRequest request = null;
-        for (int i = 0; i < parts.size() && request == null; i++) {
-          request = parts.get(i).request(ref.id());
-        }
+        PinRequest request = ref.id().equals(pin.lead()) ? stored.lead() : present.get(ref.id());
         if (request != null) {
           all.add(request);
         } else if (isStill(stored, pin.cid())) {
           tell("request_missing", pin.cid(), ref.id().toString(), false);
+        } else {
+          isWhole = false;
         }
       }
       boolean wanted =

@@ -13,6 +13,10 @@ import dev.pinfold.cql.pins.counts.CountSubject;
 import dev.pinfold.cql.pins.counts.Counts;
 import dev.pinfold.cql.pins.lists.Coverage;
 import dev.pinfold.cql.pins.lists.Lists;
+import dev.pinfold.cql.pins.load.CqlLoad;
+import dev.pinfold.cql.pins.load.LoadMark;
+import dev.pinfold.cql.pins.load.LoadOptions;
+import dev.pinfold.cql.pins.load.LoadTarget;
 import dev.pinfold.cql.pins.rows.History;
 import dev.pinfold.cql.pins.rows.PinRows;
 import dev.pinfold.cql.pins.rows.PrimaryRowReader;
@@ -30,6 +34,7 @@ import dev.pinfold.model.PinRequest;
 import dev.pinfold.model.PinStatus;
 import dev.pinfold.model.PlacementStatus;
 import dev.pinfold.model.RequestId;
+import dev.pinfold.pins.BulkLoad;
 import dev.pinfold.pins.MovablePinStore;
 import dev.pinfold.pins.Operation;
 import dev.pinfold.pins.Outcome;
@@ -87,6 +92,8 @@ public final class CqlPinStore implements MovablePinStore {
   private final Check check;
   private final CqlUsage usage;
   private final Coverage placementCoverage;
+  private final LoadTarget loadTarget;
+  private volatile @Nullable LoadOptions loadOptions;
 
   private CqlPinStore(Cql cql, PinRules rules, Clock clock, Writers writers, KnownPins known) {
     this.cql = cql;
@@ -154,7 +161,7 @@ public final class CqlPinStore implements MovablePinStore {
             feed,
             numbers,
             rows,
-            truth,
+            slots,
             lists,
             counts,
             coverage,
@@ -162,6 +169,15 @@ public final class CqlPinStore implements MovablePinStore {
             placementCoverage,
             statistics,
             new Misplaced(cql, slots, events, this));
+    this.loadTarget =
+        new LoadTarget(
+            cql,
+            writers,
+            numbers,
+            rows,
+            events,
+            feed,
+            List.of(coverage, usageCoverage, placementCoverage));
     this.usage =
         new CqlUsage(counts, new CountsCheck(counts, numbers), usageCoverage, scans::awaitMoment);
   }
@@ -171,13 +187,17 @@ public final class CqlPinStore implements MovablePinStore {
   /// @param clock of rules, events and due times
   /// @param node name of this node, for people
   /// @throws ProblemException `store_unavailable`, `store_clock_differs`,
-  ///     `store_writers_exhausted`, `store_pins_misplaced`
+  ///     `store_writers_exhausted`, `store_pins_misplaced`, `load_unfinished`
   public static CqlPinStore open(Cql cql, PinRules rules, Clock clock, String node) {
+    requireWellPlaced(cql);
+    return openToCheck(cql, rules, clock, node);
+  }
+
+  private static void requireWellPlaced(Cql cql) {
     Problem misplaced = misplaced(cql);
     if (misplaced != null) {
       throw new ProblemException(misplaced);
     }
-    return openToCheck(cql, rules, clock, node);
   }
 
   /// Looks at some pins whether they would be found. Writes nothing.
@@ -207,6 +227,26 @@ public final class CqlPinStore implements MovablePinStore {
   /// Opens the store even if pins are misplaced, for a [Check] while no server is using it.
   public static CqlPinStore openToCheck(Cql cql, PinRules rules, Clock clock, String node) {
     Writers writers = Writers.open(cql, node, LeaseTimes.DEFAULT);
+    try {
+      LoadMark.requireNone(cql);
+    } catch (RuntimeException e) {
+      writers.close();
+      throw e;
+    }
+    return openAndRecover(cql, rules, clock, writers);
+  }
+
+  /// Opens the store as the target of a [bulk load][#bulkLoad], even if one is unfinished.
+  public static CqlPinStore openToLoad(
+      Cql cql, PinRules rules, Clock clock, String node, LoadOptions options) {
+    requireWellPlaced(cql);
+    CqlPinStore store =
+        openAndRecover(cql, rules, clock, Writers.open(cql, node, LeaseTimes.DEFAULT));
+    store.loadOptions = options;
+    return store;
+  }
+
+  private static CqlPinStore openAndRecover(Cql cql, PinRules rules, Clock clock, Writers writers) {
     CqlPinStore store = open(cql, rules, clock, writers, KnownPins.careful());
     store.recovery.start();
     store.statistics.start();
@@ -294,6 +334,13 @@ public final class CqlPinStore implements MovablePinStore {
   @SuppressWarnings("deprecation") // Deprecated in PinStore only.
   public OperationPage operations(Instant since, int max, @Nullable String token) {
     return operations.page(since, max, token);
+  }
+
+  /// Only a store from [#openToLoad] has a bulk load.
+  @Override
+  public @Nullable BulkLoad bulkLoad() {
+    LoadOptions options = loadOptions;
+    return options == null ? null : CqlLoad.open(loadTarget, options);
   }
 
   @Override

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.cql.pins.Check.Finding;
@@ -30,6 +31,8 @@ import dev.pinfold.pins.rules.RetryPolicy;
 import dev.pinfold.pins.testkit.Invariants;
 import dev.pinfold.pins.testkit.Samples;
 import dev.pinfold.pins.usage.Usage;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.time.Instant;
@@ -41,6 +44,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -119,6 +123,37 @@ class CheckTest {
   @Test
   void whatIsWellIsWell() {
     assertEquals(List.of(), check(false));
+  }
+
+  @Test
+  void anEntryInASliceThatTheDirectoryLacksIsMissing() {
+    execute("TRUNCATE list_slices");
+    assertEquals(new TreeSet<>(List.of("entry_missing")), codes(check(false)));
+  }
+
+  @Test
+  void aConsistentKeyspaceIsCheckedWithoutPointReadsOfEntries() {
+    Set<String> read = ConcurrentHashMap.newKeySet();
+    store.close();
+    InvocationHandler recorder =
+        (_, method, arguments) -> {
+          if (method.getName().equals("all")) {
+            for (Object statement : (List<?>) arguments[0]) {
+              read.add(((BoundStatement) statement).getPreparedStatement().getQuery());
+            }
+          }
+          return method.invoke(cluster.shared(), arguments);
+        };
+    Cql recording =
+        (Cql)
+            Proxy.newProxyInstance(
+                Cql.class.getClassLoader(), new Class<?>[] {Cql.class}, recorder);
+    store = CqlPinStore.open(recording, new PinRules(RetryPolicy.DEFAULT), CLOCK, "test");
+    read.clear();
+    assertEquals(List.of(), check(false));
+    assertEquals(
+        List.of(),
+        read.stream().filter(text -> text.matches("(?s).*FROM (pins|requests_by).*")).toList());
   }
 
   @Test

@@ -7,18 +7,17 @@ import dev.pinfold.documents.value.ValueReader;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinRequest;
-import dev.pinfold.model.RequestRef;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Submission;
 import dev.pinfold.pins.rules.Change;
+import dev.pinfold.pins.rules.LoadRules;
 import dev.pinfold.pins.rules.PinRules;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -35,9 +34,8 @@ import org.jspecify.annotations.Nullable;
 public final class PinLoad {
 
   private final Loader loader;
-  private final PinRules rules;
+  private final LoadRules rules;
   private final Clock clock;
-  private final boolean pinned;
   private final PinStore store;
   private final AtomicLong commands = new AtomicLong();
   private final @Nullable String position;
@@ -45,9 +43,8 @@ public final class PinLoad {
   /// @param pinned whether the peers of a pin are taken to hold it already
   public PinLoad(Loader loader, PinRules rules, Clock clock, boolean pinned) {
     this.loader = loader;
-    this.rules = rules;
+    this.rules = new LoadRules(rules, pinned);
     this.clock = clock;
-    this.pinned = pinned;
     this.store = new DocumentPinStore(loader.database(), rules, clock, this::apply);
     String marked = loader.position();
     if (marked == null) {
@@ -90,15 +87,11 @@ public final class PinLoad {
   }
 
   private Outcome apply(Submission submission, long number, Instant now, long version) {
-    if (!(submission.command() instanceof Command.Want want) || submission.operation() != null) {
-      throw new IllegalArgumentException("a bulk load accepts only new requests: " + submission);
-    }
-    Change change = rules.apply(null, want, _ -> null, now, version);
-    Pin made = change.after();
-    if (made != null) {
-      Pin pin = pinned ? held(made, now, version) : made;
+    Change change = rules.apply(submission, now, version);
+    Pin pin = change.after();
+    if (pin != null) {
       String id = pin.cid().toString();
-      long rank = want.expectedVersion() == null ? number : -number;
+      long rank = LoadRules.replaces(submission) ? number : -number;
       loader.put(DocumentPinStore.PINS, id, rank, out -> PinDocument.write(pin, out));
       if (submission.audited()) {
         loader.put(
@@ -109,19 +102,6 @@ public final class PinLoad {
       }
     }
     return change.outcome();
-  }
-
-  /// The pin once all its peers have said that they hold it. One with more peers than it wants
-  /// stays as it is: it would let some of them go, on nobody's word.
-  private Pin held(Pin made, Instant now, long version) {
-    Pin pin = made;
-    if (made.allocations().size() <= made.replicationMax()) {
-      for (String peer : made.allocations()) {
-        Command found = new Command.Verify(pin.cid(), peer, true);
-        pin = Objects.requireNonNull(rules.apply(pin, found, _ -> null, now, version).after());
-      }
-    }
-    return pin;
   }
 
   /// Writes requests, indexes and counts, and moves the store to its final location.
@@ -153,23 +133,14 @@ public final class PinLoad {
 
   private void derive(String id, ValueReader document, CounterDeltas counting) {
     Pin pin = PinDocument.decode(Cid.parse(id), document);
-    RequestRef ref = pin.requests().getFirst();
-    PinRequest request =
-        new PinRequest(
-            ref.id(),
-            pin.cid(),
-            ref.keyed(),
-            pin.spec(),
-            pin.created(),
-            pin.status(),
-            pin.version());
+    PinRequest request = LoadRules.onlyRequest(pin);
     loader.put(
         DocumentPinStore.REQUESTS,
-        RequestKey.of(ref.id()),
+        RequestKey.of(request.id()),
         0,
         out -> RequestDocument.write(request, out));
     counting.placed(pin, 1);
     counting.usage(null, pin, null);
-    counting.request(ref.owner(), pin.status(), 1);
+    counting.request(request.owner(), pin.status(), 1);
   }
 }

@@ -47,7 +47,8 @@ record Plan(
       """
       Usage: ./dev bench-pins [OPTIONS] [PART...]
 
-      Parts: import load post post-loaded waking growth lists export start disk memory backup cluster (needs etcd)
+      Parts: import load cql-load cql-sstables
+             post post-loaded waking growth lists export start disk memory backup cluster (needs etcd)
       shards console (needs chromedriver) search feeds sinks caches drivers pinning (the last four need micromamba)
       ipfs-cluster ipfs-cluster-writes ipfs-cluster-large (need IPFS Cluster and a network namespace).
       The default is all parts.
@@ -70,6 +71,8 @@ record Plan(
   enum Part implements Report.Part {
     IMPORT,
     LOAD,
+    CQL_LOAD,
+    CQL_SSTABLES,
     LISTS,
     MEMORY,
     EXPORT,

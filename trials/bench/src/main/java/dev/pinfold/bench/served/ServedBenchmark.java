@@ -58,6 +58,7 @@ public final class ServedBenchmark {
   private static void run(Part part, Plan plan, PinSets sets, Report report) throws Exception {
     switch (part) {
       case IMPORT, LOAD -> new ImportPart(plan, part, sets, report).run();
+      case CQL_LOAD, CQL_SSTABLES -> CqlLoadPart.run(plan, part, sets.empty("cql"), report);
       case LISTS -> new ListsPart(plan, sets, report).run();
       case MEMORY -> {
         if (!plan.parts().contains(Part.LISTS)) {

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 /// Runs `pinfold serve` as a separate process.
 final class ServerProcess implements AutoCloseable {
 
-  private static final long START_NANOS_MAX = 120_000_000_000L;
+  private static final long START_NANOS_MAX = 300_000_000_000L;
   private static final long STOP_SECONDS_MAX = 60;
   private static final Set<Process> RUNNING = ConcurrentHashMap.newKeySet();
   private static final AtomicInteger RECORDINGS = new AtomicInteger();

@@ -38,11 +38,17 @@ public final class FeedReader {
   private static final long STEP_MICROS = 600_000_000L;
   private static final int PAGE_MAX = 10_000;
   private static final String BORN = "born";
+  private static final String LOADED = "loaded";
+  private static final String READ = "SELECT value FROM facts WHERE name = ?";
   private static final String AGE = "UPDATE facts SET value = ? WHERE name = ? IF value = ?";
 
   private final Cql cql;
   private final LongSupplier horizon;
   private volatile long born;
+
+  /// The number of the bulk load, whose pins are not in the feed.
+  private volatile long loaded;
+
   private final PreparedStatement segments;
   private final PreparedStatement changes;
   private final PreparedStatement latest;
@@ -52,6 +58,9 @@ public final class FeedReader {
     this.cql = cql;
     this.horizon = horizon;
     this.born = Slots.fact(cql, BORN, bytes(now)).getLong();
+    Row row = cql.one(cql.prepare(READ).bind(LOADED));
+    ByteBuffer load = row == null ? null : row.getByteBuffer("value");
+    this.loaded = load == null ? Long.MIN_VALUE : load.getLong();
     this.segments = cql.prepare("SELECT writer, segment FROM feed_segments");
     this.changes =
         cql.prepare(
@@ -81,18 +90,27 @@ public final class FeedReader {
     }
   }
 
+  /// Records a bulk load. Followers from before it must scan the pins again.
+  public void loaded(long number) {
+    cql.write(
+        List.of(
+            cql.prepare("INSERT INTO facts (name, value) VALUES (?, ?)")
+                .bind(LOADED, bytes(number))));
+    loaded = number;
+  }
+
   /// See [dev.pinfold.pins.PinStore#changes].
   public Feed changes(long after, int max) {
     long end = horizon.getAsLong();
     long kept = end - KEPT_MICROS;
-    if (after < kept && kept > born) {
+    if (after < loaded || (after < kept && kept > born)) {
       throw new ProblemException(
           Problem.of(
                   Problem.Kind.NOT_FOUND,
                   "changes_gone",
                   "The changes after this number are no longer retained; start again with a full scan of the pins.")
               .with("after", after)
-              .with("kept", kept));
+              .with("kept", Math.max(kept, loaded)));
     }
     int most = Math.clamp(max, 1, PAGE_MAX);
     // Read after the horizon: a segment is in the directory before its changes are settled.
@@ -118,7 +136,7 @@ public final class FeedReader {
   /// See [dev.pinfold.pins.PinStore#lastChange].
   public long last() {
     long end = horizon.getAsLong();
-    long last = idle(end);
+    long last = Math.max(idle(end), loaded);
     for (Map.Entry<Integer, TreeSet<Long>> writer : segments().entrySet()) {
       last = Math.max(last, last(writer.getKey(), writer.getValue(), last, end));
     }

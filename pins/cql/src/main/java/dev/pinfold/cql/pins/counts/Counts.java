@@ -275,6 +275,23 @@ public final class Counts implements AutoCloseable {
     }
   }
 
+  /// Returns the rows of one subject in a bulk load. They belong to a negative writer id, which no
+  /// server can acquire and which differs between loads.
+  ///
+  /// @param number the timestamp of the load, in microseconds
+  public static List<BoundStatement> loaded(
+      Cql cql, CountSubject subject, long[] counts, long number) {
+    int writer = -1 - (int) (number / 1_000_000 % Integer.MAX_VALUE);
+    List<Long> values = Arrays.stream(counts).boxed().toList();
+    BoundStatement row =
+        cql.prepare(WRITE).bind(subject.name(), writer, values, number, Set.of(), Set.of(), number);
+    return subject.isPeer() ? List.of(row, peerRow(cql, subject.peer())) : List.of(row);
+  }
+
+  private static BoundStatement peerRow(Cql cql, String peer) {
+    return cql.prepare(WRITE_PEER).bind((byte) Math.floorMod(peer.hashCode(), PEER_BUCKETS), peer);
+  }
+
   private OwnCount count(CountSubject subject) {
     return own.computeIfAbsent(subject, OwnCount::new);
   }
@@ -446,13 +463,7 @@ public final class Counts implements AutoCloseable {
     } finally {
       lock.unlock();
     }
-    cql.write(
-        fresh.stream()
-            .map(
-                peer ->
-                    cql.prepare(WRITE_PEER)
-                        .bind((byte) Math.floorMod(peer.hashCode(), PEER_BUCKETS), peer))
-            .toList());
+    cql.write(fresh.stream().map(peer -> peerRow(cql, peer)).toList());
     lock.lock();
     try {
       directory.addAll(fresh);

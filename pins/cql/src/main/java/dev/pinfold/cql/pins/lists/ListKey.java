@@ -23,13 +23,33 @@ public record ListKey(ListTable table, List<Object> parts) {
     return bytes(parts);
   }
 
+  /// Decodes the result of [#bytes()], and advances the buffer past it.
+  static ListKey read(ByteBuffer bytes) {
+    ListTable table = ListTable.of(bytes.get());
+    return switch (table) {
+      case REQUESTS -> of(table, bytes.getInt(), bytes.get(), ByteBuffer.wrap(counted(bytes)));
+      case PEERS -> of(table, new String(counted(bytes), UTF_8), bytes.get());
+      case DUE, FORGET -> of(table, bytes.get());
+    };
+  }
+
+  private static byte[] counted(ByteBuffer bytes) {
+    byte[] part = new byte[bytes.getInt()];
+    bytes.get(part);
+    return part;
+  }
+
   /// An encoding of the owner, the peer or the part of a queue. Widths are stored by it.
   ByteBuffer entity() {
     return bytes(parts.subList(0, 1));
   }
 
   private ByteBuffer bytes(List<Object> some) {
-    ByteBuffer bytes = ByteBuffer.allocate(1 + some.stream().mapToInt(ListKey::size).sum());
+    int size = 1;
+    for (Object part : some) {
+      size += size(part);
+    }
+    ByteBuffer bytes = ByteBuffer.allocate(size);
     bytes.put((byte) table.number());
     for (Object part : some) {
       switch (part) {

@@ -1,6 +1,7 @@
 package dev.pinfold.cql.pins.lists;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 
 /// The tables of lists, with their statements.
@@ -94,6 +95,16 @@ public enum ListTable {
     this.read = read;
   }
 
+  /// Returns the table with a stored number.
+  static ListTable of(int number) {
+    for (ListTable table : values()) {
+      if (table.number == number) {
+        return table;
+      }
+    }
+    throw new IllegalArgumentException("unknown list table " + number);
+  }
+
   /// The stored number of the table; never reused.
   int number() {
     return number;
@@ -138,6 +149,18 @@ public enum ListTable {
   /// Reads rows of a slice: its key, slice, the first place, the end (exclusive), the limit.
   String read() {
     return read;
+  }
+
+  /// Returns the values of [#put].
+  List<Object> row(Entry entry, Slice slice, long number) {
+    List<Object> values = new ArrayList<>(entry.list().parts());
+    values.add(slice.number());
+    bind(entry.place(), values);
+    if (this != PEERS) {
+      values.add(ByteBuffer.wrap(entry.cid().bytes()));
+    }
+    values.add(number);
+    return values;
   }
 
   /// Appends the columns of a place.

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,7 @@ public final class Lists implements AutoCloseable {
   private static final long SKEW_MICROS = 2_000_000;
 
   private final SlicedList sliced;
+  private final ListScan scan;
   private final RequestLists requests;
   private final PeerQueues peers;
   private final ExpiryQueues ends;
@@ -52,6 +54,7 @@ public final class Lists implements AutoCloseable {
     LongSupplier surely = () -> settled.getAsLong() - SKEW_MICROS;
     Widths widths = new Widths(cql, clock, Widths.Limits.DEFAULT);
     SliceDirectory directory = new SliceDirectory(cql, Widths.Limits.DEFAULT.cached());
+    this.scan = new ListScan(cql, directory);
     this.sliced = new SlicedList(cql, widths, directory, surely, chores);
     CheckedLists checked = new CheckedLists(cql, sliced, witness, surely, chores);
     this.requests = new RequestLists(sliced, checked, witness, isWhole);
@@ -126,6 +129,13 @@ public final class Lists implements AutoCloseable {
   /// Whether an entry may be missing in an older keyspace, see [Coverage].
   public static boolean isLater(Entry entry) {
     return Entries.isLater(entry.list());
+  }
+
+  /// Visits the entries that readers can find, including stale ones, in no order. It skips the
+  /// parts
+  /// of a table that the database fails to scan, so only [#missing] proves that an entry is absent.
+  public void scan(Consumer<Entry> found) {
+    scan.run(found);
   }
 
   /// The missing ones of some entries.

@@ -94,6 +94,19 @@ public final class PlacementIndex {
     return List.of(peer, Entries.PLACED, bucket, bucket, bytes(cid), number);
   }
 
+  /// Returns the rows of a pin's placements, as [Lists#scan] reports them.
+  public static List<Entry> entriesOf(Pin pin) {
+    Place place = new Place(PinDigests.bucket(pin.cid()), bytes(pin.cid()));
+    return pin.placements().keySet().stream()
+        .map(peer -> new Entry(Entries.lane(peer, Entries.PLACED), place, pin.cid()))
+        .toList();
+  }
+
+  /// Returns whether a list is a part of this index.
+  static boolean isIndex(ListKey list) {
+    return list.table() == ListTable.PEERS && list.parts().get(1).equals(Entries.PLACED);
+  }
+
   /// Returns the statement that inserts a row.
   public Statement<?> insertion(Key key, long number) {
     return insert.bind(values(key.peer(), key.cid(), number).toArray());

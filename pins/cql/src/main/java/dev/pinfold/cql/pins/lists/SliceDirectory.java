@@ -134,7 +134,12 @@ final class SliceDirectory {
       }
       fresh.put(known, new Put(durable, number));
     }
-    statements.add(put.bind(list.bytes(), era(list, slice), slice.number(), number, number));
+    statements.add(row(list, slice, number));
+  }
+
+  /// Returns the insertion of the row of a slice or an era.
+  BoundStatement row(ListKey list, Slice slice, long number) {
+    return put.bind(list.bytes(), era(list, slice), slice.number(), number, number);
   }
 
   /// Records that the statements of [#put] for that number are durable.
@@ -153,7 +158,7 @@ final class SliceDirectory {
     }
   }
 
-  private static boolean isInEra(ListKey list, Slice slice) {
+  static boolean isInEra(ListKey list, Slice slice) {
     return list.table().hasEras() && slice.isNarrow();
   }
 

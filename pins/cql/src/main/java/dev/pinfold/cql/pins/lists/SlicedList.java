@@ -127,15 +127,7 @@ final class SlicedList {
     ListKey list = entry.list();
     long position = entry.place().position();
     Slice slice = widths.slice(list, position);
-    List<Object> values = new ArrayList<>(list.parts());
-    values.add(slice.number());
-    list.table().bind(entry.place(), values);
-    values.add(ByteBuffer.wrap(entry.cid().bytes()));
-    if (list.table() == ListTable.PEERS) {
-      values.removeLast();
-    }
-    values.add(number);
-    statements.add(bind(puts, list.table(), values));
+    statements.add(bind(puts, list.table(), list.table().row(entry, slice, number)));
     directory.put(list, slice, number, statements);
     List<Statement<?>> change = widths.count(list, slice, position, number);
     if (!change.isEmpty()) {

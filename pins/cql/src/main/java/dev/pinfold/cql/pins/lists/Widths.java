@@ -1,5 +1,6 @@
 package dev.pinfold.cql.pins.lists;
 
+import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import com.datastax.oss.driver.api.core.cql.Row;
 import com.datastax.oss.driver.api.core.cql.Statement;
@@ -294,11 +295,16 @@ public final class Widths {
 
   /// Statements that set the width from a position on, unless it is agreed already.
   List<Statement<?>> agreement(ListKey list, long since, int shift, long number) {
-    short bucket = bucket(list);
     Map.Entry<Long, Integer> there = shifts(list).floorEntry(since);
     if (there != null && there.getValue() == shift) {
       return List.of();
     }
+    return List.copyOf(rows(list, since, shift, number));
+  }
+
+  /// Returns the insertions that set the width from a position on.
+  List<BoundStatement> rows(ListKey list, long since, int shift, long number) {
+    short bucket = bucket(list);
     return List.of(
         put.bind(list.entity(), bucket, list.bytes(), since, (byte) shift, number),
         put.bind(list.entity(), ROOT, name(bucket), 0L, (byte) 0, number));

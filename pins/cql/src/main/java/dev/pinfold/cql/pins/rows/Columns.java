@@ -1,6 +1,6 @@
 package dev.pinfold.cql.pins.rows;
 
-import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.data.GettableByName;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinMode;
@@ -195,7 +195,7 @@ public final class Columns {
   }
 
   /// Reads the columns of a spec.
-  static PinSpec spec(Row row) {
+  static PinSpec spec(GettableByName row) {
     ByteBuffer update = row.getByteBuffer("pin_update");
     ByteBuffer reference = row.getByteBuffer("reference");
     return new PinSpec(

@@ -3,7 +3,7 @@ package dev.pinfold.cql.pins.rows;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.BoundStatementBuilder;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
-import com.datastax.oss.driver.api.core.cql.Row;
+import com.datastax.oss.driver.api.core.data.GettableByName;
 import com.datastax.oss.driver.api.core.data.TupleValue;
 import com.datastax.oss.driver.api.core.data.UdtValue;
 import com.datastax.oss.driver.api.core.type.DataTypes;
@@ -70,6 +70,8 @@ public final class PinRows {
               .collect(Collectors.joining(", "))
           + KEY;
   private static final String UPDATE_IF = UPDATE + " IF version = :expected";
+  private static final String LOAD = UPDATE.replace("TTL :ttl", "TIMESTAMP :stamp");
+
   private static final String INSERT =
       "INSERT INTO pins (slot, cid, part, key, "
           + ALL_COLUMNS
@@ -87,6 +89,7 @@ public final class PinRows {
 
   private final PreparedStatement update;
   private final PreparedStatement updateIf;
+  private final PreparedStatement load;
   private final PreparedStatement insert;
   private final PreparedStatement delete;
   private final PreparedStatement deleteIf;
@@ -108,6 +111,7 @@ public final class PinRows {
     this.reads = reads;
     this.update = cql.prepare(UPDATE);
     this.updateIf = cql.prepare(UPDATE_IF);
+    this.load = cql.prepare(LOAD);
     this.insert = cql.prepare(INSERT);
     this.delete = cql.prepare(DELETE);
     this.deleteIf = cql.prepare(DELETE_IF);
@@ -172,6 +176,11 @@ public final class PinRows {
   public BoundStatement update(
       Cid cid, RowKey row, Map<String, ? extends @Nullable Object> columns, int ttl) {
     return bound(update, cid, row, columns).setInt("ttl", ttl).build();
+  }
+
+  /// Writes a row without a condition. Only a bulk load may do this, before any conditional write.
+  public BoundStatement load(Cid cid, RowKey row, Map<String, Object> columns, long timestamp) {
+    return bound(load, cid, row, columns).setLong("stamp", timestamp).build();
   }
 
   /// Inserts a row on the condition that it does not exist.
@@ -283,7 +292,7 @@ public final class PinRows {
   // ---- rows
 
   /// Decodes the pin from a row of part 0, 2 or 3.
-  public static Stored stored(Cid cid, Row row) {
+  public static Stored stored(Cid cid, GettableByName row) {
     if (row.isNull("version")) {
       return Stored.NOTHING;
     }
@@ -321,7 +330,7 @@ public final class PinRows {
   }
 
   /// Decodes a request from a row of part 1 or 4.
-  public static PinRequest request(RequestId id, Cid cid, Row row, PinStatus status) {
+  public static PinRequest request(RequestId id, Cid cid, GettableByName row, PinStatus status) {
     return new PinRequest(
         id,
         cid,
@@ -337,7 +346,7 @@ public final class PinRows {
         new UUID(bytes.getLong(bytes.position()), bytes.getLong(bytes.position() + 8)));
   }
 
-  public static Cid cid(Row row) {
+  public static Cid cid(GettableByName row) {
     return cid(Objects.requireNonNull(row.getByteBuffer("cid")));
   }
 
@@ -347,15 +356,15 @@ public final class PinRows {
     return Cid.of(bytes);
   }
 
-  static <T> List<T> list(Row row, String name, Class<T> type) {
+  static <T> List<T> list(GettableByName row, String name, Class<T> type) {
     return Objects.requireNonNullElse(row.getList(name, type), List.of());
   }
 
-  static <T> Map<String, T> map(Row row, String name, Class<T> type) {
+  static <T> Map<String, T> map(GettableByName row, String name, Class<T> type) {
     return Objects.requireNonNullElse(row.getMap(name, String.class, type), Map.of());
   }
 
-  static Instant time(Row row, String millis, String nanos) {
+  static Instant time(GettableByName row, String millis, String nanos) {
     return Objects.requireNonNull(row.getInstant(millis)).plusNanos(row.getInt(nanos));
   }
 

@@ -223,6 +223,15 @@ public final class Writers implements AutoCloseable {
 
   // ---- this writer
 
+  /// Returns the names of the other nodes whose leases have not expired by this node's clock.
+  public List<String> others() {
+    Instant now = clock.instant();
+    return table.rows().stream()
+        .filter(row -> row.writer() != number() && row.lease() != null && row.lease().isAfter(now))
+        .map(WriterRow::node)
+        .toList();
+  }
+
   /// The id of this writer.
   public int number() {
     return own.row().writer();

@@ -1,4 +1,4 @@
-package dev.pinfold.documents.storage;
+package dev.pinfold.base.sort;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.documents.storage.DocumentLayout.Put;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class SorterTest {
+class ExternalSorterTest {
 
   private static final byte[] BYTES = {0, 0, 0, 1, 0x7F, (byte) 0x80, (byte) 0xFF};
 
@@ -55,18 +54,20 @@ class SorterTest {
   @ValueSource(ints = {0, 1, 12, 13, 100, 5_000})
   void keysAreOrderedAsByComparisons(int count) {
     byte[][] keys = keys(new Random(count), count);
-    assertEquals(sorted(keys), hex(Arrays.stream(KeyOrder.of(keys)).mapToObj(i -> keys[i])));
+    assertEquals(sorted(keys), hex(Arrays.stream(RadixSort.order(keys)).mapToObj(i -> keys[i])));
   }
 
   @Test
   void keysThatPartOneByOneOrNeverAreOrderedToo() {
     byte[][] keys = new byte[400][];
     Arrays.setAll(keys, i -> new byte[i % 2 == 0 ? 2_000 - 5 * i : 7]);
-    assertEquals(sorted(keys), hex(Arrays.stream(KeyOrder.of(keys)).mapToObj(i -> keys[i])));
+    assertEquals(sorted(keys), hex(Arrays.stream(RadixSort.order(keys)).mapToObj(i -> keys[i])));
   }
 
-  private static void add(Sorter sorter, byte[][] keys) {
-    Arrays.stream(keys).parallel().forEach(key -> sorter.add(List.of(new Put(key, value(key)))));
+  private static void add(ExternalSorter sorter, byte[][] keys) {
+    Arrays.stream(keys)
+        .parallel()
+        .forEach(key -> sorter.add(List.of(SortRecord.of(key, value(key)))));
   }
 
   /// Some are longer than a block.
@@ -74,13 +75,12 @@ class SorterTest {
     return Arrays.copyOf(key, Arrays.hashCode(key) % 500 == 0 ? 40_000 : key.length / 2);
   }
 
-  private static List<String> merged(Sorter sorter) {
+  private static List<String> merged(ExternalSorter sorter) {
     List<byte[]> keys = new ArrayList<>();
-    sorter.merge(
-        (key, value) -> {
-          assertArrayEquals(value(key), value);
-          keys.add(key);
-        });
+    for (ExternalSorter.Cursor cursor = sorter.sorted(); cursor.next(); ) {
+      assertArrayEquals(value(cursor.key()), cursor.value());
+      keys.add(cursor.key());
+    }
     return hex(keys.stream());
   }
 
@@ -89,12 +89,12 @@ class SorterTest {
     byte[][] keys = keys(new Random(1), 20_000);
     Path file = directory.resolve("runs");
     long kept;
-    try (Sorter sorter = new Sorter(file, 0, 4_000)) {
+    try (ExternalSorter sorter = new ExternalSorter(file, 0, 4_000)) {
       add(sorter, Arrays.copyOf(keys, 8_000));
       kept = sorter.sync();
       add(sorter, keys(new Random(2), 8_000));
     }
-    try (Sorter sorter = new Sorter(file, kept, 4_000)) {
+    try (ExternalSorter sorter = new ExternalSorter(file, kept, 4_000)) {
       add(sorter, Arrays.copyOfRange(keys, 8_000, keys.length));
       assertEquals(sorted(keys), merged(sorter));
     }
@@ -104,7 +104,7 @@ class SorterTest {
   void aChangedOrShortFileIsRefused() throws IOException {
     Path file = directory.resolve("runs");
     long kept;
-    try (Sorter sorter = new Sorter(file, 0, 200)) {
+    try (ExternalSorter sorter = new ExternalSorter(file, 0, 200)) {
       add(sorter, keys(new Random(3), 12));
       kept = sorter.sync();
     }
@@ -118,7 +118,7 @@ class SorterTest {
             assertThrows(
                 ProblemException.class,
                 () -> {
-                  try (Sorter sorter = new Sorter(file, kept, 200)) {
+                  try (ExternalSorter sorter = new ExternalSorter(file, kept, 200)) {
                     merged(sorter);
                   }
                 },
@@ -130,11 +130,12 @@ class SorterTest {
 
   @Test
   void afterALossNothingCountsAsSynced() {
-    Sorter sorter = new Sorter(directory.resolve("runs"), 0, 1_000);
-    sorter.add(List.of(new Put(new byte[] {1}, new byte[0])));
+    ExternalSorter sorter = new ExternalSorter(directory.resolve("runs"), 0, 1_000);
+    sorter.add(List.of(SortRecord.of(new byte[] {1}, new byte[0])));
     sorter.close();
     assertThrows(
-        ProblemException.class, () -> sorter.add(List.of(new Put(new byte[1_000], new byte[0]))));
+        ProblemException.class,
+        () -> sorter.add(List.of(SortRecord.of(new byte[1_000], new byte[0]))));
     for (Executable step : List.<Executable>of(sorter::sync, () -> merged(sorter))) {
       String message = assertThrows(ProblemException.class, step).problem().message();
       assertTrue(message.startsWith("an earlier write"), message);

@@ -1,9 +1,7 @@
-package dev.pinfold.documents.storage;
+package dev.pinfold.base.sort;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.documents.value.Packed;
-import dev.pinfold.documents.value.PackedBuffer;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -29,6 +27,9 @@ final class RunFile implements AutoCloseable {
   static final int BLOCK_BYTES = 32 << 10;
 
   private static final int HEADER = 2 * Integer.BYTES;
+
+  /// The three varints of a record.
+  private static final int LENGTHS_BYTES_MAX = 15;
 
   private final Path path;
 
@@ -67,30 +68,40 @@ final class RunFile implements AutoCloseable {
   /// Adds a run.
   ///
   /// @param records in the order of their keys
-  void append(List<DocumentLayout.Put> records) throws IOException {
+  void append(List<SortRecord> records) throws IOException {
     List<byte[]> blocks = new ArrayList<>();
-    PackedBuffer block = newBlock();
+    ByteBuffer block = ByteBuffer.allocate(2 * BLOCK_BYTES).position(HEADER);
     byte[] last = {};
     int length = 0;
     for (int i = 0; i < records.size(); i++) {
       byte[] key = records.get(i).key();
       byte[] value = records.get(i).value();
+      int needed = LENGTHS_BYTES_MAX + key.length + value.length;
+      if (block.remaining() < needed) {
+        block = ByteBuffer.allocate(block.position() + needed).put(block.flip());
+      }
       int differs = Arrays.mismatch(last, key);
       int shared = differs < 0 ? key.length : differs;
-      block.putVarint(shared).putVarint(key.length - shared).putVarint(value.length);
-      block.putBytes(key, shared, key.length).putBytes(value);
+      putVarint(block, shared);
+      putVarint(block, key.length - shared);
+      putVarint(block, value.length);
+      block.put(key, shared, key.length - shared).put(value);
       last = key;
-      if (block.length() >= BLOCK_BYTES || i == records.size() - 1) {
-        blocks.add(sealed(block.toBytes()));
-        length += block.length();
-        block = newBlock();
+      if (block.position() >= BLOCK_BYTES || i == records.size() - 1) {
+        blocks.add(sealed(Arrays.copyOf(block.array(), block.position())));
+        length += block.position();
+        block.position(HEADER);
       }
     }
     write(blocks, length);
   }
 
-  private static PackedBuffer newBlock() {
-    return new PackedBuffer(BLOCK_BYTES + (BLOCK_BYTES >> 4)).putBytes(new byte[HEADER]);
+  private static void putVarint(ByteBuffer block, int number) {
+    int rest = number;
+    for (; rest > 0x7F; rest >>>= 7) {
+      block.put((byte) (rest | 0x80));
+    }
+    block.put((byte) rest);
   }
 
   private static byte[] sealed(byte[] block) {
@@ -185,9 +196,14 @@ final class RunFile implements AutoCloseable {
     }
 
     private int number() {
-      int number = Packed.varint(block, at);
-      at = Packed.skipVarint(block, at);
-      return number;
+      int number = 0;
+      for (int shift = 0; ; shift += 7) {
+        byte next = block[at++];
+        number |= (next & 0x7F) << shift;
+        if (next >= 0) {
+          return number;
+        }
+      }
     }
 
     private void nextBlock() throws IOException {

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.pinfold.base.sort;
+
+import org.jspecify.annotations.NullMarked;
