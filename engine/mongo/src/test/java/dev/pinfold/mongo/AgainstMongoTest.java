@@ -1,238 +1,196 @@
 package dev.pinfold.mongo;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.mongodb.MongoCommandException;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoDatabase;
+import dev.pinfold.mongo.values.Values;
 import dev.pinfold.systems.SystemProcess;
 import dev.pinfold.systems.Systems;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.bson.BsonDocument;
-import org.bson.json.JsonMode;
-import org.bson.json.JsonWriterSettings;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The same commands to a real MongoDB and to Pinfold: both fail, or both answer alike.
+/// Sends the same commands to a real MongoDB and to Pinfold. Both must fail or give the same
+/// result,
+/// unless Pinfold rejects a command as not implemented.
 @Tag("drivers")
 final class AgainstMongoTest {
-  private static final JsonWriterSettings TYPED =
-      JsonWriterSettings.builder().outputMode(JsonMode.SHELL).build();
+  private static final int COMMANDS = Integer.getInteger("pinfold.mongo.commands", 15_000);
+  private static final long FIRST_SEED = Long.getLong("pinfold.mongo.seed", 0);
+
+  /// The number of differences that are shrunk, which takes some seconds each.
+  private static final int SHRUNK = Integer.getInteger("pinfold.mongo.shrunk", 3);
+
+  private static SystemProcess mongo;
+  private static MongoClient real;
+  private static Served ours;
 
   private final List<String> differences = new ArrayList<>();
-  private List<MongoDatabase> both = List.of();
-  private int answered;
+  private int compared;
+  private int failed;
+  private int unsupported;
+
+  @BeforeAll
+  @Timeout(600)
+  static void start(@TempDir Path directory) throws IOException {
+    mongo =
+        Systems.mongo(
+            false,
+            List.of("--replSet", "one", "--setParameter", "diagnosticDataCollectionEnabled=false"));
+    real = MongoClients.create(mongo.url("mongodb", "/?directConnection=true").toString());
+    MongoDatabase admin = real.getDatabase("admin");
+    admin.runCommand(
+        BsonDocument.parse(
+            "{replSetInitiate: {_id: 'one', members: [{_id: 0, host: '127.0.0.1:%d'}]}}"
+                .formatted(mongo.port())));
+    ours = new Served(directory, Served.HERE);
+    while (!admin.runCommand(Values.document("hello", 1)).getBoolean("isWritablePrimary")) {
+      LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+    }
+    admin.runCommand(BsonDocument.parse("{setDefaultRWConcern: 1, defaultWriteConcern: {w: 1}}"));
+  }
+
+  @AfterAll
+  static void stop() throws IOException {
+    ours.close();
+    real.close();
+    mongo.close();
+  }
 
   @Test
-  void answersAlike(@TempDir Path directory) throws IOException {
-    try (SystemProcess mongo = Systems.mongo(false);
-        MongoClient real = MongoClients.create(mongo.url("mongodb", "").toString());
-        Served ours = new Served(directory, Served.HERE)) {
-      for (int seed = 0; seed < 8; seed++) {
-        both = List.of(real.getDatabase("d" + seed), ours.client.getDatabase("d" + seed));
-        Chance chance = new Chance(seed);
-        List<BsonDocument> documents = chance.documents(40);
-        both.forEach(
-            database -> database.getCollection("c", BsonDocument.class).insertMany(documents));
-        Stream.of("{a: 1}", "{'b.x': 1}", "{n: 1, d: -1}", "{d: 1}")
-            .forEach(key -> both.getLast().getCollection("c").createIndex(BsonDocument.parse(key)));
-        reads(chance);
-        // Both refuse a document with arrays at two paths of an index.
-        both.getFirst().getCollection("c").createIndex(BsonDocument.parse("{n: 1, d: -1}"));
-        writes(chance);
-        arrays(chance);
-        collations(chance);
-      }
-      assertEquals(List.of(), ours.database.check(false, _ -> {}).findings());
-    }
-    System.out.println(answered + " commands were answered alike, " + differences.size() + " not");
-    differences.forEach(System.out::println);
-    assertEquals(0, differences.size());
-    assertTrue(answered > 5_000);
-  }
-
-  /// To record a new case, add its commands to `answers.txt` and copy `target/answers.txt` over it.
-  @Test
-  void recordedAnswersAreThoseOfMongoDb() throws IOException {
-    try (SystemProcess mongo = Systems.mongo(false);
-        MongoClient real = MongoClients.create(mongo.url("mongodb", "").toString())) {
-      List<Transcript> recorded = Transcript.recorded();
-      List<Transcript> replayed =
-          recorded.stream().map(each -> each.replayed(real.getDatabase("cases"))).toList();
-      Files.writeString(
-          Path.of("target/answers.txt"),
-          replayed.stream().map(Transcript::toString).collect(Collectors.joining("\n")));
-      for (int i = 0; i < recorded.size(); i++) {
-        assertEquals(replayed.get(i), recorded.get(i));
+  void randomCommandsGiveTheSameResults() {
+    for (long seed = FIRST_SEED; compared < COMMANDS; seed++) {
+      compare(seed);
+      if (seed % 50 == 0) {
+        System.out.println(compared + " commands up to seed " + seed);
       }
     }
+    System.out.printf(
+        "%d commands: %d differ, %d fail on both, %d are not implemented%n",
+        compared, differences.size(), failed, unsupported);
+    assertEquals(0, differences.size(), () -> differences.getFirst());
+    assertEquals(List.of(), ours.database.check(false, _ -> {}).findings());
+    assertTrue(failed < compared / 4 && unsupported < compared / 100, "too few commands succeed");
   }
 
-  private static List<String> lines(String name) throws IOException {
-    try (InputStream text = AgainstMongoTest.class.getResourceAsStream(name)) {
-      return new String(text.readAllBytes(), UTF_8).lines().toList();
-    }
-  }
-
-  private void reads(Chance chance) throws IOException {
-    for (int i = 0; i < 300; i++) {
-      compare(
-          chance.fill(
-              "{find: 'c', filter: F, sort: "
-                  + chance.of(
-                      "{_id: 1}",
-                      "{_id: -1}, limit: 3, skip: 1",
-                      "{'P': 1, _id: 1}",
-                      "{'P': -1, _id: 1}, limit: 2")
-                  + ", projection: "
-                  + chance.of(
-                      "{}",
-                      "{'P': 1}",
-                      "{'P': 0}",
-                      "{a: {$slice: -1}}",
-                      "{a: {$elemMatch: {x: N}}, n: 1}")
-                  + "}"));
-    }
-    for (String pipeline : lines("pipelines.txt")) {
-      compare(
-          chance.fill("{aggregate: 'c', cursor: {batchSize: 1000}, pipeline: [" + pipeline + "]}"));
-    }
-    for (String expression : lines("expressions.txt")) {
-      for (int id = 0; id < 4; id++) {
-        compare(
-            chance.fill(
-                "{aggregate: 'c', cursor: {}, pipeline: [{$match: {_id: "
-                    + id
-                    + "}}, {$set: {v: "
-                    + expression
-                    + "}}]}"));
+  private void compare(long seed) {
+    Scenario scenario = Scenario.of(seed);
+    List<List<String>> both = results(scenario);
+    for (int at = 0; at < scenario.commands().size(); at++) {
+      BsonDocument command = scenario.commands().get(at);
+      String theirs = both.getFirst().get(at);
+      String result = both.getLast().get(at);
+      compared++;
+      if (result.equals(theirs)) {
+        failed += result.startsWith(Replay.FAILS) ? 1 : 0;
+        continue;
       }
-    }
-  }
-
-  @SuppressWarnings("ShortCircuitBoolean") // Both comparisons must run.
-  private void writes(Chance chance) {
-    for (int i = 0; i < 300; i++) {
-      String id = "{_id: " + i % 45;
-      String statement =
-          chance.of(
-              id + "}, upsert: true, u: " + chance.update(),
-              id + ", 'P': C}, u: " + chance.update(),
-              id + "}, u: " + chance.update(),
-              id + ", a: {$elemMatch: {x: {$gte: N}}}}, u: {$set: {'a.$.y': S}}",
-              id + "}, u: {$inc: {'b.$[e].x': 1}}, arrayFilters: [{'e.x': {$lt: N}}]");
-      String update = chance.fill("{update: 'c', updates: [{q: " + statement + "}]}");
-      if (!compare(update) | !compare("{find: 'c', filter: " + id + "}}")) {
-        differences.add("  after " + update);
+      if (result.equals(Replay.UNSUPPORTED)) {
+        unsupported++;
+      } else if (differences.size() < SHRUNK) {
+        Scenario small = shrunk(scenario.upTo(at));
+        report(seed, Replay.text(command) + "\nshrunk to:\n" + small + "\n" + difference(small));
+      } else {
+        report(seed, Replay.text(command) + "\n" + difference(theirs, result));
+      }
+      if (Scenario.isWrite(command)) {
         return;
       }
     }
   }
 
-  /// Updates and projects arrays that are replaced each time, so that most conditions match.
-  private void arrays(Chance chance) {
-    for (int i = 0; i < 120; i++) {
-      String document = chance.fill(chance.arrays());
-      String id = "{_id: " + i % 5;
-      compare("{update: 'arrays', updates: [{q: " + id + "}, u: " + document + ", upsert: true}]}");
-      String filter = id + ", " + chance.onArrays() + "}";
-      int known = differences.size();
-      compare(
-          "{find: 'arrays', filter: "
-              + filter
-              + ", projection: {'"
-              + chance.of("a", "b", "b.x")
-              + ".$': 1}}");
-      String update =
-          "{update: 'arrays', updates: [{q: "
-              + chance.of(filter + ", u: " + chance.positional(), id + "}, u: " + chance.filtered())
-              + "}]}";
-      compare(update);
-      compare("{find: 'arrays', filter: " + id + "}}");
-      if (differences.size() > known) {
-        differences.add("  after " + update + " on " + document);
-      }
-      compare(
-          "{find: 'arrays', sort: {"
-              + chance.of(
-                  "'b.x': 1, 'b.y': -1",
-                  "'b.y': -1, 'b.x': -1",
-                  "'b.0.x': -1",
-                  "'a.1': 1",
-                  "'b.x': 1, 'b.z': 1")
-              + ", _id: 1}}");
-    }
+  /// Returns MongoDB's and Pinfold's results.
+  private static List<List<String>> results(Scenario scenario) {
+    CompletableFuture<List<String>> theirs =
+        CompletableFuture.supplyAsync(() -> scenario.results(real, true));
+    List<String> result = scenario.results(ours.client, false);
+    return List.of(theirs.join(), result);
   }
 
-  private void collations(Chance chance) {
-    String words =
-        IntStream.range(0, 40)
-            .mapToObj(id -> "{_id: " + id + ", w: '" + chance.word() + "'}")
-            .collect(Collectors.joining(", "));
-    compare("{insert: 'words', documents: [" + words + "]}");
-    for (int i = 0; i < 25; i++) {
-      compare(
-          "{find: 'words', filter: "
-              + chance.of(
-                  "{}", "{w: {$gte: '" + chance.word() + "'}}", "{w: '" + chance.word() + "'}")
-              + ", sort: {w: 1, _id: 1}, collation: "
-              + chance.collation()
-              + "}");
-    }
+  private void report(long seed, String difference) {
+    differences.add("seed " + seed + ":\n" + difference);
+    System.out.println(differences.getLast());
   }
 
-  private boolean compare(String command) {
-    List<List<String>> answers = both.stream().map(database -> answer(database, command)).toList();
-    List<String> theirs = answers.getFirst();
-    List<String> ours = answers.getLast();
-    int at = Arrays.mismatch(theirs.toArray(), ours.toArray());
-    if (at >= 0) {
-      differences.add(
-          command
-              + "\n    theirs "
-              + theirs.stream().skip(at).findFirst().orElse("")
-              + "\n    ours   "
-              + ours.stream().skip(at).findFirst().orElse(""));
-    } else if (!ours.equals(List.of("fails"))) {
-      answered++;
-    }
-    return at < 0;
+  /// Shrinks a scenario whose last command differs, without changing which servers reject it.
+  private static Scenario shrunk(Scenario scenario) {
+    List<Boolean> rejected = rejections(lastResults(scenario));
+    return scenario.shrunk(
+        smaller -> {
+          List<String> results = lastResults(smaller);
+          return !results.getFirst().equals(results.getLast())
+              && !results.contains(Replay.UNSUPPORTED)
+              && rejections(results).equals(rejected);
+        });
   }
 
-  private static List<String> answer(MongoDatabase database, String command) {
-    try {
-      BsonDocument answer = database.runCommand(BsonDocument.parse(command), BsonDocument.class);
-      if (answer.containsKey("cursor")) {
-        return answer.getDocument("cursor").getArray("firstBatch").stream()
-            .map(found -> found.asDocument().toJson(TYPED))
-            .toList();
-      }
-      // MongoDB counts a NaN that stays one as changed. The documents are compared in any case.
-      boolean computes = command.contains("$mul") || command.contains("$inc");
-      return List.of(
-          answer.containsKey("writeErrors")
-              ? "fails"
-              : answer.get("n")
-                  + " "
-                  + (computes ? "" : answer.get("nModified"))
-                  + " "
-                  + answer.get("upserted"));
-    } catch (MongoCommandException e) {
-      return List.of(e.getCode() == 1 ? "a defect" : "fails");
+  private static List<Boolean> rejections(List<String> results) {
+    return results.stream().map(result -> result.startsWith(Replay.FAILS)).toList();
+  }
+
+  /// Returns MongoDB's and Pinfold's result for the last command.
+  private static List<String> lastResults(Scenario scenario) {
+    return results(scenario).stream().map(List::getLast).toList();
+  }
+
+  private static String difference(Scenario scenario) {
+    List<String> results = lastResults(scenario);
+    return difference(results.getFirst(), results.getLast());
+  }
+
+  private static String difference(String theirs, String result) {
+    int line = Math.max(0, Arrays.mismatch(theirs.lines().toArray(), result.lines().toArray()));
+    return "  MongoDB: "
+        + theirs.lines().skip(line).findFirst().orElse("")
+        + "\n  Pinfold: "
+        + result.lines().skip(line).findFirst().orElse("");
+  }
+
+  /// After a change to `grammar.txt`, copy `target/digests.txt` over `digests.txt`.
+  @Test
+  void recordedDigestsAreThoseOfMongoDb() throws IOException {
+    String digests =
+        IntStream.range(0, RecordedAnswersTest.SCENARIOS)
+            .mapToObj(seed -> Scenario.of(seed).results(real, true))
+            .map(
+                results ->
+                    results.stream()
+                        .map(RecordedAnswersTest::digest)
+                        .collect(Collectors.joining(" ", "", "\n")))
+            .collect(Collectors.joining());
+    Files.writeString(Path.of("target/digests.txt"), digests);
+    assertTrue(digests.equals(Grammar.text("digests.txt")), "digests.txt is out of date");
+  }
+
+  /// To record a new case, add its commands to `answers.txt` and copy `target/answers.txt` over it.
+  @Test
+  void recordedAnswersAreThoseOfMongoDb() throws IOException {
+    List<Transcript> recorded = Transcript.recorded();
+    List<Transcript> replayed =
+        recorded.stream().map(each -> each.replayed(real.getDatabase("cases"))).toList();
+    Files.writeString(
+        Path.of("target/answers.txt"),
+        replayed.stream().map(Transcript::toString).collect(Collectors.joining("\n")));
+    for (int i = 0; i < recorded.size(); i++) {
+      assertEquals(replayed.get(i), recorded.get(i));
     }
   }
 }

@@ -131,85 +131,6 @@ final class Chance {
         .toList();
   }
 
-  String update() {
-    return fill(
-        of(
-            "{$set: {'Q': V}}",
-            "{$unset: {'Q': 1}}",
-            "{$inc: {'Q': N}}",
-            "{$mul: {'P': 2}}",
-            "{$min: {'P': S}}",
-            "{$max: {'P': S}}",
-            "{$rename: {a: 'z.k'}}",
-            "{$push: {'P': V}}",
-            "{$push: {'P': {$each: [N, S], $position: -1, $slice: -3}}}",
-            "{$push: {a: {$each: [S], $sort: -1}}}",
-            "{$addToSet: {'P': {$each: [S, N]}}}",
-            "{$pop: {'P': -1}}",
-            "{$pull: {'P': {$gt: S}}}",
-            "{$pull: {'P': {x: N}}}",
-            "{$pull: {'P': S}}",
-            "{$pullAll: {'P': [S, N]}}",
-            "{$set: {'a.$[]': S}}",
-            "{$set: {'z.y': S, 'b.k': N}, $inc: {n: 1}}",
-            "{$setOnInsert: {k: 1}, $set: {'P': 1}, $inc: {'P': 1}}",
-            "{a: V, n: N}",
-            "[{$set: {a: '$b', b: '$a'}}]"));
-  }
-
-  /// Returns a document with an array `a` of numbers and an array `b` of documents.
-  String arrays() {
-    return "{a: [I, I, I], b: [{x: I, y: I, z: [I, I]}, {x: I, z: []}, {x: I, y: I, z: [I, I]}]}";
-  }
-
-  /// Returns conditions on [#arrays], without braces.
-  String onArrays() {
-    return of(
-        onArray(),
-        "$and: [{" + onArray() + "}, {" + onArray() + "}]",
-        "$or: [{" + onArray() + "}], $and: [{" + onArray() + "}]",
-        "$or: [{" + onArray() + "}, {" + onArray() + "}], $and: [{" + onArray() + "}]");
-  }
-
-  private String onArray() {
-    String path = of("a", "a", "'b.x'", "'b.x'", "'b.y'", "'b.z'", "'a.1'", "'b.0.x'", "'b.2.z'");
-    return fill(
-        of(
-            path + ": I",
-            path + ": {$gt: I}",
-            path + ": {$gte: I, $lte: I}",
-            path + ": {$lt: I}",
-            path + ": {$in: [I, I]}",
-            path + ": {$ne: I}",
-            path + ": {$all: [I, I]}",
-            path + ": {$exists: true}",
-            path + ": {$elemMatch: {$gte: I}}",
-            "b: {$elemMatch: {x: {$lte: I}}}",
-            "b: {$size: 3}",
-            "$or: [{" + path + ": I}, {" + path + ": I}]"));
-  }
-
-  String positional() {
-    return of(
-        "{$set: {'a.$': 9}}",
-        "{$inc: {'b.$.x': 10, 'b.$.y': 10}}",
-        "{$set: {'a.$': 9, 'a.0': 8}}",
-        "{$inc: {'b.$.z.$[]': 10}}",
-        "{$unset: {'b.$.y': 1}, $set: {'a.$': 9}}");
-  }
-
-  /// Returns an update of several paths, followed by its array filters.
-  String filtered() {
-    return fill(
-        of(
-            "{$inc: {'b.$[e].x': -1, 'b.$[e].y': 1}}, arrayFilters: [{'e.x': {$gte: I}}]",
-            "{$set: {'b.$[e].x': I, 'b.$[f].y': I}}, arrayFilters: [{'e.y': I}, {'f.x': I}]",
-            "{$set: {'a.$[e]': I}, $inc: {'a.$[f]': 1}}, arrayFilters: [{e: {$lte: I}}, {f: {$gte: I}}]",
-            "{$inc: {'b.$[e].z.$[f]': 1, 'b.$[].x': 1}}, arrayFilters: [{'e.x': {$ne: I}}, {f: {$lt: I}}]",
-            "{$set: {'b.$[e].z.0': I, 'b.$[f].z.$[]': I}}, arrayFilters: [{'e.x': I}, {'f.y': I}]",
-            "{$set: {'b.$[e].q': 1, 'b.$[f].p': 1}, $unset: {'b.$[].x': 1}}, arrayFilters: [{'e.x': {$gt: I}}, {'f.z': I}]"));
-  }
-
   String word() {
     return IntStream.rangeClosed(0, random.nextInt(3))
         .mapToObj(
@@ -218,20 +139,5 @@ final class Chance {
                     "a", "A", "ä", "å", "e", "é", "e\u0301", "ss", "ß", "o", "ø", "ł", "l", "i",
                     "ı", "I", "z", "ch", "и", "й", "क", "का", " ", "-", "_", "9", "10"))
         .collect(Collectors.joining());
-  }
-
-  String collation() {
-    return "{locale: '"
-        + of("en", "en", "en_US", "de", "fr", "sv", "tr", "ru", "cs", "de@collation=phonebook")
-        + "', strength: "
-        + of("1", "2", "3", "4", "5")
-        + of(
-            "",
-            "",
-            ", numericOrdering: true",
-            ", caseLevel: true",
-            ", alternate: 'shifted'",
-            ", normalization: true")
-        + "}";
   }
 }

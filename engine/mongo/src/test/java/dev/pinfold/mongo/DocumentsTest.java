@@ -377,6 +377,7 @@ final class DocumentsTest {
         "67    | {createIndexes: '@', indexes: [{key: {a: 1}, name: 'a', partialFilterExpression: {b: {$ne: 1}}}]}",
         "67    | {createIndexes: '@', indexes: [{key: {a: '2dsphere'}, name: 'a'}]}",
         "238   | {aggregate: '@', pipeline: [{$set: {a: {$convert: {input: 'March 9, 2024', to: 'date', onError: null}}}}], cursor: {}}",
+        "2     | {createIndexes: '@', indexes: [{key: {a: 1}, name: 'a', unique: true, collation: {locale: 'xx'}}]}",
         "40324 | {aggregate: '@', pipeline: [{$geoNear: {}}], cursor: {}}",
         "10334 | {aggregate: '@', pipeline: [{$set: {a: {$reduce: {input: {$range: [0, 99]}, initialValue: 'x', in: {$concat: ['$$value', '$$value']}}}}}], cursor: {}}",
         "292   | {aggregate: '@', pipeline: [{$set: {a: {$range: [0, 9999]}, b: {$range: [0, 9999]}}}, {$unwind: '$a'}, {$sort: {a: 1}}], cursor: {}, allowDiskUse: false}",

@@ -128,6 +128,9 @@ final class Statements {
       Fields statement,
       Context context) {
     request.catalog().views().reject(namespace);
+    Code.BAD_VALUE.unless(
+        !statement.flag("upsert") || !Update.hasExpression(filter),
+        "the filter of an upsert must not contain $expr");
     Hints hints = request.hints(statement);
     BsonDocument hinted = hints.filter(filter);
     boolean readsAll = statement.equals(request.command) || TextQuery.in(hinted) != null;

@@ -216,6 +216,10 @@ final class WriteCommands {
         "findAndModify requires exactly one of update and remove");
     Context context = request.context(command);
     BsonDocument filter = command.document("query");
+    Code.BAD_VALUE.unless(
+        !command.flag("new")
+            || command.document("fields").keySet().stream().noneMatch(path -> path.endsWith(".$")),
+        "findAndModify cannot use a positional projection and return the new document");
     UnaryOperator<BsonDocument> projection =
         Projection.of(command.document("fields"), filter, context);
     Update update =

@@ -5,10 +5,10 @@ import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Collation;
 import dev.pinfold.mongo.values.MemoryBudget;
 import dev.pinfold.mongo.values.Numbers;
+import dev.pinfold.mongo.values.Sum;
 import dev.pinfold.mongo.values.Values;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.DoubleSummaryStatistics;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
@@ -120,8 +120,7 @@ interface Accumulator {
   /// summation for doubles and Welford's algorithm for the deviation.
   final class Moments implements Accumulator {
     private final String name;
-    private final DoubleSummaryStatistics reals = new DoubleSummaryStatistics();
-    private BsonValue others = Numbers.ZERO;
+    private final Sum total = new Sum();
     private long count;
     private double mean;
     private double squares;
@@ -134,11 +133,7 @@ interface Accumulator {
     public long add(BsonValue value) {
       Operation.progress(Operation.STEP);
       if (value instanceof BsonNumber number) {
-        if (value.isDouble()) {
-          reals.accept(number.doubleValue());
-        } else {
-          others = Numbers.add(others, value);
-        }
+        total.add(number);
         double off = number.doubleValue() - mean;
         mean += off / ++count;
         squares += off * (number.doubleValue() - mean);
@@ -148,8 +143,7 @@ interface Accumulator {
 
     @Override
     public BsonValue result() {
-      BsonValue sum =
-          reals.getCount() == 0 ? others : Numbers.add(others, Values.of(reals.getSum()));
+      BsonValue sum = total.result();
       long divisor = name.equals("$stdDevSamp") ? count - 1 : count;
       if (name.equals("$sum")) {
         return sum;

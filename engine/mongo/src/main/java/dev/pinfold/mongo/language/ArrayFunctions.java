@@ -11,6 +11,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
+import org.bson.BsonNull;
 import org.bson.BsonValue;
 
 /// Operators on arrays, sets and documents.
@@ -20,30 +21,27 @@ final class ArrayFunctions {
   static void define(Functions functions) {
     functions.total("$size", 1, 1, a -> a.array(0).size());
     functions.total("$isArray", 1, 1, a -> a.get(0).isArray());
-    functions.total("$in", 2, 2, a -> indexOf(a.array(1), a.get(0), a.context()) >= 0);
+    functions.total(
+        "$in", 2, 2, a -> indexOf(a.array(1), a.get(0), 0, Integer.MAX_VALUE, a.context()) >= 0);
     functions.total(
         "$indexOfArray",
         2,
-        2,
-        Functions.ofSomething(a -> indexOf(a.array(0), a.get(1), a.context())));
-    functions.strict("$arrayElemAt", 2, 2, a -> element(a.array(0), a.whole(1, 0)));
+        4,
+        Functions.ofSomething(
+            a ->
+                indexOf(
+                    a.array(0),
+                    a.get(1),
+                    a.index(2, 0),
+                    a.index(3, Integer.MAX_VALUE),
+                    a.context())));
+    functions.strict("$arrayElemAt", 2, 2, a -> element(a.array(0), Numbers.small(a.get(1))));
     functions.strict("$first", 1, 1, a -> element(a.array(0), 0));
     functions.strict("$last", 1, 1, a -> element(a.array(0), -1));
     functions.strict("$reverseArray", 1, 1, a -> a.array(0).getValues().reversed());
-    functions.strict("$concatArrays", 0, Functions.ANY, ArrayFunctions::joined);
-    functions.strict("$slice", 2, 3, a -> slice(a.array(0), a.all().subList(1, a.all().size())));
-    functions.total(
-        "$range",
-        2,
-        3,
-        a ->
-            Expressions.array(
-                LongStream.iterate(
-                        a.whole(0, 0),
-                        at -> a.whole(2, 1) < 0 ? at > a.whole(1, 0) : at < a.whole(1, 0),
-                        at -> at + a.whole(2, 1))
-                    .mapToObj(Numbers::narrow),
-                a.context()));
+    functions.inOrder("$concatArrays", BsonValue::isArray, ArrayFunctions::joined);
+    functions.total("$slice", 2, 3, ArrayFunctions::sliced);
+    functions.total("$range", 2, 3, ArrayFunctions::range);
     functions.named(
         "$sortArray",
         "input sortBy",
@@ -51,13 +49,19 @@ final class ArrayFunctions {
             a -> a.array(0).stream().sorted(Sorting.ofElements(a.get(1), a.context())).toList()));
     functions.total("$anyElementTrue", 1, 1, a -> a.array(0).stream().anyMatch(Values::isTrue));
     functions.total("$allElementsTrue", 1, 1, a -> a.array(0).stream().allMatch(Values::isTrue));
-    functions.strict("$setUnion", 0, Functions.ANY, a -> a.context().collation().set(joined(a)));
-    functions.strict(
-        "$setIntersection", 2, 2, a -> set(a, 0).stream().filter(set(a, 1)::contains).toList());
+    functions.inOrder("$setUnion", BsonValue::isArray, a -> a.context().collation().set(joined(a)));
+    functions.inOrder("$setIntersection", BsonValue::isArray, ArrayFunctions::intersection);
     functions.strict(
         "$setDifference", 2, 2, a -> a.array(0).stream().filter(set(a, 1)::add).toList());
     functions.total("$setIsSubset", 2, 2, a -> set(a, 1).containsAll(a.array(0)));
-    functions.total("$setEquals", 2, 2, a -> set(a, 0).equals(set(a, 1)));
+    functions.total(
+        "$setEquals",
+        2,
+        Functions.ANY,
+        a -> {
+          Set<BsonValue> first = set(a, 0);
+          return IntStream.range(1, a.all().size()).allMatch(place -> first.equals(set(a, place)));
+        });
     functions.strict(
         "$objectToArray",
         1,
@@ -70,7 +74,7 @@ final class ArrayFunctions {
     functions.named(
         "$getField",
         "input field",
-        Functions.ofSomething(a -> Values.at(a.get(0), List.of(a.text(1)))));
+        a -> a.get(0).isNull() ? a.get(0) : Values.at(a.get(0), List.of(a.text(1))));
     functions.named(
         "$setField",
         "input field value",
@@ -95,13 +99,45 @@ final class ArrayFunctions {
     return arguments.context().collation().set(arguments.array(place));
   }
 
+  private static Set<BsonValue> intersection(Functions.Arguments a) {
+    Set<BsonValue> common = a.all().isEmpty() ? Set.of() : set(a, 0);
+    for (int place = 1; place < a.all().size(); place++) {
+      common.retainAll(set(a, place));
+    }
+    return common;
+  }
+
+  private static BsonValue sliced(Functions.Arguments a) {
+    if (Values.isNothing(a.get(0)) || Values.isNothing(a.get(1))) {
+      return BsonNull.VALUE;
+    }
+    BsonArray array = a.array(0);
+    int _ = Numbers.small(a.get(1));
+    if (a.all().size() == 3 && Values.isNothing(a.get(2))) {
+      return BsonNull.VALUE;
+    }
+    Code.BAD_VALUE.unless(a.index(2, 1) > 0, "the length of $slice must be positive");
+    return slice(array, a.all().subList(1, a.all().size()));
+  }
+
+  private static BsonArray range(Functions.Arguments a) {
+    int end = Numbers.small(a.get(1));
+    int step = a.all().size() == 3 ? Numbers.small(a.get(2)) : 1;
+    Code.BAD_VALUE.unless(step != 0, "the step of $range must not be zero");
+    return Expressions.array(
+        LongStream.iterate(
+                Numbers.small(a.get(0)), at -> step < 0 ? at > end : at < end, at -> at + step)
+            .mapToObj(Numbers::narrow),
+        a.context());
+  }
+
   private static BsonArray joined(Functions.Arguments arguments) {
     return Expressions.array(
         arguments.all().stream().flatMap(array -> array.asArray().stream()), arguments.context());
   }
 
-  private static int indexOf(BsonArray array, BsonValue value, Context context) {
-    return IntStream.range(0, array.size())
+  private static int indexOf(BsonArray array, BsonValue value, int from, int to, Context context) {
+    return IntStream.range(from, Math.min(to, array.size()))
         .filter(at -> context.collation().compare(array.get(at), value) == 0)
         .findFirst()
         .orElse(-1);

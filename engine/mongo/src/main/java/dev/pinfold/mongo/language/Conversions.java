@@ -2,12 +2,18 @@ package dev.pinfold.mongo.language;
 
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.CommandException;
+import dev.pinfold.mongo.values.Decimals;
 import dev.pinfold.mongo.values.Numbers;
 import dev.pinfold.mongo.values.Values;
 import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.bson.BSONException;
 import org.bson.BsonBoolean;
@@ -24,6 +30,21 @@ import org.jspecify.annotations.Nullable;
 final class Conversions {
   /// Longer strings are rejected as numbers, because parsing them would be slow.
   private static final int NUMBER_CHARS_MAX = 400;
+
+  private static final Pattern INTEGER = Pattern.compile("[+-]?[0-9]+");
+  private static final Pattern NUMBER =
+      Pattern.compile("(?i)[+-]?(([0-9]+[.]?[0-9]*|[.][0-9]+)(e[+-]?[0-9]{1,6})?|inf(inity)?|nan)");
+
+  /// The types that can be converted to a string. Recent versions of MongoDB convert others too.
+  private static final Set<BsonType> WITH_TEXT =
+      Set.of(
+          BsonType.INT32,
+          BsonType.INT64,
+          BsonType.DOUBLE,
+          BsonType.DECIMAL128,
+          BsonType.BOOLEAN,
+          BsonType.DATE_TIME,
+          BsonType.OBJECT_ID);
 
   private Conversions() {}
 
@@ -82,16 +103,27 @@ final class Conversions {
   }
 
   private static Object convert(BsonValue value, BsonType to) {
+    Code.NOT_IMPLEMENTED.unless(
+        switch (to) {
+          case BOOLEAN, DATE_TIME, OBJECT_ID, DECIMAL128 -> true;
+          case INT32, INT64, DOUBLE -> !value.isBinary();
+          case STRING -> WITH_TEXT.contains(value.getBsonType());
+          default -> false;
+        },
+        "conversion from "
+            + Values.typeName(value.getBsonType())
+            + " to "
+            + Values.typeName(to)
+            + " is not supported");
     return switch (to) {
       case STRING -> text(value);
       case BOOLEAN -> Values.isTrue(value);
       case OBJECT_ID -> new BsonObjectId(new ObjectId(Values.text(value)));
-      case INT32 -> Math.toIntExact(whole(value));
+      case INT32 -> Math.toIntExact(whole(value.isDateTime() ? Values.MISSING : value));
       case INT64 -> whole(value);
-      case DOUBLE -> Numbers.real(number(value));
-      case DECIMAL128 -> Numbers.multiply(Numbers.decimal(BigDecimal.ONE), number(value));
-      case DATE_TIME -> date(value);
-      default -> throw Code.CONVERSION_FAILURE.of("conversion to this type is not supported");
+      case DOUBLE -> real(number(value));
+      case DECIMAL128 -> Decimals.of(number(value));
+      default -> date(value);
     };
   }
 
@@ -105,35 +137,89 @@ final class Conversions {
   }
 
   private static long whole(BsonValue value) {
-    return value.isString()
-        ? Long.parseLong(Values.text(value))
-        : Numbers.exact(number(value)).toBigInteger().longValueExact();
+    if (!value.isString()) {
+      return Numbers.exact(number(value)).toBigInteger().longValueExact();
+    }
+    Code.CONVERSION_FAILURE.unless(INTEGER.matcher(Values.text(value)).matches(), "not an integer");
+    return Long.parseLong(Values.text(value));
   }
 
-  private static BsonValue number(BsonValue value) {
-    return switch (value) {
-      case BsonString text when text.getValue().length() < NUMBER_CHARS_MAX ->
-          Numbers.decimal(new BigDecimal(text.getValue()));
-      case BsonBoolean truth -> Values.of(truth.getValue() ? 1 : 0);
-      case BsonDateTime date -> Values.of(date.getValue());
-      default -> value;
+  private static double real(BsonValue number) {
+    double real = Numbers.real(number);
+    Code.CONVERSION_FAILURE.unless(
+        !Numbers.isFinite(number)
+            || (Double.isFinite(real) && (real != 0 || Numbers.exact(number).signum() == 0)),
+        "out of range");
+    return real;
+  }
+
+  private static BsonNumber number(BsonValue value) {
+    return Numbers.of(
+        switch (value) {
+          case BsonString text -> parse(text.getValue());
+          case BsonBoolean truth -> Values.of(truth.getValue() ? 1 : 0);
+          case BsonDateTime date -> Values.of(date.getValue());
+          default -> value;
+        });
+  }
+
+  private static BsonValue parse(String text) {
+    Code.CONVERSION_FAILURE.unless(
+        text.length() < NUMBER_CHARS_MAX && NUMBER.matcher(text).matches(), "not a number");
+    String lower = text.toLowerCase(Locale.ROOT);
+    if (lower.contains("n")) {
+      return Values.of(
+          lower.contains("nan")
+              ? Double.NaN
+              : text.startsWith("-") ? Double.NEGATIVE_INFINITY : Double.POSITIVE_INFINITY);
+    }
+    BsonValue decimal = Decimals.of(new BigDecimal(text), text.startsWith("-"));
+    Code.CONVERSION_FAILURE.unless(Numbers.isFinite(decimal), "out of range");
+    return decimal;
+  }
+
+  private static String text(BsonValue value) {
+    return switch (value.getBsonType()) {
+      case OBJECT_ID -> value.asObjectId().getValue().toHexString();
+      case BOOLEAN -> String.valueOf(value.asBoolean().getValue());
+      case DOUBLE ->
+          Numbers.isFinite(value)
+              ? digits(Numbers.real(value), BigDecimal.valueOf(Numbers.real(value)), 16)
+              : String.valueOf(Numbers.real(value));
+      default -> coerced(value);
     };
   }
 
-  static String text(BsonValue value) {
+  /// Converts the argument of a string operator, which accepts fewer types than `$toString` and
+  /// gives a double six digits.
+  static String coerced(BsonValue value) {
     return switch (value.getBsonType()) {
       case NULL, UNDEFINED -> "";
-      case OBJECT_ID -> value.asObjectId().getValue().toHexString();
-      case BOOLEAN -> String.valueOf(value.asBoolean().getValue());
       case DATE_TIME ->
           DateFunctions.format(DateFunctions.zoned(value, Values.MISSING), Values.MISSING);
       case DECIMAL128 -> value.asDecimal128().getValue().toString();
       case INT32, INT64 -> String.valueOf(value.asNumber().longValue());
       case DOUBLE ->
           Numbers.isFinite(value)
-              ? BigDecimal.valueOf(Numbers.real(value)).stripTrailingZeros().toPlainString()
-              : String.valueOf(Numbers.real(value));
+              ? digits(
+                  Numbers.real(value),
+                  Numbers.exact(value).round(new MathContext(6, RoundingMode.HALF_EVEN)),
+                  6)
+              : String.valueOf(Numbers.real(value)).replace("inity", "").toLowerCase(Locale.ROOT);
+      case TIMESTAMP ->
+          throw Code.NOT_IMPLEMENTED.of("conversion from timestamp to string is not supported");
       default -> Values.text(value);
     };
+  }
+
+  /// Formats a double as C does, with an exponent if it is below -4 or reaches a limit.
+  private static String digits(double real, BigDecimal rounded, int exponentLimit) {
+    BigDecimal size = rounded.abs().stripTrailingZeros();
+    int exponent = size.precision() - size.scale() - 1;
+    return (Math.copySign(1, real) < 0 ? "-" : "")
+        + (exponent >= -4 && exponent < exponentLimit
+            ? size.toPlainString()
+            : size.scaleByPowerOfTen(-exponent).toPlainString()
+                + String.format(Locale.ROOT, "e%+03d", exponent));
   }
 }

@@ -57,7 +57,8 @@ final class DateFormats {
     Code.BAD_VALUE.unless(
         (time.getYear() >= 0 && time.getYear() <= 9_999) || !format.contains("%Y"),
         "cannot format a year outside 0 to 9999");
-    return formatter(format, false).format(time);
+    String minutes = String.valueOf(time.getOffset().getTotalSeconds() / 60);
+    return formatter(format, minutes).format(time);
   }
 
   /// Parses a date.
@@ -65,23 +66,26 @@ final class DateFormats {
   /// @param zone the time zone, or null for UTC unless the text has an offset
   /// @throws DateTimeException if the text does not match the format
   static Instant parse(String text, String format, @Nullable ZoneId zone) {
-    TemporalAccessor parsed = formatter(format, true).parse(text);
+    TemporalAccessor parsed = formatter(format, null).parse(text);
     LocalDate date = parsed.query(TemporalQueries.localDate());
     ZoneOffset offset = parsed.query(TemporalQueries.offset());
     Code.NOT_IMPLEMENTED.unless(
         date != null,
         "a date format must have a year, month and day, or an ISO year, week and weekday");
     Code.CONVERSION_FAILURE.unless(
-        zone == null || offset == null, "a date with an offset cannot also be given a time zone");
-    return Objects.requireNonNull(date)
-        .atTime(
-            Objects.requireNonNullElse(
-                parsed.query(TemporalQueries.localTime()), LocalTime.MIDNIGHT))
-        .atZone(offset != null ? offset : Objects.requireNonNullElse(zone, ZoneOffset.UTC))
-        .toInstant();
+        DateFunctions.isUtc(zone) || offset == null,
+        "a date with an offset cannot also be given a time zone");
+    return DateFunctions.instant(
+        Objects.requireNonNull(date)
+            .atTime(
+                Objects.requireNonNullElse(
+                    parsed.query(TemporalQueries.localTime()), LocalTime.MIDNIGHT)),
+        offset != null ? offset : Objects.requireNonNullElse(zone, ZoneOffset.UTC));
   }
 
-  private static DateTimeFormatter formatter(String format, boolean parses) {
+  /// @param offsetMinutes the text of `%Z`, or null for a parser
+  private static DateTimeFormatter formatter(String format, @Nullable String offsetMinutes) {
+    boolean parses = offsetMinutes == null;
     Code.BAD_VALUE.unless(
         format.length() <= FORMAT_CHARS_MAX,
         "a date format can have at most " + FORMAT_CHARS_MAX + " characters");
@@ -97,7 +101,9 @@ final class DateFormats {
           !parses || PARSED.indexOf(specifier) >= 0,
           "cannot parse the date format specifier %" + specifier);
       Digits number = NUMBERS.get(specifier);
-      if (number == null) {
+      if (specifier == 'Z') {
+        builder.appendLiteral(Objects.requireNonNull(offsetMinutes));
+      } else if (number == null) {
         appendText(builder, specifier, parses);
       } else if (parses && specifier == 'L') {
         builder.appendFraction(ChronoField.NANO_OF_SECOND, 1, 3, false);

@@ -9,6 +9,7 @@ import java.time.DateTimeException;
 import java.time.DayOfWeek;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
@@ -16,8 +17,10 @@ import java.time.ZonedDateTime;
 import java.time.temporal.ChronoField;
 import java.time.temporal.ChronoUnit;
 import java.time.temporal.IsoFields;
+import java.time.temporal.Temporal;
 import java.time.temporal.TemporalAdjusters;
 import java.time.temporal.TemporalField;
+import java.time.temporal.TemporalUnit;
 import java.time.temporal.WeekFields;
 import java.util.Locale;
 import java.util.Map;
@@ -51,10 +54,12 @@ final class DateFunctions {
   private static final LocalDate REFERENCE = LocalDate.of(2000, 1, 1);
 
   private static final int PART_MAX = 32_767;
-  private static final Map<String, ChronoUnit> UNITS =
+  private static final Map<String, TemporalUnit> UNITS =
       Map.of(
           "year",
           ChronoUnit.YEARS,
+          "quarter",
+          IsoFields.QUARTER_YEARS,
           "month",
           ChronoUnit.MONTHS,
           "week",
@@ -90,6 +95,10 @@ final class DateFunctions {
     part.accept("$second", ChronoField.SECOND_OF_MINUTE);
     part.accept("$millisecond", ChronoField.MILLI_OF_SECOND);
     functions.named(
+        "$isoWeekYear",
+        "date timezone",
+        inZone(a -> zoned(a.get(0), a.get(1)).getLong(IsoFields.WEEK_BASED_YEAR)));
+    functions.named(
         "$dateToString",
         "date timezone format onNull",
         a ->
@@ -105,23 +114,61 @@ final class DateFunctions {
         "year timezone month day hour minute second millisecond isoWeekYear isoWeek isoDayOfWeek",
         DateFunctions::fromParts);
     functions.named(
-        "$dateTrunc", "date timezone unit binSize startOfWeek", inZone(DateFunctions::binned));
-    functions.named(
-        "$dateAdd",
-        "startDate timezone unit amount",
-        inZone(a -> zoned(a.get(0), a.get(1)).plus(Numbers.whole(a.get(3)), unit(a)).toInstant()));
-    functions.named(
-        "$dateSubtract",
-        "startDate timezone unit amount",
-        inZone(a -> zoned(a.get(0), a.get(1)).minus(Numbers.whole(a.get(3)), unit(a)).toInstant()));
+        "$dateTrunc",
+        "date timezone unit binSize startOfWeek",
+        Functions.ofSomething(DateFunctions::binned));
+    functions.named("$dateAdd", "startDate timezone unit amount", a -> moved(a, 1));
+    functions.named("$dateSubtract", "startDate timezone unit amount", a -> moved(a, -1));
     functions.named(
         "$dateDiff",
-        "startDate timezone unit endDate",
-        inZone(
-            a ->
-                Values.isNothing(a.get(3))
-                    ? BsonNull.VALUE
-                    : unit(a).between(truncated(a.get(0), a), truncated(a.get(3), a))));
+        "startDate timezone unit endDate startOfWeek",
+        inZone(DateFunctions::difference));
+  }
+
+  private static Object moved(Functions.Arguments a, int direction) {
+    if (Values.isNothing(a.get(2))) {
+      return BsonNull.VALUE;
+    }
+    TemporalUnit unit = unit(a);
+    if (Values.isNothing(a.get(0)) || a.isGivenAsNothing(1) || Values.isNothing(a.get(3))) {
+      return BsonNull.VALUE;
+    }
+    Code.BAD_VALUE.unless(
+        Math.abs(Numbers.real(a.get(3))) < Long.MAX_VALUE, "the amount is out of range");
+    long amount = direction * Numbers.whole(a.get(3));
+    ZonedDateTime time = zoned(a.get(0), a.get(1));
+    return unit.isTimeBased()
+        ? time.plus(amount, unit).toInstant()
+        : instant(plus(time.toLocalDateTime(), amount, unit), time.getZone());
+  }
+
+  /// Adds quarters as months, because the JDK would clamp the day of the month twice.
+  private static LocalDateTime plus(LocalDateTime time, long amount, TemporalUnit unit) {
+    return unit.equals(IsoFields.QUARTER_YEARS)
+        ? time.plusMonths(Math.multiplyExact(amount, 3))
+        : time.plus(amount, unit);
+  }
+
+  static boolean isUtc(@Nullable ZoneId zone) {
+    return zone == null || zone.normalized().equals(ZoneOffset.UTC);
+  }
+
+  /// Counts the boundaries of a unit between two dates.
+  private static Object difference(Functions.Arguments a) {
+    if (Values.isNothing(a.get(2))
+        || Values.isNothing(a.get(3))
+        || (unit(a) == ChronoUnit.WEEKS && a.isGivenAsNothing(4))) {
+      return BsonNull.VALUE;
+    }
+    return unit(a).between(truncated(a.get(0), a), truncated(a.get(3), a));
+  }
+
+  /// Resolves a local time as MongoDB does. A time that occurs twice gets the offset that is in
+  /// effect when UTC shows that time.
+  static Instant instant(LocalDateTime local, ZoneId zone) {
+    return ZonedDateTime.ofLocal(
+            local, zone, zone.getRules().getOffset(local.toInstant(ZoneOffset.UTC)))
+        .toInstant();
   }
 
   private static Object fromString(Functions.Arguments a) {
@@ -176,13 +223,13 @@ final class DateFunctions {
             : LocalDate.of((int) year, 1, 1)
                 .plusMonths(a.whole(2, 1) - 1)
                 .plusDays(a.whole(3, 1) - 1);
-    return day.atStartOfDay()
-        .plusHours(a.whole(4, 0))
-        .plusMinutes(a.whole(5, 0))
-        .plusSeconds(a.whole(6, 0))
-        .plus(a.whole(7, 0), ChronoUnit.MILLIS)
-        .atZone(Values.isMissing(a.get(1)) ? ZoneOffset.UTC : ZoneId.of(a.text(1)))
-        .toInstant();
+    return instant(
+        day.atStartOfDay()
+            .plusHours(a.whole(4, 0))
+            .plusMinutes(a.whole(5, 0))
+            .plusSeconds(a.whole(6, 0))
+            .plus(a.whole(7, 0), ChronoUnit.MILLIS),
+        Values.isMissing(a.get(1)) ? ZoneOffset.UTC : ZoneId.of(a.text(1)));
   }
 
   /// Returns the start of the bin that a date falls into.
@@ -192,10 +239,12 @@ final class DateFunctions {
         || (a.text(2).equals("week") && a.isGivenAsNothing(4))) {
       return BsonNull.VALUE;
     }
-    boolean quarters = a.text(2).equals("quarter");
-    ChronoUnit unit = quarters ? ChronoUnit.MONTHS : unit(a);
-    long size = Math.multiplyExact(a.whole(3, 1), quarters ? 3 : 1);
+    TemporalUnit unit = unit(a);
+    long size = a.whole(3, 1);
     Code.BAD_VALUE.unless(size > 0, "binSize must be positive");
+    if (a.isGivenAsNothing(1)) {
+      return BsonNull.VALUE;
+    }
     ZonedDateTime time = zoned(a.get(0), a.get(1));
     if (unit.isTimeBased()) {
       long start = REFERENCE.atStartOfDay(time.getZone()).toInstant().toEpochMilli();
@@ -231,18 +280,20 @@ final class DateFunctions {
     return Functions.ofSomething(a -> a.isGivenAsNothing(1) ? BsonNull.VALUE : body.apply(a));
   }
 
-  private static ChronoUnit unit(Functions.Arguments arguments) {
+  private static TemporalUnit unit(Functions.Arguments arguments) {
     return Optional.ofNullable(UNITS.get(arguments.text(2)))
         .orElseThrow(() -> Code.BAD_VALUE.of("unsupported time unit: " + arguments.text(2)));
   }
 
-  private static ZonedDateTime truncated(BsonValue date, Functions.Arguments arguments) {
+  private static Temporal truncated(BsonValue date, Functions.Arguments arguments) {
     ZonedDateTime time = zoned(date, arguments.get(1));
-    ZonedDateTime day = time.truncatedTo(ChronoUnit.DAYS);
-    return switch (unit(arguments)) {
-      case YEARS -> day.withDayOfYear(1);
-      case MONTHS -> day.withDayOfMonth(1);
-      case WEEKS -> day.with(TemporalAdjusters.previousOrSame(DayOfWeek.SUNDAY));
+    LocalDate day = time.toLocalDate();
+    return switch (arguments.text(2)) {
+      case "year" -> day.withDayOfYear(1);
+      case "quarter" -> day.with(IsoFields.DAY_OF_QUARTER, 1);
+      case "month" -> day.withDayOfMonth(1);
+      case "week" -> day.with(TemporalAdjusters.previousOrSame(startOfWeek(arguments.get(4))));
+      case "day" -> day;
       default -> time.truncatedTo(unit(arguments));
     };
   }
@@ -260,7 +311,7 @@ final class DateFunctions {
   }
 
   static String format(ZonedDateTime time, BsonValue format) {
-    String usual = time.getZone().normalized().equals(ZoneOffset.UTC) ? ISO : ISO.replace("Z", "");
+    String usual = isUtc(time.getZone()) ? ISO : ISO.replace("Z", "");
     return DateFormats.format(time, Values.isMissing(format) ? usual : Values.text(format));
   }
 
@@ -276,23 +327,19 @@ final class DateFunctions {
     }
     LocalTime time = parts.group(2) == null ? LocalTime.MIDNIGHT : LocalTime.parse(parts.group(2));
     Code.CONVERSION_FAILURE.unless(
-        zone == null || (parts.group(3) == null && !text.endsWith("UTC") && !text.endsWith("GMT")),
+        isUtc(zone) || (parts.group(3) == null && !text.endsWith("UTC") && !text.endsWith("GMT")),
         "a date with an offset cannot also be given a time zone");
-    return LocalDate.parse(parts.group(1))
-        .atTime(time)
-        .atZone(
-            parts.group(3) == null
-                ? Objects.requireNonNullElse(zone, ZoneOffset.UTC)
-                : ZoneOffset.of(parts.group(3)))
-        .toInstant();
+    return instant(
+        LocalDate.parse(parts.group(1)).atTime(time),
+        parts.group(3) == null
+            ? Objects.requireNonNullElse(zone, ZoneOffset.UTC)
+            : ZoneOffset.of(parts.group(3)));
   }
 
   /// Adds two numbers, or a number of milliseconds to a date.
   static BsonValue add(BsonValue a, BsonValue b) {
     if (a.isDateTime()) {
-      return new BsonDateTime(
-          Math.addExact(
-              a.asDateTime().getValue(), Numbers.whole(Numbers.round(b, 0, RoundingMode.HALF_UP))));
+      return new BsonDateTime(Math.addExact(a.asDateTime().getValue(), millis(b)));
     }
     return b.isDateTime() ? add(b, a) : Numbers.add(a, b);
   }
@@ -303,6 +350,13 @@ final class DateFunctions {
     }
     return b.isDateTime()
         ? new BsonInt64(a.asDateTime().getValue() - b.asDateTime().getValue())
-        : add(a, Numbers.subtract(Numbers.ZERO, b));
+        : new BsonDateTime(Math.subtractExact(a.asDateTime().getValue(), millis(b)));
+  }
+
+  private static long millis(BsonValue number) {
+    Code.BAD_VALUE.unless(Numbers.isFinite(number), "the result is not a valid date");
+    return Numbers.exact(number)
+        .setScale(0, number.isDecimal128() ? RoundingMode.HALF_EVEN : RoundingMode.HALF_UP)
+        .longValueExact();
   }
 }

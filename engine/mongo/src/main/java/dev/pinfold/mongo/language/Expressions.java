@@ -4,6 +4,7 @@ import dev.pinfold.base.Operation;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Fields;
 import dev.pinfold.mongo.values.MemoryBudget;
+import dev.pinfold.mongo.values.Numbers;
 import dev.pinfold.mongo.values.Scored;
 import dev.pinfold.mongo.values.Values;
 import java.util.ArrayList;
@@ -178,7 +179,7 @@ final class Expressions {
       case "$switch" -> choice(Fields.of(name, given, "branches default"), context);
       case "$let" -> let(Fields.of(name, given, "vars in"), context);
       case "$map" -> loop(Fields.of(name, given, "input as in"), "in", context);
-      case "$filter" -> loop(Fields.of(name, given, "input as cond"), "cond", context);
+      case "$filter" -> loop(Fields.of(name, given, "input as cond limit"), "cond", context);
       case "$reduce" -> reduce(Fields.of(name, given, "input initialValue in"), context);
       default -> Functions.ALL.compile(name, given, context);
     };
@@ -243,6 +244,7 @@ final class Expressions {
     String name = given.has("as") ? given.text("as") : "this";
     Context inner = context.with(List.of(name));
     Expression body = compile(given.value(part), inner);
+    Expression limit = nested(given.all().get("limit", Values.MISSING), context);
     return overInput(
         given,
         context,
@@ -255,9 +257,17 @@ final class Expressions {
           return array(
               part.equals("in")
                   ? array.stream().map(each)
-                  : array.stream().filter(element -> Values.isTrue(each.apply(element))),
+                  : array.stream()
+                      .filter(element -> Values.isTrue(each.apply(element)))
+                      .limit(array.isEmpty() ? 0 : limit(limit.of(document))),
               context);
         });
+  }
+
+  private static int limit(BsonValue given) {
+    int limit = Values.isNothing(given) ? Integer.MAX_VALUE : Numbers.small(given);
+    Code.BAD_VALUE.unless(limit > 0, "the limit of $filter must be positive");
+    return limit;
   }
 
   private static Expression reduce(Fields given, Context context) {

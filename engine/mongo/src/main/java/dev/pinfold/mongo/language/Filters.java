@@ -138,7 +138,9 @@ public record Filters(Context context) {
       Predicate<BsonDocument> filter = compile(given, true);
       return value -> {
         Operation.progress(Operation.STEP);
-        return value.isDocument() && filter.test(value.asDocument());
+        return value instanceof BsonArray array
+            ? !opens && filter.test(byPosition(array))
+            : value.isDocument() && filter.test(value.asDocument());
       };
     }
     Condition condition = condition(given);
@@ -146,6 +148,14 @@ public record Filters(Context context) {
       Operation.progress(Operation.STEP);
       return condition.holds(List.of(value), opens);
     };
+  }
+
+  /// Returns an array as the document that `$elemMatch` sees in it.
+  private static BsonDocument byPosition(BsonArray array) {
+    Operation.progress((long) Operation.STEP * array.size());
+    BsonDocument document = new BsonDocument();
+    array.forEach(element -> document.put(String.valueOf(document.size()), element));
+    return document;
   }
 
   private Condition condition(BsonValue given) {

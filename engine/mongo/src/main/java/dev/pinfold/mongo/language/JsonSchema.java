@@ -3,6 +3,7 @@ package dev.pinfold.mongo.language;
 import dev.pinfold.base.Operation;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Collation;
+import dev.pinfold.mongo.values.Decimals;
 import dev.pinfold.mongo.values.MemoryBudget;
 import dev.pinfold.mongo.values.Numbers;
 import dev.pinfold.mongo.values.Values;
@@ -189,7 +190,7 @@ final class JsonSchema {
             // Decimals with distant exponents are expanded to thousands of digits.
             Operation.check();
             return Numbers.isFinite(number)
-                && Numbers.toDecimal(number).remainder(Numbers.toDecimal(divisor)).signum() == 0;
+                && Decimals.operand(number).remainder(Decimals.operand(divisor)).signum() == 0;
           },
           number ->
               quote(

@@ -19,45 +19,43 @@ public record KeyPaths(List<List<String>> paths) {
   ///
   /// @param value null if the path does not exist
   /// @param isFinal whether the value belongs in the key, even if it is an array
-  private record Place(@Nullable BsonValue value, List<String> path, int depth, boolean isFinal) {
-    List<String> walked() {
-      return path.subList(0, depth);
-    }
-
+  /// @param inArray whether an array position has selected an element that is an array
+  private record Place(
+      @Nullable BsonValue value, List<String> path, int depth, boolean isFinal, boolean inArray) {
     boolean isOpen() {
       return !isFinal && value instanceof BsonArray;
     }
 
-    /// Follows the path to its end, or to an array whose elements must be tried in turn.
+    /// Follows the path to its end, or to an array.
     Place advanced() {
-      if (depth == path.size()) {
+      if (depth == path.size() || value instanceof BsonArray) {
         return this;
       }
-      String name = path.get(depth);
-      if (!(value instanceof BsonArray array)) {
-        return new Place(
-                value instanceof BsonDocument document ? document.get(name) : null,
-                path,
-                depth + 1,
-                false)
-            .advanced();
-      }
-      int position = Values.position(name);
-      if (position < 0 || position >= array.size()) {
-        return this;
-      }
-      Code.BAD_VALUE.unless(
-          array.stream().allMatch(element -> Values.isMissing(Values.at(element, List.of(name)))),
-          "a number in the path of a sort or an index is both an array position and a field name");
-      return new Place(array.get(position), path, depth + 1, depth + 1 == path.size()).advanced();
+      BsonValue next =
+          value instanceof BsonDocument document ? document.get(path.get(depth)) : null;
+      return new Place(next, path, depth + 1, false, inArray).advanced();
+    }
+
+    /// Returns whether the next name of the path is a position in an array.
+    boolean selectsFrom(BsonArray array) {
+      int position = depth == path.size() ? -1 : Values.position(path.get(depth));
+      return position >= 0 && position < array.size();
     }
 
     /// Continues with an element. An empty array has the element `undefined`, which sorts before
     /// null.
-    Place in(BsonValue element) {
-      return depth == path.size()
-          ? new Place(element, path, depth, true)
-          : new Place(element.isDocument() ? element : null, path, depth, false);
+    ///
+    /// @param whole whether a path that ends at the array takes the array, not the element
+    Place in(BsonArray array, BsonValue element, boolean whole) {
+      if (depth == path.size()) {
+        return new Place(whole ? array : element, path, depth, true, false);
+      }
+      if (!selectsFrom(array)) {
+        return new Place(element.isDocument() ? element : null, path, depth, false, false)
+            .advanced();
+      }
+      BsonValue selected = array.get(Values.position(path.get(depth)));
+      return new Place(selected, path, depth + 1, false, selected.isArray()).advanced();
     }
   }
 
@@ -72,16 +70,15 @@ public record KeyPaths(List<List<String>> paths) {
   public void forEach(
       BsonDocument document, boolean sparse, Code parallel, Consumer<List<BsonValue>> action) {
     visit(
-        paths.stream().map(path -> new Place(document, path, 0, false)).toList(),
+        paths.stream().map(path -> new Place(document, path, 0, false, false).advanced()).toList(),
         sparse,
         parallel,
         action);
   }
 
   private static void visit(
-      List<Place> from, boolean sparse, Code parallel, Consumer<List<BsonValue>> action) {
-    Operation.progress((long) Operation.STEP * from.size());
-    List<Place> places = from.stream().map(Place::advanced).toList();
+      List<Place> places, boolean sparse, Code parallel, Consumer<List<BsonValue>> action) {
+    Operation.progress((long) Operation.STEP * places.size());
     List<Place> open = places.stream().filter(Place::isOpen).toList();
     if (open.isEmpty()) {
       if (!sparse || places.stream().anyMatch(place -> place.value() != null)) {
@@ -92,13 +89,26 @@ public record KeyPaths(List<List<String>> paths) {
       }
       return;
     }
-    parallel.unless(
-        open.stream().allMatch(place -> place.walked().equals(open.getFirst().walked())),
-        "the paths of a sort or an index cannot lead to different arrays");
     BsonArray array = Objects.requireNonNull(open.getFirst().value()).asArray();
-    for (BsonValue element : array.isEmpty() ? List.of(Values.MISSING) : array) {
+    parallel.unless(
+        open.stream().map(place -> place.path().subList(0, place.depth())).distinct().count() == 1,
+        "the paths of a sort or an index cannot lead to different arrays");
+    List<Place> selecting = open.stream().filter(place -> place.selectsFrom(array)).toList();
+    for (Place place : selecting) {
+      List<String> name = List.of(place.path().get(place.depth()));
+      Operation.progress((long) Operation.STEP * array.size());
+      Code.BAD_VALUE.unless(
+          array.stream().allMatch(element -> Values.isMissing(Values.at(element, name))),
+          "a number in the path of a sort or an index is both an array position and a field name");
+    }
+    boolean whole = !array.isEmpty() && open.stream().anyMatch(Place::inArray);
+    // If all paths name a position, every element gives the same keys.
+    boolean once = array.isEmpty() || selecting.size() == open.size();
+    for (BsonValue element : once ? List.of(Values.MISSING) : array) {
       visit(
-          places.stream().map(place -> place.isOpen() ? place.in(element) : place).toList(),
+          places.stream()
+              .map(place -> place.isOpen() ? place.in(array, element, whole) : place)
+              .toList(),
           sparse,
           parallel,
           action);

@@ -24,8 +24,11 @@ record Modifiers(Context context) {
     return switch (operator) {
       case "$set", "$setOnInsert" -> _ -> given;
       case "$unset", "$rename" -> _ -> Values.MISSING;
-      case "$inc" -> arithmetic(given, Numbers::add);
-      case "$mul" -> arithmetic(given, Numbers::multiply);
+      case "$inc" ->
+          arithmetic(given, (old, by) -> Values.isMissing(old) ? by : Numbers.add(old, by));
+      case "$mul" ->
+          arithmetic(
+              given, (old, by) -> Numbers.multiply(Values.isMissing(old) ? Numbers.ZERO : old, by));
       case "$min" ->
           old -> Values.isMissing(old) || context.collation().compare(given, old) < 0 ? given : old;
       case "$max" ->
@@ -33,10 +36,13 @@ record Modifiers(Context context) {
       case "$currentDate" -> now(given);
       case "$push" -> push(each(operator, given, "$each $position $slice $sort"));
       case "$addToSet" -> addToSet(each(operator, given, "$each").array("$each"));
-      case "$pull" ->
-          without(
-              new Filters(context)
-                  .element(given, given.isDocument() || given.isRegularExpression()));
+      case "$pull" -> {
+        Code.BAD_VALUE.unless(
+            !Values.isOperator(given) || !given.asDocument().getFirstKey().equals("$not"),
+            "the condition of $pull must not begin with $not");
+        yield without(
+            new Filters(context).element(given, given.isDocument() || given.isRegularExpression()));
+      }
       case "$pullAll" -> without(context.collation().set(given.asArray())::contains);
       case "$pop" -> pop(Numbers.whole(given));
       default -> throw Code.FAILED_TO_PARSE.of("unsupported update operator: " + operator);
@@ -47,7 +53,7 @@ record Modifiers(Context context) {
       BsonValue given, BinaryOperator<BsonValue> operation) {
     Code.TYPE_MISMATCH.unless(given instanceof BsonNumber, "$inc and $mul require numbers");
     return old -> {
-      BsonValue result = operation.apply(Values.isMissing(old) ? Numbers.ZERO : old, given);
+      BsonValue result = operation.apply(old, given);
       Code.BAD_VALUE.unless(
           !result.isDouble() || old.isDouble() || given.isDouble(),
           "the result is too large for a long");

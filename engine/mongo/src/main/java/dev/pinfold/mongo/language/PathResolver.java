@@ -30,6 +30,19 @@ public final class PathResolver {
         .flatMap(end -> end.isArray() ? end.asArray().stream() : Stream.of(end));
   }
 
+  /// Returns the only value at a path, in which a number selects an element of an array.
+  static BsonValue one(BsonValue value, List<String> path) {
+    BsonValue at = value;
+    for (String name : path) {
+      int position = Values.position(name);
+      at =
+          at instanceof BsonArray array && position >= 0 && position < array.size()
+              ? array.get(position)
+              : Values.at(at, List.of(name));
+    }
+    return at;
+  }
+
   /// @param visited the visits below the first numeric name on an array, or null above it
   private static void walk(
       BsonValue value,
@@ -52,7 +65,11 @@ public final class PathResolver {
           walk(element, path, depth, ends, below);
         }
       }
-      if (position >= 0 && position < array.size()) {
+      if (position >= 0
+          && position < array.size()
+          && (depth + 1 == path.size()
+              || array.get(position).isDocument()
+              || array.get(position).isArray())) {
         walk(array.get(position), path, depth + 1, ends, below);
       }
     }

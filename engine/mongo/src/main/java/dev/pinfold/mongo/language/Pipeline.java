@@ -41,16 +41,12 @@ public record Pipeline(
 
   /// Moves leading `$match` and `$sort` stages into the collection query, which can use indexes.
   public Split split(List<BsonValue> stages) {
-    List<BsonValue> filters =
-        stages.stream()
-            .takeWhile(stage -> Values.onlyName(stage).equals("$match"))
-            .map(Pipeline::argument)
-            .toList();
-    List<BsonValue> rest = stages.subList(filters.size(), stages.size());
+    List<BsonValue> filters = new ArrayList<>();
+    List<BsonValue> rest = afterMatches(stages, filters);
     BsonDocument sort = new BsonDocument();
     if (begins(rest, "$sort")) {
       sort = argument(rest.getFirst()).asDocument();
-      rest = rest.subList(1, rest.size());
+      rest = afterMatches(rest.subList(1, rest.size()), filters);
     } else if (isOrderless(rest)) {
       sort = null;
     }
@@ -71,6 +67,15 @@ public record Pipeline(
             wanted(rest),
             context),
         rest);
+  }
+
+  /// Adds the filters of leading `$match` stages to a list, and returns the other stages.
+  private static List<BsonValue> afterMatches(List<BsonValue> stages, List<BsonValue> filters) {
+    List<BsonValue> rest = stages;
+    for (; begins(rest, "$match"); rest = rest.subList(1, rest.size())) {
+      filters.add(argument(rest.getFirst()));
+    }
+    return rest;
   }
 
   /// Runs the stages on a collection. The caller must close the stream.
@@ -231,8 +236,10 @@ public record Pipeline(
       case "$set", "$addFields" -> Projection.adding(given.asDocument(), context);
       case "$unset" -> {
         BsonDocument without = new BsonDocument();
-        (given.isArray() ? given.asArray() : List.of(given))
-            .forEach(path -> without.put(Values.text(path), Numbers.ZERO));
+        for (BsonValue path : given.isArray() ? given.asArray() : List.of(given)) {
+          Code.BAD_VALUE.unless(
+              without.put(Values.text(path), Numbers.ZERO) == null, "$unset names a path twice");
+        }
         yield Projection.of(without, null, context);
       }
       case "$replaceRoot" ->

@@ -58,6 +58,7 @@ public final class Projection implements UnaryOperator<BsonDocument> {
   public static UnaryOperator<BsonDocument> of(
       BsonDocument given, @Nullable BsonDocument filter, Context context) {
     if (given.isEmpty()) {
+      Code.BAD_VALUE.unless(filter != null, "$project and $unset require at least one field");
       return UnaryOperator.identity();
     }
     Projection projection = new Projection(context, filter);
@@ -128,9 +129,9 @@ public final class Projection implements UnaryOperator<BsonDocument> {
 
   private static BsonDocument narrowed(
       BsonDocument document, List<String> path, Positional positional) {
-    int position = positional.in(document);
     for (int length = 1; length <= path.size(); length++) {
       if (Values.at(document, path.subList(0, length)) instanceof BsonArray array) {
+        int position = positional.in(document);
         Code.BAD_VALUE.unless(
             position < array.size(),
             "the projected array has no element at the position that the filter matched");
@@ -203,12 +204,16 @@ public final class Projection implements UnaryOperator<BsonDocument> {
           (name, member) -> Values.put(left, name, keep(below.rules.get(name), member)));
       return left;
     }
-    if (rule instanceof Below below && value instanceof BsonArray array) {
+    if (rule instanceof Below && value instanceof BsonArray array) {
       return new BsonArray(
           array.stream()
               .map(each -> keep(rule, each))
-              .filter(each -> !Values.isMissing(each) || below.computes)
+              .filter(each -> !Values.isMissing(each))
               .toList());
+    }
+    if (rule instanceof Below below && below.computes) {
+      // The computed document takes the place of this value.
+      return new BsonDocument();
     }
     return includes ? Values.MISSING : value;
   }

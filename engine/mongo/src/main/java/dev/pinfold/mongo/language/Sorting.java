@@ -78,7 +78,12 @@ public final class Sorting {
     return Comparator.comparing(
         element ->
             sorting.keys.stream()
-                .map(key -> Values.orNull(Values.at(element, key.path())))
+                .map(
+                    key ->
+                        Values.orNull(
+                            element.isDocument()
+                                ? PathResolver.one(element, key.path())
+                                : Values.MISSING))
                 .toList(),
         sorting::compare);
   }

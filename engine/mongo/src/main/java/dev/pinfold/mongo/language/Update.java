@@ -91,6 +91,24 @@ public final class Update {
     return !given.isArray() && !Values.isOperator(given);
   }
 
+  /// Returns whether this replaces a document with one that is not exactly the same. MongoDB counts
+  /// that as a change, even if only the `_id` was left out.
+  public boolean replaces(BsonDocument before) {
+    return isReplacement() && !Collation.areIdentical(given, before);
+  }
+
+  /// Returns whether a filter contains `$expr`.
+  public static boolean hasExpression(BsonValue filter) {
+    return filter.asDocument().entrySet().stream()
+        .anyMatch(
+            member ->
+                switch (member.getKey()) {
+                  case "$and", "$or", "$nor" ->
+                      member.getValue().asArray().stream().anyMatch(Update::hasExpression);
+                  default -> member.getKey().equals("$expr");
+                });
+  }
+
   private void addFilter(BsonValue condition) {
     Predicate<BsonDocument> matches = new Filters(context).compile(condition);
     List<String> names =
@@ -108,18 +126,26 @@ public final class Update {
     List<String> path = Values.path(dotted);
     add(new Step(path, operator, _ -> change));
     if (operator.equals("$rename")) {
-      add(
-          new Step(
-              Values.path(Values.text(value)),
-              operator,
-              before -> {
-                BsonValue moved = Values.at(before, path);
-                Code.BAD_VALUE.unless(
-                    PathResolver.ends(before, path).equals(List.of(moved)),
-                    "the source of $rename must not be inside an array");
-                return old -> Values.isMissing(moved) ? old : moved;
-              }));
+      List<String> target = Values.path(Values.text(value));
+      add(new Step(target, Step.RENAME_TARGET, before -> moving(before, path, target)));
     }
+  }
+
+  /// Returns the change that `$rename` makes at its target.
+  private static UnaryOperator<BsonValue> moving(
+      BsonDocument before, List<String> source, List<String> target) {
+    BsonValue moved = PathResolver.one(before, source);
+    if (Values.isMissing(moved)) {
+      return UnaryOperator.identity();
+    }
+    for (List<String> path : List.of(source, target)) {
+      for (int length = 1; length < path.size(); length++) {
+        Code.BAD_VALUE.unless(
+            !Values.at(before, path.subList(0, length)).isArray(),
+            "the source and the target of $rename must not be inside an array");
+      }
+    }
+    return _ -> moved;
   }
 
   private void add(Step step) {
@@ -136,7 +162,7 @@ public final class Update {
         step.path().indexOf("$") == step.path().lastIndexOf("$"),
         "a path can contain at most one positional operator $");
     Code.BAD_VALUE.unless(
-        !step.operator().equals("$rename")
+        !step.operator().startsWith("$rename")
             || step.path().stream().noneMatch(name -> name.equals("$") || name.startsWith("$[")),
         "the paths of $rename must not contain positional operators");
     reserve(step.path());

@@ -37,6 +37,13 @@ final class UpdateTree {
   /// @param change returns the change, given the document as it was before the update
   record Step(
       List<String> path, String operator, Function<BsonDocument, UnaryOperator<BsonValue>> change) {
+    static final String RENAME_TARGET = "$rename target";
+
+    /// Returns whether the step may do nothing where its path cannot exist.
+    boolean isOptional() {
+      return operator.equals("$unset") || operator.equals(RENAME_TARGET) || onInsert();
+    }
+
     boolean onInsert() {
       return operator.equals("$setOnInsert");
     }
@@ -128,7 +135,7 @@ final class UpdateTree {
   /// Fails unless the steps may be skipped, because their parent cannot have such a field.
   private void requireIgnorable(BsonValue parent, Run run) {
     if (!Values.isMissing(apply(Values.MISSING, run))
-        || steps.stream().anyMatch(step -> !step.operator().equals("$unset") && !step.onInsert())) {
+        || !steps.stream().allMatch(Step::isOptional)) {
       throw Code.PATH_NOT_VIABLE.of(
           "cannot create field '"
               + place()

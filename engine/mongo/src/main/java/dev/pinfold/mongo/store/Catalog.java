@@ -89,6 +89,11 @@ public final class Catalog {
     return new InsertionOrder(database, namespace);
   }
 
+  /// Opens a view for one query.
+  Snapshot snapshot() {
+    return new Snapshot(database.queryView(), this, database.isSharded());
+  }
+
   boolean isSharded() {
     return database.isSharded();
   }

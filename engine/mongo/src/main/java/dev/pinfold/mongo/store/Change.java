@@ -18,7 +18,7 @@ public record Change(
   public boolean isNone() {
     return (before == null || after == null)
         ? Objects.equals(before, after)
-        : Collation.areIdentical(before, after);
+        : !replaces && Collation.areIdentical(before, after);
   }
 
   /// Returns the change stream event, without its resume token.

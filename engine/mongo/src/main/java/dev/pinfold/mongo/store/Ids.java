@@ -7,6 +7,7 @@ import dev.pinfold.documents.value.Path;
 import dev.pinfold.documents.value.ValueReader;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Collation;
+import dev.pinfold.mongo.values.Decimals;
 import dev.pinfold.mongo.values.Numbers;
 import dev.pinfold.mongo.values.Values;
 import java.util.List;
@@ -15,6 +16,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonInt64;
 import org.bson.BsonNumber;
 import org.bson.BsonObjectId;
 import org.bson.BsonString;
@@ -42,6 +45,8 @@ public final class Ids {
     return switch (id) {
       case BsonString text when !text.getValue().isEmpty() && !text.getValue().startsWith(MARK) ->
           text.getValue();
+      case BsonInt32 number -> MARK + number.getValue();
+      case BsonInt64 number -> MARK + number.getValue();
       case BsonObjectId object -> MARK + "o" + object.getValue().toHexString();
       default -> MARK + new String(StoredJson.write(plainest(id)), UTF_8);
     };
@@ -59,7 +64,7 @@ public final class Ids {
           Stream.of(Numbers.narrow(number.longValue()), Values.of(number.doubleValue()))
               .filter(plain -> Collation.SIMPLE.compare(plain, number) == 0)
               .findFirst()
-              .orElseGet(() -> Numbers.decimal(Numbers.exact(number).stripTrailingZeros()));
+              .orElseGet(() -> Decimals.of(Numbers.exact(number).stripTrailingZeros(), false));
       case BsonArray array -> Values.of(array.stream().map(Ids::plainest).toList());
       case BsonDocument document -> {
         BsonDocument plain = Values.copy(document);

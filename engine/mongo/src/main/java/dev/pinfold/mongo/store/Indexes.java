@@ -129,6 +129,8 @@ public record Indexes(Catalog catalog) {
       try {
         for (Fields index : all) {
           if (exists(namespace, index)) {
+            Code.INDEX_OPTIONS_CONFLICT.unless(
+                !begun.contains(index.text("name")), "the command specifies an index twice");
             upgrade(namespace, index);
           } else {
             build(namespace, index, begun);
@@ -250,10 +252,15 @@ public record Indexes(Catalog catalog) {
         !index.flag("sparse") || !index.has("partialFilterExpression"),
         "an index cannot be both sparse and partial");
     KeyPattern.validate(index.document("partialFilterExpression"));
+    Collation _ = collation(namespace, index);
     begun.add(name);
     catalog.note(namespace, name, index.all());
     IndexParts.drop(catalog.require(namespace), name);
-    parts(namespace, index).build();
+    IndexParts parts = parts(namespace, index);
+    if (!parts.needsKeys()) {
+      new ParallelArrays(catalog, namespace).check(index);
+    }
+    parts.build();
   }
 
   /// Adds the parts that an index from an earlier release lacks. Each step leaves the index

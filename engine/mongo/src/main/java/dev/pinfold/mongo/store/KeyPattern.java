@@ -183,6 +183,13 @@ final class KeyPattern {
     return SortKey.of(value, collation, descending.get(field));
   }
 
+  /// Fails if a document belongs in the index but cannot have keys.
+  void requireIndexable(BsonDocument document) {
+    if (isIndexed.test(document)) {
+      paths.forEach(document, sparse, Code.CANNOT_INDEX_PARALLEL_ARRAYS, _ -> {});
+    }
+  }
+
   /// Returns a document's entries, or a few more than the engine accepts.
   Set<List<String>> entries(BsonDocument document) {
     if (!isIndexed.test(document)) {

@@ -253,9 +253,13 @@ record Pushdown(Schema schema, Collation collation, MemoryBudget memory, Boolean
 
   /// Returns whether a path or one of its ancestors has ever contained an array.
   boolean isThroughArray(Path path) {
+    return isThroughArray(schema, path);
+  }
+
+  static boolean isThroughArray(Schema schema, Path path) {
     List<SchemaNode> nodes = List.of(schema.root());
     for (Path.Segment segment : path.segments()) {
-      nodes = members(nodes, ((Path.Name) segment).name());
+      nodes = members(schema, nodes, ((Path.Name) segment).name());
       if (nodes.stream().anyMatch(node -> node.hasSeen(ValueType.ARRAY))) {
         return true;
       }
@@ -284,13 +288,13 @@ record Pushdown(Schema schema, Collation collation, MemoryBudget memory, Boolean
   private List<SchemaNode> nodes(Path path) {
     List<SchemaNode> nodes = List.of(schema.root());
     for (Path.Segment segment : path.segments()) {
-      nodes = members(nodes, ((Path.Name) segment).name());
+      nodes = members(schema, nodes, ((Path.Name) segment).name());
     }
     return nodes;
   }
 
   /// Returns the schema nodes of a field and of its array elements.
-  private List<SchemaNode> members(List<SchemaNode> nodes, String name) {
+  private static List<SchemaNode> members(Schema schema, List<SchemaNode> nodes, String name) {
     List<SchemaNode> found = new ArrayList<>();
     for (SchemaNode node : nodes) {
       int field = schema.findField(node.id(), name);
@@ -304,11 +308,11 @@ record Pushdown(Schema schema, Collation collation, MemoryBudget memory, Boolean
   }
 
   private boolean has(List<SchemaNode> nodes, String member) {
-    return !members(nodes, member).isEmpty();
+    return !members(schema, nodes, member).isEmpty();
   }
 
   private boolean areTexts(List<SchemaNode> nodes, String member) {
-    return members(nodes, member).stream()
+    return members(schema, nodes, member).stream()
         .noneMatch(node -> node.hasSeen(ValueType.OBJECT) || node.hasSeen(ValueType.INTEGER));
   }
 }

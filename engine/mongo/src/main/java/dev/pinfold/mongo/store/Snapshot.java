@@ -13,6 +13,7 @@ import dev.pinfold.documents.query.IndexDefinition;
 import dev.pinfold.documents.query.Query;
 import dev.pinfold.documents.query.Rows;
 import dev.pinfold.documents.query.Sort;
+import dev.pinfold.documents.schema.Schema;
 import dev.pinfold.documents.value.OrderedKey;
 import dev.pinfold.documents.value.Path;
 import dev.pinfold.documents.value.ValueReader;
@@ -298,6 +299,19 @@ final class Snapshot implements AutoCloseable {
           return current.element().id();
         },
         () -> current.forEach(IndexCursor::close));
+  }
+
+  /// Returns all documents if several of the paths have ever contained arrays, and otherwise none.
+  Stream<BsonDocument> ifSeveralArrays(Namespace namespace, Set<String> paths) {
+    Schema schema = guarded(() -> view.schema(namespace.stored(), Filter.all()));
+    if (paths.stream()
+            .filter(path -> Pushdown.isThroughArray(schema, Ids.path(Values.path(path))))
+            .count()
+        < 2) {
+      return Stream.empty();
+    }
+    Found all = guarded(() -> new Found(namespace, new Query(Filter.all(), Sort.NONE, 0, null)));
+    return stream(all::next, all::close);
   }
 
   private long size(Namespace namespace) {

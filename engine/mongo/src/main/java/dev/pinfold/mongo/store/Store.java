@@ -99,7 +99,7 @@ public final class Store {
   }
 
   Snapshot forQuery() {
-    return new Snapshot(database.queryView(), catalog, database.isSharded());
+    return catalog.snapshot();
   }
 
   /// Returns the plan for a query, or null if it is a lookup by id.
@@ -174,6 +174,7 @@ public final class Store {
       transaction.delete(collection, key);
       return;
     }
+    new ParallelArrays(catalog, namespace).check(before, after);
     try {
       if (before == null || paths.contains(List.of())) {
         if (!transaction.put(collection, key, Ids.write(after)) && before == null) {

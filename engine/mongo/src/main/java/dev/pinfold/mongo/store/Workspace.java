@@ -41,7 +41,7 @@ public interface Workspace {
         return null;
       }
       BsonDocument after = update == null ? null : update.apply(before);
-      Change change = new Change(before, after, update != null && update.isReplacement());
+      Change change = new Change(before, after, update != null && update.replaces(before));
       if (after != null && check != null) {
         check.accept(change);
       }

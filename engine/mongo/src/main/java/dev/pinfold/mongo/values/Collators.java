@@ -67,6 +67,14 @@ final class Collators {
               ? Collator.ReorderCodes.PUNCTUATION
               : Collator.ReorderCodes.SPACE);
     }
+    Code.BAD_VALUE.unless(
+        !collator.isFrenchCollation() || collator.getStrength() > Collator.PRIMARY,
+        "the collation option backwards requires a strength above 1");
+    Code.BAD_VALUE.unless(
+        !(collator.isUpperCaseFirst() || collator.isLowerCaseFirst())
+            || collator.isCaseLevel()
+            || collator.getStrength() > Collator.SECONDARY,
+        "the collation option caseFirst requires caseLevel or a strength above 2");
     collator.freeze();
     return collator;
   }

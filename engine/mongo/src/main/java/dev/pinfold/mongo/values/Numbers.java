@@ -1,18 +1,17 @@
 package dev.pinfold.mongo.values;
 
-import dev.pinfold.base.Operation;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.math.RoundingMode;
 import java.util.function.BinaryOperator;
 import java.util.function.DoubleBinaryOperator;
+import java.util.function.LongBinaryOperator;
 import org.bson.BsonDecimal128;
 import org.bson.BsonDouble;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 import org.bson.BsonNumber;
 import org.bson.BsonValue;
-import org.bson.types.Decimal128;
 
 /// Arithmetic on BSON numbers. The result has the wider type of the operands, or a wider one if it
 /// would overflow. The order is int, long, double, decimal.
@@ -22,58 +21,63 @@ public final class Numbers {
   private Numbers() {}
 
   public static BsonValue add(BsonValue a, BsonValue b) {
-    return combine(a, b, Double::sum, BigDecimal::add);
+    return combine(a, b, Math::addExact, Double::sum, BigDecimal::add);
   }
 
   public static BsonValue subtract(BsonValue a, BsonValue b) {
-    return combine(a, b, (x, y) -> x - y, BigDecimal::subtract);
+    return combine(a, b, Math::subtractExact, (x, y) -> x - y, BigDecimal::subtract);
   }
 
   public static BsonValue multiply(BsonValue a, BsonValue b) {
-    return combine(a, b, (x, y) -> x * y, BigDecimal::multiply);
+    return combine(a, b, Math::multiplyExact, (x, y) -> x * y, BigDecimal::multiply);
   }
 
   public static BsonValue divide(BsonValue a, BsonValue b) {
-    Code.BAD_VALUE.unless(real(b) != 0, "cannot divide by zero");
+    requireDivisor(b);
     return a.isDecimal128() || b.isDecimal128()
-        ? combine(a, b, (x, y) -> x / y, (x, y) -> x.divide(y, MathContext.DECIMAL128))
+        ? Decimals.combine(a, b, (x, y) -> x / y, (x, y) -> x.divide(y, MathContext.DECIMAL128))
         : new BsonDouble(real(a) / real(b));
   }
 
   public static BsonValue remainder(BsonValue a, BsonValue b) {
-    Code.BAD_VALUE.unless(real(b) != 0, "cannot divide by zero");
-    return combine(a, b, (x, y) -> x % y, BigDecimal::remainder);
+    requireDivisor(b);
+    return a.isDecimal128() || b.isDecimal128()
+        ? Decimals.remainder(a, b)
+        : combine(a, b, (x, y) -> x % y, (x, y) -> x % y, BigDecimal::remainder);
+  }
+
+  private static void requireDivisor(BsonValue value) {
+    Code.BAD_VALUE.unless(compare(of(value), of(ZERO)) != 0, "cannot divide by zero");
   }
 
   private static BsonValue combine(
-      BsonValue a, BsonValue b, DoubleBinaryOperator reals, BinaryOperator<BigDecimal> exact) {
-    double real = reals.applyAsDouble(real(a), real(b));
+      BsonValue a,
+      BsonValue b,
+      LongBinaryOperator integers,
+      DoubleBinaryOperator reals,
+      BinaryOperator<BigDecimal> decimals) {
     if (a.isDecimal128() || b.isDecimal128()) {
-      // Decimals with distant exponents are expanded to thousands of digits.
-      Operation.check();
-      return isFinite(a) && isFinite(b)
-          ? decimal(exact.apply(toDecimal(a), toDecimal(b)))
-          : new BsonDecimal128(Decimal128.parse(Double.toString(real)));
+      return Decimals.combine(a, b, reals, decimals);
     }
-    return a.isDouble() || b.isDouble()
-        ? new BsonDouble(real)
-        : integer(exact.apply(exact(a), exact(b)), a.isInt32() && b.isInt32());
+    if (!isInteger(a) || !isInteger(b)) {
+      return new BsonDouble(reals.applyAsDouble(real(a), real(b)));
+    }
+    try {
+      long result = integers.applyAsLong(of(a).longValue(), of(b).longValue());
+      return a.isInt32() && b.isInt32() ? narrow(result) : new BsonInt64(result);
+    } catch (ArithmeticException _) {
+      return new BsonDouble(reals.applyAsDouble(real(a), real(b)));
+    }
   }
 
-  private static BsonValue integer(BigDecimal value, boolean narrow) {
-    if (value.toBigInteger().bitLength() >= Long.SIZE) {
-      return new BsonDouble(value.doubleValue());
-    }
-    return narrow ? narrow(value.longValue()) : new BsonInt64(value.longValue());
+  /// Returns whether a value is an int or a long.
+  public static boolean isInteger(BsonValue value) {
+    return value.isInt32() || value.isInt64();
   }
 
   /// Returns an int if the value fits, and otherwise a long.
   public static BsonValue narrow(long value) {
     return value == (int) value ? new BsonInt32((int) value) : new BsonInt64(value);
-  }
-
-  public static BsonValue decimal(BigDecimal value) {
-    return new BsonDecimal128(new Decimal128(value.round(MathContext.DECIMAL128)));
   }
 
   /// Rounds to a number of decimal places, keeping the type.
@@ -83,19 +87,27 @@ public final class Numbers {
     if (!isFinite(value)) {
       return value;
     }
+    if (value.isDecimal128()) {
+      return Decimals.round(value, (int) places, mode);
+    }
     BigDecimal rounded = exact(value).setScale((int) places, mode);
     if (value.isDouble()) {
       return new BsonDouble(Math.copySign(rounded.doubleValue(), real(value)));
     }
-    return value.isDecimal128() ? decimal(rounded) : integer(rounded, value.isInt32());
+    return value.isInt32() ? narrow(rounded.longValue()) : new BsonInt64(rounded.longValueExact());
   }
 
-  public static double real(BsonValue value) {
+  /// Returns a value that must be a number.
+  public static BsonNumber of(BsonValue value) {
     if (value instanceof BsonNumber number) {
-      return number.doubleValue();
+      return number;
     }
     throw Code.TYPE_MISMATCH.of(
         "expected a number, but found a value of type " + Values.typeName(value.getBsonType()));
+  }
+
+  public static double real(BsonValue value) {
+    return of(value).doubleValue();
   }
 
   public static boolean isFinite(BsonValue value) {
@@ -117,17 +129,16 @@ public final class Numbers {
     };
   }
 
-  /// Converts a finite number for decimal arithmetic, in which a double has 15 significant digits.
-  public static BigDecimal toDecimal(BsonValue value) {
-    BigDecimal exact = exact(value);
-    return value.isDouble() && exact.signum() != 0
-        ? exact.setScale(exact.scale() + 15 - exact.precision(), RoundingMode.HALF_EVEN)
-        : exact;
-  }
-
   public static long whole(BsonValue value) {
     Code.BAD_VALUE.unless(real(value) % 1 == 0, "expected an integer");
     return ((BsonNumber) value).longValue();
+  }
+
+  /// Converts a value that must be an integer in the range of an int.
+  public static int small(BsonValue value) {
+    long whole = whole(value);
+    Code.BAD_VALUE.unless(whole == (int) whole, "expected a 32-bit integer");
+    return (int) whole;
   }
 
   /// Converts a value that must be a non-negative integer.
@@ -137,6 +148,9 @@ public final class Numbers {
   }
 
   static int compare(BsonNumber a, BsonNumber b) {
+    if (isInteger(a) && isInteger(b)) {
+      return Long.compare(a.longValue(), b.longValue());
+    }
     double x = a.doubleValue();
     double y = b.doubleValue();
     if (Double.isNaN(x) || Double.isNaN(y)) {

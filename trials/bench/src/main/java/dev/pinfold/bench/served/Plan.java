@@ -49,7 +49,7 @@ record Plan(
 
       Parts: import load cql-load cql-sstables
              post post-loaded waking growth lists export start disk memory backup cluster (needs etcd)
-      shards console (needs chromedriver) search feeds sinks caches drivers pinning (the last four need micromamba)
+      shards console (needs chromedriver) search feeds sinks caches drivers queries pinning (the last five need micromamba)
       ipfs-cluster ipfs-cluster-writes ipfs-cluster-large (need IPFS Cluster and a network namespace).
       The default is all parts.
         --pins N       pins in the large data set (10,000,000; with --quick 50,000)
@@ -58,7 +58,8 @@ record Plan(
         --loaded       build settled data sets with "pinfold load --pinned", which is much faster and
                        leaves them compacted; also applies to the part load
         --plain        omit names and metadata in the parts import and load
-        --peer-pins N  maximum pins for PostgreSQL (1,000,000; with --quick 20,000); 0 skips PostgreSQL
+        --peer-pins N  maximum pins for PostgreSQL, and documents for the part queries (1,000,000; with --quick 20,000);
+                       0 skips PostgreSQL
         --rate N       POST rate for the latency measurement (default: half the maximum)
         --quick        a short smoke test with small data sets
         --json         print results as JSON lines on stdout, and everything else on stderr
@@ -87,6 +88,7 @@ record Plan(
     SINKS,
     CACHES,
     DRIVERS,
+    QUERIES,
     WAKING,
     GROWTH,
     PINNING,

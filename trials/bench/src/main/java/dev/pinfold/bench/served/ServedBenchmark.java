@@ -77,6 +77,7 @@ public final class ServedBenchmark {
       case SINKS -> new SinksPart(plan, sets, report).run();
       case CACHES -> new CachesPart(plan, sets, report).run();
       case DRIVERS -> new DriversPart(plan, sets, report).run();
+      case QUERIES -> new QueriesPart(plan, sets, report).run();
       case PINNING -> PinningPart.run(plan, sets, report);
       case IPFS_CLUSTER, IPFS_CLUSTER_WRITES, IPFS_CLUSTER_LARGE ->
           new IpfsClusterPart(plan, sets, report).run(part);

@@ -69,12 +69,7 @@ final class ServerProcess implements AutoCloseable {
       throws IOException {
     Files.createDirectories(data);
     List<String> command = new ArrayList<>();
-    List<String> jvm = new ArrayList<>(plan.jvm());
-    if (plan.jfr() != null) {
-      Files.createDirectories(plan.jfr());
-      Path file = plan.jfr().resolve("server-" + RECORDINGS.incrementAndGet() + ".jfr");
-      jvm.add("-XX:StartFlightRecording=settings=profile,filename=" + file);
-    }
+    List<String> jvm = jvmOptions(plan);
     command.addAll(List.of("serve", "--data", data.toString()));
     command.addAll(List.of("--cluster-listen", "127.0.0.1:" + ports[0]));
     command.addAll(List.of("--pinning-listen", "127.0.0.1:" + ports[1]));
@@ -89,6 +84,36 @@ final class ServerProcess implements AutoCloseable {
             .start();
     RUNNING.add(process);
     return new ServerProcess(process, log, start, ports);
+  }
+
+  private static List<String> jvmOptions(Plan plan) throws IOException {
+    List<String> jvm = new ArrayList<>(plan.jvm());
+    if (plan.jfr() != null) {
+      Files.createDirectories(plan.jfr());
+      Path file = plan.jfr().resolve("server-" + RECORDINGS.incrementAndGet() + ".jfr");
+      jvm.add("-XX:StartFlightRecording=settings=profile,filename=" + file);
+    }
+    return jvm;
+  }
+
+  /// Starts `pinfold db serve` with a heap of 1 GB, and does not wait for it.
+  static Process startDocuments(Plan plan, Path data, int port) throws IOException {
+    List<String> jvm = jvmOptions(plan);
+    jvm.addFirst("-Xmx1g");
+    Files.createDirectories(data);
+    return track(
+        pinfold(
+                plan,
+                jvm,
+                List.of(
+                    "db",
+                    "serve",
+                    "--db",
+                    data.resolve("db").toString(),
+                    "--listen",
+                    "127.0.0.1:" + port))
+            .redirectOutput(data.resolve("server.log").toFile())
+            .start());
   }
 
   /// Starts an agent of this server. Its output goes to the server's log.

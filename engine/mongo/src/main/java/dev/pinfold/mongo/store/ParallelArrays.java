@@ -1,0 +1,65 @@
+package dev.pinfold.mongo.store;
+
+import dev.pinfold.documents.query.IndexDefinition;
+import dev.pinfold.mongo.values.CommandException;
+import dev.pinfold.mongo.values.Fields;
+import java.util.stream.Stream;
+import org.bson.BsonDocument;
+import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
+
+/// Enforces MongoDB's rule that the paths of a compound index lead to at most one array. The
+/// engine's
+/// own entries have a weaker rule, and an index with a [KeyPattern] needs no further check.
+record ParallelArrays(Catalog catalog, Namespace namespace) {
+  /// Rejects a write that makes a document violate an index. A document from an earlier release
+  /// that violates it already can still be changed.
+  void check(@Nullable BsonDocument before, BsonDocument after) {
+    if (!hasArray(after)) {
+      return;
+    }
+    for (IndexDefinition part : catalog.require(namespace).indexes()) {
+      BsonDocument noted = catalog.note(namespace, part.name());
+      if (noted != null && noted.getDocument("key").size() > 1) {
+        KeyPattern pattern = pattern(new Fields("index", noted));
+        try {
+          pattern.requireIndexable(after);
+        } catch (CommandException e) {
+          if (before == null || !violates(pattern, before)) {
+            throw e;
+          }
+        }
+      }
+    }
+  }
+
+  /// Rejects a new index that a stored document violates.
+  void check(Fields index) {
+    KeyPattern pattern = pattern(index);
+    try (Snapshot snapshot = catalog.snapshot();
+        Stream<BsonDocument> documents =
+            snapshot.ifSeveralArrays(namespace, pattern.key.keySet())) {
+      documents.forEach(pattern::requireIndexable);
+    }
+  }
+
+  private KeyPattern pattern(Fields index) {
+    Fields collated = index.has("collation") ? index : new Fields("", catalog.options(namespace));
+    return KeyPattern.of(KeyPattern.definition(index, collated.document("collation"), false));
+  }
+
+  private static boolean violates(KeyPattern pattern, BsonDocument document) {
+    try {
+      pattern.requireIndexable(document);
+      return false;
+    } catch (CommandException _) {
+      return true;
+    }
+  }
+
+  private static boolean hasArray(BsonValue value) {
+    return value.isArray()
+        || (value instanceof BsonDocument document
+            && document.values().stream().anyMatch(ParallelArrays::hasArray));
+  }
+}
