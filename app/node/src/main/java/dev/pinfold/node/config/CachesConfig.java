@@ -7,15 +7,19 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The configuration of the shared Redis cache and of an HTTP cache in front of the server.
-/// @param redis null if Redis is not used
+/// @param redis the address with the current password; null if Redis is not used
 /// @param sharedFor how long an HTTP cache may serve a response; zero disables HTTP caching
-/// @param purge the purge endpoint; null disables purging
+/// @param purge the purge endpoint with the current key; null disables purging
 /// @param purgesPerHour the most keys to purge in an hour; 0 for no limit
 public record CachesConfig(
-    @Nullable Remote redis, Duration sharedFor, @Nullable Remote purge, long purgesPerHour) {
+    @Nullable Supplier<Remote> redis,
+    Duration sharedFor,
+    @Nullable Supplier<Remote> purge,
+    long purgesPerHour) {
   private static final Setting<@Nullable URI> REDIS =
       unset(
           "redis.url",
@@ -80,12 +84,13 @@ public record CachesConfig(
   static CachesConfig read(ConfigReader reader, StoreKind store) {
     URI redis = reader.get(REDIS);
     String user = reader.get(USER);
-    String password = reader.load(PASSWORD, file -> SecretFiles.password(file).text());
+    SecretFile password =
+        reader.load(PASSWORD, file -> new SecretFile(file, SecretFiles::password));
     Path authorities = reader.get(AUTHORITIES);
     Duration sharedFor = reader.get(SHARED_FOR).truncatedTo(ChronoUnit.SECONDS);
     URI purge = reader.get(PURGE);
     long purgesPerHour = reader.get(PURGE_RATE);
-    String key = reader.load(PURGE_KEY, file -> SecretFiles.token(file).text());
+    SecretFile key = reader.load(PURGE_KEY, file -> new SecretFile(file, SecretFiles::token));
     needs(
         reader,
         REDIS,
@@ -107,10 +112,14 @@ public record CachesConfig(
     needs(reader, PURGE_KEY, purge != null, PURGE.path());
     needs(reader, PURGE_RATE, purge != null, PURGE.path());
     return new CachesConfig(
-        redis == null ? null : new Remote(redis, user, password, authorities),
+        redis == null ? null : () -> new Remote(redis, user, text(password), authorities),
         sharedFor,
-        purge == null ? null : new Remote(purge, null, key, null),
+        purge == null ? null : () -> new Remote(purge, null, text(key), null),
         purgesPerHour);
+  }
+
+  private static @Nullable String text(@Nullable SecretFile secret) {
+    return secret == null ? null : secret.text();
   }
 
   private static void needs(ConfigReader reader, Setting<?> key, boolean has, String what) {

@@ -98,7 +98,7 @@ public final class Doctor {
           case CQL -> CqlCheck.examine(config.cql(), clock);
         });
     if (config.caches().redis() != null) {
-      findings.add(RedisCheck.examine(config.caches().redis()));
+      findings.add(RedisCheck.examine(config.caches().redis().get()));
     }
     for (PrivateFiles.Open open : PrivateFiles.openToAll(config)) {
       findings.add(

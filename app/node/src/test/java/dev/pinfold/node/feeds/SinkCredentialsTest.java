@@ -10,6 +10,7 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.feeds.HttpLink;
 import dev.pinfold.feeds.Remote;
 import dev.pinfold.feeds.Sink;
+import dev.pinfold.node.config.CachesConfig;
 import dev.pinfold.node.config.FeedConfig;
 import dev.pinfold.node.config.NodeConfig;
 import java.io.IOException;
@@ -98,6 +99,25 @@ class SinkCredentialsTest {
       secret("new\n");
       openUntil(sink, basic("new")::equals);
     }
+  }
+
+  @Test
+  void theCachesSeeRotatedSecrets() throws Exception {
+    String yaml =
+        """
+        store: cql
+        cql.hosts: [127.0.0.1]
+        redis: {url: 'redis://127.0.0.1:1', secret-file: %1$s}
+        http-cache: {shared-for: 10s, purge-url: '%2$s', purge-secret-file: %1$s}
+        """
+            .formatted(secret("old"), service.url());
+    Path file = Files.writeString(directory.resolve("pinfold.yaml"), yaml);
+    CachesConfig caches = NodeConfig.read(file, Map.of(), Map.of()).caches();
+    secret("new");
+    // The file is read again after one second.
+    Thread.sleep(1_100);
+    assertEquals("new", caches.redis().get().secret());
+    assertEquals("new", caches.purge().get().secret());
   }
 
   @Test

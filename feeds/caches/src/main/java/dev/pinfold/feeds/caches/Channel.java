@@ -63,7 +63,7 @@ public final class Channel implements AutoCloseable {
   private long signedNanos = System.nanoTime();
 
   /// Enters this server in the roster; waits for the store, and not for Redis.
-  public Channel(Remote redis, Registry registry, Clock clock) {
+  public Channel(Supplier<Remote> redis, Registry registry, Clock clock) {
     this.registry = registry;
     this.clock = clock;
     Roster roster = Roster.sign(registry, self, true, clock.millis());

@@ -32,7 +32,7 @@ public final class Purger implements AutoCloseable {
   /// Tags in a header of 8 KiB.
   private static final int TAGS_MAX = 100;
 
-  private final Remote remote;
+  private final Supplier<Remote> remotes;
   private final HttpLink link;
   private final PurgeQueue waiting;
   private final LongAdder failures = new LongAdder();
@@ -41,12 +41,12 @@ public final class Purger implements AutoCloseable {
       new PeriodicTask(Thread.ofVirtual().name("purger"), this::purge, this::failed);
   private volatile @Nullable String lastFailure;
 
-  /// @param remote whose secret is sent as `Fastly-Key`
+  /// @param remotes supplies the address with the current secret, which is sent as `Fastly-Key`
   /// @param keysPerHour the rate limit; 0 for none
-  public Purger(Remote remote, long keysPerHour) {
+  public Purger(Supplier<Remote> remotes, long keysPerHour) {
     this.waiting = new PurgeQueue(keysPerHour, System::nanoTime);
-    this.remote = remote;
-    this.link = new HttpLink(remote);
+    this.remotes = remotes;
+    this.link = new HttpLink(remotes.get());
     task.startAfter(PAUSE);
   }
 
@@ -81,6 +81,7 @@ public final class Purger implements AutoCloseable {
   private Duration purge() throws IOException {
     for (List<String> tags :
         waiting.take().stream().gather(Gatherers.windowFixed(TAGS_MAX)).toList()) {
+      Remote remote = remotes.get();
       HttpRequest.Builder request =
           HttpRequest.newBuilder(remote.url())
               .header("Surrogate-Key", String.join(" ", tags))
@@ -102,7 +103,7 @@ public final class Purger implements AutoCloseable {
     if (!Thread.currentThread().isInterrupted()) {
       failures.increment();
       waiting.add(List.of(ALL));
-      String message = "cannot purge the HTTP cache at " + remote + ": " + failure;
+      String message = "cannot purge the HTTP cache at " + remotes.get() + ": " + failure;
       lastFailure = message;
       seldom.say("", more -> LOG.log(System.Logger.Level.WARNING, message + more));
     }

@@ -30,6 +30,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Future;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Opens connections to one Redis server, to the primary that Sentinel names, or to a cluster. Each
@@ -60,14 +61,17 @@ final class RedisConnector implements AutoCloseable {
     }
   }
 
-  private final Remote remote;
+  private final Supplier<Remote> remotes;
   private final RedisAddress address;
   private final RedisClient client = RedisClient.create();
   private @Nullable RedisClusterClient cluster;
 
   /// Creates a connector without connecting.
-  RedisConnector(Remote remote) {
-    this.remote = remote;
+  ///
+  /// @param remotes supplies the address with the current password for each connection
+  RedisConnector(Supplier<Remote> remotes) {
+    this.remotes = remotes;
+    Remote remote = remotes.get();
     this.address = RedisAddress.of(remote.url());
     ClientOptions.Builder options =
         ClientOptions.builder()
@@ -170,7 +174,8 @@ final class RedisConnector implements AutoCloseable {
   /// Sentinels often have no users, so they are asked first with the credentials and then without.
   private List<RedisURI> viaSentinels(String service) {
     List<RedisURI> uris = new ArrayList<>();
-    for (boolean authenticates : remote.secret() == null ? List.of(false) : List.of(true, false)) {
+    for (boolean authenticates :
+        remotes.get().secret() == null ? List.of(false) : List.of(true, false)) {
       RedisURI.Builder uri =
           RedisURI.builder()
               .withSentinelMasterId(service)
@@ -187,11 +192,11 @@ final class RedisConnector implements AutoCloseable {
   }
 
   private RedisURI.Builder authenticated(RedisURI.Builder uri) {
-    return remote.secret() == null
+    return remotes.get().secret() == null
         ? uri
         : uri.withAuthentication(
             RedisCredentialsProvider.from(
-                () -> RedisCredentials.just(remote.user(), remote.secret())));
+                () -> RedisCredentials.just(remotes.get().user(), remotes.get().secret())));
   }
 
   /// Returns the message of a failure's root cause.

@@ -35,8 +35,8 @@ final class RedisLink implements AutoCloseable {
   private long attemptNanos = System.nanoTime();
   private volatile @Nullable String lastFailure;
 
-  RedisLink(Remote remote) {
-    this.connector = new RedisConnector(remote);
+  RedisLink(Supplier<Remote> remotes) {
+    this.connector = new RedisConnector(remotes);
   }
 
   /// Connects and subscribes, unless it is connected or backing off. Called by one thread.

@@ -14,7 +14,7 @@ public final class RedisProbe {
   ///
   /// @return why that failed, or null if it succeeded
   public static @Nullable String failure(Remote redis) {
-    try (RedisConnector connector = new RedisConnector(redis)) {
+    try (RedisConnector connector = new RedisConnector(() -> redis)) {
       connector.connect(PREFIX).channel().sync().subscribe(PREFIX + "news");
       return null;
     } catch (RedisException e) {

@@ -18,6 +18,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -76,11 +77,15 @@ class PurgerTest {
         });
     cache.start();
     URI url = URI.create("http://127.0.0.1:" + cache.getAddress().getPort() + "/purge");
-    try (Purger purger = new Purger(new Remote(url, null, "key", null), 0)) {
+    AtomicReference<String> key = new AtomicReference<>("key");
+    try (Purger purger = new Purger(() -> new Remote(url, null, key.get(), null), 0)) {
       purger.behind(ReadCache.NONE, subjects -> subjects).changed(List.of("pin"));
       assertEquals("POST pin key null", purges.take());
       assertEquals("POST " + Purger.ALL + " key null", purges.take());
       assertEquals(1, purger.failures());
+      key.set("rotated");
+      purger.behind(ReadCache.NONE, subjects -> subjects).changed(List.of("pin"));
+      assertEquals("POST pin rotated null", purges.take());
     } finally {
       cache.stop(0);
     }

@@ -11,6 +11,7 @@ import dev.pinfold.pins.documents.DocumentRegistry;
 import dev.pinfold.systems.Ports;
 import dev.pinfold.systems.SystemProcess;
 import dev.pinfold.systems.Systems;
+import io.lettuce.core.KillArgs;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
 import io.lettuce.core.api.StatefulRedisConnection;
@@ -30,12 +31,15 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Two servers share a cache on Redis Cluster, behind Sentinel, and as the ACL user of the manual.
 @Tag("feeds")
@@ -48,6 +52,7 @@ final class RedisDeploymentsTest {
   private Channel one;
   private Channel two;
   private int round;
+  private volatile String password = Systems.SECRET;
 
   @BeforeEach
   void openStore(@TempDir Path directory) {
@@ -101,8 +106,9 @@ final class RedisDeploymentsTest {
 
   private void connect(Remote remote) {
     assertNull(RedisProbe.failure(remote));
-    one = started(new Channel(remote, registry, Clock.systemUTC()));
-    two = started(new Channel(remote, registry, Clock.systemUTC()));
+    Supplier<Remote> current = () -> new Remote(remote.url(), remote.user(), password, null);
+    one = started(new Channel(current, registry, Clock.systemUTC()));
+    two = started(new Channel(current, registry, Clock.systemUTC()));
   }
 
   private static void await(String what, BooleanSupplier condition) throws InterruptedException {
@@ -216,6 +222,31 @@ final class RedisDeploymentsTest {
     run(redis, CommandType.ACL, "SETUSER pinfold &pinfold:*");
     assertShared();
     await("the end of the alert", () -> one.failure() == null);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"no", "yes"})
+  void reconnectsWithARotatedPassword(String clustered) throws Exception {
+    SystemProcess redis =
+        redis(
+            "--cluster-enabled",
+            clustered,
+            "--cluster-announce-ip",
+            "127.0.0.1",
+            "--cluster-port",
+            "" + Ports.free());
+    if (clustered.equals("yes")) {
+      run(redis, CommandType.CLUSTER, "ADDSLOTSRANGE 0 16383");
+      await(
+          "the cluster", () -> on(redis, RedisCommands::clusterInfo).contains("cluster_state:ok"));
+    }
+    connect(remote(redis.url("redis", "").toString()));
+    assertShared();
+    run(redis, CommandType.ACL, "SETUSER pinfold resetpass >rotated");
+    on(redis, commands -> commands.clientKill(KillArgs.Builder.user("pinfold")));
+    await("the alert", () -> one.failure() != null);
+    password = "rotated";
+    assertShared();
   }
 
   @Test
