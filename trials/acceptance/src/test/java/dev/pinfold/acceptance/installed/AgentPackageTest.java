@@ -34,6 +34,7 @@ class AgentPackageTest {
       unset PINFOLD_CLUSTER_LISTEN PINFOLD_PINNING_LISTEN PINFOLD_ADMIN_LISTEN
       admin=$(sed -E 's/.*"admin":"([^"]*)".*/\\1/' out)
       cluster=$(sed -E 's/.*"cluster":"([^"]*)".*/\\1/' out)
+      pinning=$(sed -E 's/.*"pinning":"([^"]*)".*/\\1/' out)
       """;
 
   @Test
@@ -43,26 +44,32 @@ class AgentPackageTest {
   }
 
   @Test
-  void itsAgentPinsOnADaemon() throws Exception {
+  void itsAgentAndFollowerPinOnADaemon() throws Exception {
     try (Machine machine = Machine.begin(Made.PACKAGES);
         Kubo daemon = Kubo.start()) {
       machine.run("dpkg -i /srv/packages/pinfold-agent_*.deb");
-      String cid = daemon.add("content".getBytes(UTF_8), "--pin=false");
+      String cid = daemon.add("content".getBytes(UTF_8));
+      String mirrored = daemon.add("mirrored".getBytes(UTF_8));
       String log =
           machine.run(
               SERVE
                   + """
-                  pinfold agent --server $admin --ipfs %s --state-dir /tmp/state >agent.log 2>&1 &
-                  until server/bin/pinfold pin add --wait --host $cluster %s; do kill -0 $! || break; done
+                  server/bin/pinfold token create --admin $admin --join --to join.token
+                  pinfold agent --server $admin --ipfs %1$s --join-token-file join.token >agent.log 2>&1 &
+                  until server/bin/pinfold pin add --wait --host $cluster %2$s | grep pinned; do kill -0 $! || break; done
                   kill $!
                   wait $! || { cat agent.log; exit 1; }
                   cat agent.log
+
+                  server/bin/pinfold pin add --host $cluster %3$s
+                  server/bin/pinfold publish add all --all --admin $admin
+                  pinfold follow $pinning/pinsets/all --ipfs %1$s --once
                   """
-                      .formatted(daemon.api(), cid));
-      assertTrue(daemon.isPinned(cid), log);
+                      .formatted(daemon.api(), cid, mirrored));
+      assertTrue(daemon.isPinned(cid) && daemon.isPinned(mirrored), log);
       assertFalse(log.contains("NoClassDefFoundError") || log.contains("SLF4J"), log);
 
-      assertTrue(machine.run("pinfold follow --help && pinfold version").contains("follow"));
+      assertTrue(machine.run("pinfold --help && pinfold version").contains("follow"));
       assertTrue(machine.run("! pinfold serve").contains("install the package pinfold"));
       assertEquals("", machine.run("dpkg --verify pinfold-agent"));
       assertTrue(
