@@ -50,6 +50,9 @@ final class SnowflakeSession implements Closeable {
       throw new IOException(
           "the request to Snowflake failed: " + String.valueOf(e.getMessage()).replace('\n', ' '),
           e);
+    } catch (LinkageError e) {
+      // An error would end the feed's thread, and with it the server.
+      throw new IOException("the Snowflake driver cannot run on this Java runtime: " + e, e);
     } finally {
       thread.setContextClassLoader(before);
     }
