@@ -145,6 +145,11 @@ public abstract class ForwardingPinStore implements PinStore {
   // These calls are cheap and a metrics scrape makes them, so they bypass call().
 
   @Override
+  public boolean combinesAcknowledgements() {
+    return delegate().combinesAcknowledgements();
+  }
+
+  @Override
   public long lastChange() {
     return delegate().lastChange();
   }

@@ -34,7 +34,8 @@ public interface PinStore extends AutoCloseable {
   int BATCH_MAX = 10_000;
 
   /// Applies commands independently: a refusal leaves the others alone. Commands on one pin are
-  /// applied in their order.
+  /// applied in their order. Acknowledgements that the store [combines][#combinesAcknowledgements]
+  /// make one change with one version.
   ///
   /// If the outcomes of a batch exceed [dev.pinfold.base.MemoryPool#batchBytes], the pins and
   /// removed
@@ -51,6 +52,13 @@ public interface PinStore extends AutoCloseable {
   /// Applies one command without an operation.
   default Outcome apply(Command command) {
     return apply(Submission.of(command));
+  }
+
+  /// Returns whether acknowledgements of one pin by several peers cost a single write if they are
+  /// in
+  /// one batch. It then pays to delay an acknowledgement until the others have arrived.
+  default boolean combinesAcknowledgements() {
+    return false;
   }
 
   /// Outcomes of past operations, in their order, as a repeated command would get them: the first

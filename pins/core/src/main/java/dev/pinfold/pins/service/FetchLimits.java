@@ -44,11 +44,13 @@ final class FetchLimits {
   private final PinService service;
   private final PinStore store;
   private final ByteQuotas quotas;
+  private final AcknowledgementBatcher batcher;
 
   FetchLimits(PinService service) {
     this.service = service;
     this.store = service.store();
     this.quotas = service.byteQuotas();
+    this.batcher = new AcknowledgementBatcher(service::apply, AcknowledgementBatcher.WINDOW);
   }
 
   /// Returns the most bytes that a peer may fetch for a pin, or [ByteQuotas#UNLIMITED].
@@ -96,12 +98,12 @@ final class FetchLimits {
     List<Cid> sized =
         reports.stream().filter(report -> report.size() > 0).map(Acknowledge::cid).toList();
     if (!stopped && (sized.isEmpty() || !quotas.areInUse())) {
-      return apply(reports);
+      return applyUnlimited(reports);
     }
     Set<Integer> owners = new HashSet<>();
     pins(sized).values().forEach(pin -> owners.addAll(limitedOwners(pin)));
     if (!stopped && owners.isEmpty()) {
-      return apply(reports);
+      return applyUnlimited(reports);
     }
     Batch batch = new Batch();
     List<Outcome> outcomes = quotas.exclusively(owners, () -> batch.run(reports, pins(sized)));
@@ -117,6 +119,13 @@ final class FetchLimits {
       }
     }
     return pins;
+  }
+
+  /// Applies acknowledgements that no quota affects.
+  private List<Outcome> applyUnlimited(List<Acknowledge> reports) {
+    return store.combinesAcknowledgements() && !reports.isEmpty()
+        ? batcher.apply(reports.stream().map(Submission::of).toList())
+        : apply(reports);
   }
 
   private List<Outcome> apply(List<? extends Command> commands) {

@@ -37,6 +37,7 @@ final class Findings {
           Map.entry("pins.outcomes", "shorten the retention of operations (operations-kept)"),
           Map.entry("requests_by_owner", "reduce the request rate per owner, or split the owner"),
           Map.entry("pins_by_peer", "add peers to reduce the work per peer"),
+          Map.entry("pins_by_peer.placed", "add peers to reduce the pins per peer"),
           Map.entry(
               "pin_ttl_queue", "reduce the number of expiring requests, or use several keyspaces"),
           Map.entry(
@@ -90,7 +91,7 @@ final class Findings {
     double bytes = 0;
     double alone = 0;
     for (TableLoad table : tables) {
-      if (table.table().startsWith("pins") && !table.table().equals("pins_by_peer")) {
+      if (table.table().startsWith("pins") && !table.table().startsWith("pins_by_peer")) {
         bytes += table.worstBytes();
         alone = Math.max(alone, table.worstBytes());
       }

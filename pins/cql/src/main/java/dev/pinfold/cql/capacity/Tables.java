@@ -12,6 +12,10 @@ final class Tables {
   /// seven fields of the placement with theirs.
   static final double PLACEMENT_BYTES = 177;
 
+  /// A row of the index of placements, from its encoded size. It is mostly a CID, which does not
+  /// compress.
+  private static final Sizes.Row PLACED_ROW = new Sizes.Row(56, 48);
+
   /// Bytes of a reference to a request.
   static final double REFERENCE_BYTES = 54;
 
@@ -54,6 +58,7 @@ final class Tables {
         directory(),
         widths(),
         peers(),
+        placements(),
         due(),
         forget(),
         operations(),
@@ -206,6 +211,18 @@ final class Tables {
         "4.4 minutes of a peer's lane, or 16,384 entries");
   }
 
+  private TableLoad placements() {
+    double rows = demand.pins() * demand.copies();
+    double partitions = demand.peers() * StoreBounds.PLACEMENT_BUCKETS;
+    return TableLoad.of(
+        "pins_by_peer.placed",
+        rows,
+        partitions,
+        most(rows / partitions),
+        PLACED_ROW,
+        "the pins of a peer, in 256 buckets");
+  }
+
   /// A queue shared by all owners.
   private TableLoad queue(String table, double perSecond, double rows) {
     double perPart = perSecond / StoreBounds.QUEUE_PARTS;
@@ -277,7 +294,7 @@ final class Tables {
   }
 
   private TableLoad counts() {
-    double subjects = 2 + demand.peers() + demand.owners();
+    double subjects = 2 + demand.peers() * (1 + StoreBounds.DIGEST_ROWS) + demand.owners();
     return TableLoad.of(
         "pin_counts",
         subjects * writers,

@@ -1,5 +1,6 @@
 package dev.pinfold.cql.capacity;
 
+import dev.pinfold.cql.pins.StoreBounds;
 import java.util.List;
 
 /// The per-second workload of a store in a steady state, with as many pins added as removed.
@@ -16,6 +17,11 @@ public record Workload(
   /// Assumed capacity of one server. Measured on two cores shared with the whole cluster; a
   /// dedicated machine does more.
   static final double CHANGES_A_SERVER = 1_000;
+
+  /// The agents' default intervals.
+  private static final double VERIFY_SECONDS = 3_600;
+
+  private static final double SCRUB_SECONDS = 30 * 86_400;
 
   private static final double REGISTER_SECONDS = 20;
   private static final double LOOKS = 6;
@@ -39,7 +45,9 @@ public record Workload(
     // its peers.
     double status = 2 * demand.requestsPerPin() / copies;
     double ids = demand.operationIds();
-    double changes = 2 * made + 4 * placed;
+    // The worst case: each fetch is slow enough to be reported as begun, and no two
+    // acknowledgements are combined. The size of a pin is stored once.
+    double changes = 2 * made + 3 * placed + pins;
     double servers =
         demand.servers() > 0
             ? demand.servers()
@@ -51,13 +59,17 @@ public record Workload(
         operations,
         servers,
         List.of(
-            new Work("pin", made, 3, lists + perPin + 2 + perPin + ids, 1 + ids),
+            new Work("pin", made, 3, lists + 2 * perPin + 2 + perPin + ids, 1 + ids),
             new Work("unpin", made, 1, lists + perPin + 2 + perPin + ids, 1 + ids),
             new Work("acknowledge: begun", placed, 1, 1 + 2 + status, 1),
             new Work("acknowledge: pinned", placed, 1, 1 + 1 + 1 + status, 1),
-            new Work("acknowledge: letting go", placed, 1, 1 + 2, 1),
-            new Work("acknowledge: gone", placed, 1, 1 + 1 + 1 + 1 / copies, 1),
+            new Work("acknowledge: size", placed, 1, 1 / copies, 1 / copies),
+            new Work("acknowledge: gone", placed, 1, 1 + 1 + 2 + 1 / copies, 1),
             new Work("counts", changes, 0, 2, 0),
+            new Work("digests", 2 * placed, 0, 1, 0),
+            new Work(
+                "verification", demand.peers() / VERIFY_SECONDS, 1 + StoreBounds.DIGEST_ROWS, 0, 0),
+            new Work("scrub listing", demand.pins() * copies / SCRUB_SECONDS, 1, 0, 0),
             new Work("heartbeat kept", demand.peers() / REGISTER_SECONDS, 1, 0, 1),
             new Work("looking for work", demand.peers(), LOOKS, 0, 0),
             new Work("leases, horizons", servers, 2, LEASE_PLAIN, LEASE_CONDITIONAL)));

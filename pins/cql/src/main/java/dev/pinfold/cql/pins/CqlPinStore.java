@@ -290,17 +290,19 @@ public final class CqlPinStore implements MovablePinStore {
   @Override
   public List<Outcome> apply(List<Submission> batch) {
     Rounds.checkSize(batch.size(), "commands");
-    return Rounds.applyCommands(
-        batch,
-        Submission::command,
-        ROUND_MAX,
-        round -> writing.apply(round.stream().map(this::attempt).toList()));
+    List<CommandGroup> groups = CommandGroup.of(batch);
+    return CommandGroup.outcomes(
+        groups,
+        Rounds.applyCommands(
+            groups,
+            CommandGroup::command,
+            ROUND_MAX,
+            round -> writing.apply(round.stream().map(group -> group.attempt(rules)).toList())));
   }
 
-  private Attempt attempt(Submission submission) {
-    return new Attempt(
-        new CommandProposal(rules, submission.command(), submission.audited()),
-        submission.operation());
+  @Override
+  public boolean combinesAcknowledgements() {
+    return true;
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.pinfold.cql.pins;
 
 import dev.pinfold.cql.pins.changes.ChangeLog;
 import dev.pinfold.cql.pins.changes.Events;
+import dev.pinfold.cql.pins.counts.CountSubject;
 import dev.pinfold.cql.pins.counts.Counts;
 import dev.pinfold.cql.pins.lists.Entries;
 import dev.pinfold.cql.pins.lists.ListTable;
@@ -10,6 +11,7 @@ import dev.pinfold.cql.pins.lists.Widths;
 import dev.pinfold.cql.pins.rows.PinRows;
 import dev.pinfold.cql.pins.rows.Slots;
 import dev.pinfold.cql.pins.writers.WriterTable;
+import dev.pinfold.model.PinDigests;
 import java.util.concurrent.TimeUnit;
 
 /// Partitioning constants of the store, for capacity planning.
@@ -80,6 +82,12 @@ public final class StoreBounds {
 
   /// Number of partitions of the directory of peers.
   public static final int PEER_BUCKETS = Counts.PEER_BUCKETS;
+
+  /// Number of partitions of one peer in the index of placements.
+  public static final int PLACEMENT_BUCKETS = PinDigests.BUCKETS;
+
+  /// Number of counted subjects that hold the digests of one peer.
+  public static final int DIGEST_ROWS = PinDigests.BUCKETS / CountSubject.DIGESTS;
 
   private StoreBounds() {}
 

@@ -71,7 +71,7 @@ class CapacityPlanTest {
 
   @Test
   void theFeedKeepsTenDaysOfChangesInSegments() {
-    // One request made and one taken back a second, on one peer: each is acknowledged twice.
+    // One request made and one taken back a second, on one peer: four acknowledgements.
     CapacityPlan plan = plan(Demands.of(1e6).placed(10, 1).changing(2, 0, 0, 2));
     assertEquals(6, plan.workload().changes());
     TableLoad feed = table(plan, "feed");
@@ -123,7 +123,7 @@ class CapacityPlanTest {
   void eachServerHasARowOfEachCount() {
     TableLoad counts =
         table(plan(Demands.of(1e6).owners(100, 1e6).changing(1, 0, 0, 7)), "pin_counts");
-    assertEquals((2 + 10 + 100) * 7, counts.rows());
+    assertEquals((2 + 5 * 10 + 100) * 7, counts.rows());
     assertEquals(7, counts.worstRows());
   }
 
@@ -153,8 +153,28 @@ class CapacityPlanTest {
         plan(Demands.of(1e12).owners(1e7, 1e11).placed(10_000, 3).changing(20_000, 0.1, 0.5, 40));
     assertEquals(Set.of(), beyond(plan, Severity.BROKEN));
     for (TableLoad table : plan.tables()) {
-      assertTrue(table.worstRows() <= 200_000, () -> table.table() + ": " + table.worstRows());
+      // The index of placements is limited by the size of a peer, which has 300 million pins here.
+      double limit = table.table().equals("pins_by_peer.placed") ? 1_200_000 : 200_000;
+      assertTrue(table.worstRows() <= limit, () -> table.table() + ": " + table.worstRows());
     }
+  }
+
+  @Test
+  void reconciliationDoesNotGrowWithPinsTimesPeers() {
+    for (int peers : new int[] {20, 200}) {
+      CapacityPlan plan = plan(Demands.of(1e9).placed(peers, 2));
+      assertEquals(2e9, table(plan, "pins_by_peer.placed").rows());
+      assertEquals(5 * peers / 3_600.0, statements(plan, "verification"), EXACT);
+      assertEquals(2e9 / (30 * 86_400), statements(plan, "scrub listing"), EXACT);
+    }
+  }
+
+  private static double statements(CapacityPlan plan, String name) {
+    return plan.workload().all().stream()
+        .filter(work -> work.name().equals(name))
+        .findFirst()
+        .orElseThrow()
+        .statements();
   }
 
   // ---- the cluster
@@ -183,15 +203,15 @@ class CapacityPlanTest {
   }
 
   @Test
-  void aPinIsAcknowledgedTwiceByEachOfItsPeersWhenItComesAndWhenItGoes() {
+  void eachPeerAcknowledgesAPinThreeTimesAndItsSizeIsStoredOnce() {
     Workload workload = plan(Demands.of(1e9).placed(10, 3).changing(200, 0, 0.1, 0)).workload();
     assertEquals(100, workload.made());
-    assertEquals(200 + 4 * 300, workload.changes());
+    assertEquals(200 + 3 * 300 + 100, workload.changes());
     assertEquals(20, workload.operations());
     assertEquals(2, workload.servers());
     // Changes, claims, heartbeats of ten peers each 20 seconds, two leases renewed each two
     // seconds.
-    assertEquals(1_400 + 20 + 10 / 20.0 + 1, workload.conditional(), EXACT);
+    assertEquals(1_200 + 20 + 10 / 20.0 + 1, workload.conditional(), EXACT);
   }
 
   // ---- findings

@@ -16,12 +16,14 @@ import dev.pinfold.pins.Allocator;
 import dev.pinfold.pins.Command;
 import dev.pinfold.pins.Command.Observation;
 import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinEvent;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.Submission;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Tests that the commands of a batch are applied independently.
@@ -32,6 +34,57 @@ abstract class BatchesContract extends ContractSection {
 
   BatchesContract(PinStoreContract contract) {
     super(contract);
+  }
+
+  @Test
+  void reportsOfSeveralPeersOnOnePinHaveTheirOwnOutcomes() {
+    Cid cid = Samples.v1(1);
+    done(keyed(ALICE, cid, Samples.some(2, 3), Samples.on("a", "b", "c")));
+    long epoch = placement(cid, "a").epoch();
+    List<Outcome> outcomes =
+        store.apply(
+            Stream.of(
+                    told(cid, "a", epoch, Command.Observation.PINNED),
+                    told(cid, "c", epoch - 1, Command.Observation.PINNED),
+                    told(cid, "b", epoch, Command.Observation.PINNED),
+                    told(cid, "d", epoch, Command.Observation.PINNED))
+                .map(Submission::of)
+                .toList());
+    assertEquals(placement(cid, "a"), pin(outcomes.get(0).orThrow()).placements().get("a"));
+    assertEquals(new Outcome.Stale(PinIntent.HELD, epoch), outcomes.get(1));
+    assertEquals(pin(cid), pin(outcomes.get(2).orThrow()));
+    assertEquals(new Outcome.Stale(PinIntent.RELEASED, 0), outcomes.get(3));
+    assertEquals(PinStatus.PINNED, pin(cid).status());
+    assertEquals(
+        List.of("b", "a"),
+        store.events(cid, 10).stream()
+            .filter(event -> event.kind() == PinEvent.Kind.PINNED)
+            .map(PinEvent::peer)
+            .toList());
+  }
+
+  @Test
+  void aCommandBetweenTwoReportsKeepsItsPlaceInTheOrder() {
+    Cid cid = Samples.v1(1);
+    done(keyed(ALICE, cid, Samples.some(2, 2), Samples.on("a", "b")));
+    List<Outcome> outcomes =
+        store.apply(
+            Stream.<Command>of(
+                    told(cid, "a", Command.Observation.PINNED),
+                    release(ALICE, cid, Samples.on("a", "b")),
+                    told(cid, "b", Command.Observation.PINNED))
+                .map(Submission::of)
+                .toList());
+    assertEquals(
+        new Outcome.Stale(PinIntent.RELEASED, placement(cid, "b").epoch()), outcomes.get(2));
+
+    store
+        .apply(
+            Stream.of("a", "b")
+                .map(peer -> Submission.of(told(cid, peer, Command.Observation.UNPINNED)))
+                .toList())
+        .forEach(Outcome::orThrow);
+    assertEquals(0, store.pinCount());
   }
 
   private List<Outcome> apply(List<? extends Command> commands) {

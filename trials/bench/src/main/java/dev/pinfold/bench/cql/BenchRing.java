@@ -54,17 +54,15 @@ final class BenchRing implements AutoCloseable {
     this.ring = ring;
   }
 
-  static BenchRing start(int nodes) throws IOException, InterruptedException {
+  static BenchRing start(int nodes, boolean optimized) throws IOException, InterruptedException {
     Path directory = Files.createTempDirectory("pinfold-bench-cql");
+    RingOptions options =
+        RingOptions.defaults()
+            .withCommitLogSync(CommitLogSync.PERIODIC)
+            .withRequestTimeout(LONGEST);
     return new BenchRing(
         directory,
-        Ring.start(
-            nodes,
-            directory,
-            RingOptions.defaults()
-                .withCommitLogSync(CommitLogSync.PERIODIC)
-                .withRequestTimeout(LONGEST)
-                .withOptimizingCompiler()));
+        Ring.start(nodes, directory, optimized ? options.withOptimizingCompiler() : options));
   }
 
   /// A new connection to a keyspace, which is made with its tables if it is not there.
@@ -96,6 +94,11 @@ final class BenchRing implements AutoCloseable {
   /// The store of a connection, which it closes.
   static CqlPinStore store(Cql cql, Clock clock, String node) {
     return CqlPinStore.open(cql, new PinRules(RetryPolicy.DEFAULT), clock, node);
+  }
+
+  /// Returns the processor time that each node has used so far, in milliseconds.
+  long[] processorMillis() {
+    return ring.nodes().stream().mapToLong(node -> node.processorTime().toMillis()).toArray();
   }
 
   /// Has all nodes write what they have in memory to their disks.

@@ -29,7 +29,7 @@ public final class CqlBenchmark {
   private static boolean run(Plan plan) throws Exception {
     Report report = new Report(plan.json());
     report.note("starting a ring of " + plan.nodes());
-    try (BenchRing ring = BenchRing.start(plan.nodes())) {
+    try (BenchRing ring = BenchRing.start(plan.nodes(), plan.optimized())) {
       return report.run(plan.parts(), part -> run(part, plan, ring, report));
     }
   }
@@ -38,6 +38,9 @@ public final class CqlBenchmark {
     switch (part) {
       case UPSERT -> new UpsertPart(plan, ring, report).run();
       case CONDITIONAL -> new ConditionalPart(plan, ring, report).run();
+      case STEADY -> new SteadyPart(plan, ring, report).compareReports();
+      case SCALE_OUT -> new SteadyPart(plan, ring, report).compareServers();
+      case VERIFICATION -> new VerificationPart(plan, ring, report).run();
       case QUEUE -> new QueuePart(plan, ring, report).run();
       case EXPORT -> new ExportPart(plan, ring, report).run();
     }

@@ -14,19 +14,27 @@ import java.util.Set;
 /// @param nodes the size of the ring; each row has at most three replicas
 /// @param rounds the number of rounds per variant
 /// @param rows the queue sizes, ascending
+/// @param optimized whether the nodes use the optimizing compiler
 record Plan(
-    Set<Part> parts, int nodes, int rounds, List<Integer> rows, boolean quick, boolean json) {
+    Set<Part> parts,
+    int nodes,
+    int rounds,
+    List<Integer> rows,
+    boolean quick,
+    boolean json,
+    boolean optimized) {
 
   static final String USAGE =
       """
       Usage: ./dev bench-cql [OPTIONS] [PART...]
 
-      Parts: upsert conditional queue export (default: all).
+      Parts: upsert conditional steady scale-out verification queue export (default: all).
         --nodes N      Cassandra nodes (3); 1 starts faster, but is less representative
         --rounds N     rounds per comparison (5; with --quick 3)
         --quick        a short smoke test with small data sets
         --rows N       rows in long queues (1,000,000; with --quick 100,000); short ones have 1%
         --large        also measure queues of 10,000,000 rows
+        --c1           run the nodes without the optimizing compiler, whose warm-up distorts short runs
         --json         print results as JSON lines on stdout, and everything else on stderr\
       """;
 
@@ -42,12 +50,15 @@ record Plan(
   enum Part implements Report.Part {
     UPSERT,
     CONDITIONAL,
+    STEADY,
+    SCALE_OUT,
+    VERIFICATION,
     QUEUE,
     EXPORT;
 
     @Override
     public String word() {
-      return name().toLowerCase(Locale.ROOT);
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
   }
 
@@ -56,6 +67,7 @@ record Plan(
     Deque<String> words = new ArrayDeque<>(Arrays.asList(arguments));
     Set<Part> parts = EnumSet.noneOf(Part.class);
     boolean quick = words.contains("--quick");
+    boolean optimized = !words.contains("--c1");
     boolean large = false;
     int rows = quick ? 100_000 : 1_000_000;
     boolean json = false;
@@ -64,7 +76,7 @@ record Plan(
     while (!words.isEmpty()) {
       String word = words.remove();
       switch (word) {
-        case "--quick" -> {}
+        case "--quick", "--c1" -> {}
         case "--large" -> large = true;
         case "--json" -> json = true;
         case "--rows" -> rows = number(word, words, LARGE);
@@ -80,7 +92,8 @@ record Plan(
         rounds,
         large ? List.of(few, rows, LARGE) : List.of(few, rows),
         quick,
-        json);
+        json,
+        optimized);
   }
 
   private static Part part(String word) {

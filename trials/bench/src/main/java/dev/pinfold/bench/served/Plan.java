@@ -48,7 +48,8 @@ record Plan(
       Usage: ./dev bench-pins [OPTIONS] [PART...]
 
       Parts: import load cql-load cql-sstables
-             post post-loaded waking growth lists export start disk memory backup cluster (needs etcd)
+             post post-loaded waking verification followers
+             growth lists export start disk memory backup cluster (needs etcd)
       shards console (needs chromedriver) search feeds sinks caches drivers queries pinning (the last five need micromamba)
       ipfs-cluster ipfs-cluster-writes ipfs-cluster-large (need IPFS Cluster and a network namespace).
       The default is all parts.
@@ -90,6 +91,8 @@ record Plan(
     DRIVERS,
     QUERIES,
     WAKING,
+    VERIFICATION,
+    FOLLOWERS,
     GROWTH,
     PINNING,
     IPFS_CLUSTER,

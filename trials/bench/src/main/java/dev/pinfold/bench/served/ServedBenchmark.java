@@ -82,6 +82,8 @@ public final class ServedBenchmark {
       case IPFS_CLUSTER, IPFS_CLUSTER_WRITES, IPFS_CLUSTER_LARGE ->
           new IpfsClusterPart(plan, sets, report).run(part);
       case GROWTH -> GrowthPart.run(plan, sets.empty("growth"), report);
+      case VERIFICATION -> new VerificationPart(plan, sets, report).run();
+      case FOLLOWERS -> new FollowersPart(plan, sets, report).run();
       case WAKING -> {
         for (int peers : List.of(20, 200)) {
           new WakingPart(plan, report).run(sets.empty("waking"), peers);

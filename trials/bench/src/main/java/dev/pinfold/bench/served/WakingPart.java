@@ -1,31 +1,21 @@
 package dev.pinfold.bench.served;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.pinfold.bench.Report;
 import dev.pinfold.bench.served.Plan.Part;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 
 /// Counts the work lookups of waiting peers, with and without new pins. Each pin is allocated to
 /// two peers, which report it as pinned immediately.
 final class WakingPart {
 
-  private static final JsonMapper JSON = new JsonMapper();
   private static final double PINS_A_SECOND = 100;
 
   private final Plan plan;
   private final Report report;
-  private final LongAdder assignments = new LongAdder();
-  private volatile boolean ends;
 
   WakingPart(Plan plan, Report report) {
     this.plan = plan;
@@ -34,22 +24,16 @@ final class WakingPart {
 
   void run(Path data, int peers) throws Exception {
     List<String> ids = IntStream.range(0, peers).mapToObj(peer -> "peer-" + peer).toList();
-    List<Future<?>> agents = new ArrayList<>();
-    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
-        ServerProcess server = ServerProcess.start(plan, data);
-        PretendPeers _ = PretendPeers.start(server, ids)) {
-      ids.forEach(id -> agents.add(threads.submit(() -> work(server.adminPort(), id))));
+    try (ServerProcess server = ServerProcess.start(plan, data);
+        PretendPeers _ = PretendPeers.start(server, ids);
+        InstantAgents agents = new InstantAgents(server, ids)) {
       post(server);
-      measure(server, peers);
-      ends = true;
-    }
-    for (Future<?> agent : agents) {
-      agent.get();
+      measure(server, agents, peers);
     }
     PinSets.delete(data);
   }
 
-  private void measure(ServerProcess server, int peers) throws Exception {
+  private void measure(ServerProcess server, InstantAgents agents, int peers) throws Exception {
     Duration time = plan.phase();
     report.begin();
     double before = lookUps(server);
@@ -65,9 +49,9 @@ final class WakingPart {
         "/s",
         null,
         Report.print(share) + " % of a core");
-    long done = assignments.sum();
+    long done = agents.assignments();
     post(server);
-    done = assignments.sum() - done;
+    done = agents.assignments() - done;
     report.figure(
         Part.WAKING,
         peers + " peers: lookups per assignment",
@@ -89,32 +73,5 @@ final class WakingPart {
     return server
         .scrape()
         .value("pinfold_store_operation_seconds_count{operation=\"work\",outcome=\"ok\"}");
-  }
-
-  /// Does what an agent does, until the server ends.
-  private boolean work(int port, String peer) throws IOException {
-    String path = "/v1/peers/" + peer;
-    try (RawHttp http = new RawHttp(port)) {
-      while (!ends) {
-        List<String> items =
-            http.ask("GET", path + "/work?wait_ms=30000", "", "").orThrow().lines().toList();
-        StringBuilder acknowledgements = new StringBuilder();
-        for (String line : items) {
-          JsonNode item = JSON.readTree(line);
-          acknowledgements.append(
-              "{\"cid\":%s,\"epoch\":%s,\"state\":\"pinned\"}\n"
-                  .formatted(item.get("cid"), item.get("epoch")));
-        }
-        if (!items.isEmpty()) {
-          http.ask("POST", path + "/acks", "", acknowledgements.toString()).orThrow();
-          assignments.add(items.size());
-        }
-      }
-    } catch (IOException | IllegalStateException e) {
-      if (!ends) {
-        throw e;
-      }
-    }
-    return true;
   }
 }
