@@ -1975,7 +1975,7 @@ paths:
                 properties:
                   database:
                     type: string
-                    description: The id of the server's database, which its backup shares. Empty on the CQL store.
+                    description: The id of the server's database or keyspace, which its backup shares.
                   not_covered:
                     type: object
                     description: The kinds of data that the continuous backup does not contain (`pins`, `documents`), each with advice.

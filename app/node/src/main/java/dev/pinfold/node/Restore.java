@@ -7,6 +7,7 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
 import dev.pinfold.node.backup.Archives;
 import dev.pinfold.node.backup.BackupRestore;
+import dev.pinfold.node.backup.ExportRestore;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.StoreKind;
 import dev.pinfold.node.member.StandaloneConversion;
@@ -66,6 +67,14 @@ public final class Restore {
       try (Archive archive = Archives.open(Objects.requireNonNull(config.backup()))) {
         return BackupRestore.restore(config, reading.apply(archive), moment, check, warnings);
       }
+    }
+  }
+
+  /// Restores the configured backup of a keyspace.
+  public static ExportRestore.Restored run(ExportRestore restore, Moment moment)
+      throws IOException {
+    try (Closeable _ = mount(restore.config())) {
+      return restore.run(moment);
     }
   }
 

@@ -43,6 +43,11 @@ public final class Moment {
     return position.time() <= time && position.entry() <= entry;
   }
 
+  /// Returns whether this restore point includes a time.
+  boolean has(Instant other) {
+    return other.toEpochMilli() <= time;
+  }
+
   /// Returns whether this restore point is within or after a part.
   boolean reaches(Part part) {
     long first = part instanceof JournalSegment segment ? segment.first() : part.end().entry();

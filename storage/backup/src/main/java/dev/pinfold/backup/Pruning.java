@@ -24,7 +24,7 @@ public final class Pruning {
   /// @param bases which older base backups to keep, without the journal between them
   public record Policy(Duration everyMoment, Grid bases) {}
 
-  /// The retention decision for one base backup.
+  /// The retention decision for one base backup or [Export].
   ///
   /// @param why the reason for keeping or deleting it
   public record Fate(Instant moment, long bytes, boolean kept, String why) {}
@@ -44,10 +44,41 @@ public final class Pruning {
     this.chunks = archive.list(Chunk.FOLDER);
     this.held = !holds(true).isEmpty();
     Timeline timeline = archive.timeline();
-    chunks.keySet().removeIf(name -> timeline.isEmpty() || !Chunk.isName(name));
+    List<Export> exports = Export.list(archive);
+    boolean unused = timeline.isEmpty() && exports.isEmpty();
+    chunks.keySet().removeIf(name -> unused || !Chunk.isName(name));
     Set<Part> needed = needed(timeline, since(timeline, policy.everyMoment().toMillis()));
     this.pieces = timeline.pieces().stream().filter(segment -> !needed.contains(segment)).toList();
     decide(timeline.bases(), needed, policy.bases());
+    decide(exports, policy);
+  }
+
+  /// Keeps every export of the window, and older ones by the grid. As for base backups, the
+  /// interval
+  /// between two exports counts for at most half of the window.
+  private void decide(List<Export> all, Policy policy) {
+    long length = policy.everyMoment().toMillis();
+    long left = length;
+    List<Retention.Candidate> candidates = new ArrayList<>();
+    for (int i = all.size() - 1; i >= 0; i--) {
+      Export export = all.get(i);
+      if (i + 1 < all.size()) {
+        long interval = Duration.between(export.ended(), all.get(i + 1).ended()).toMillis();
+        left -= Math.clamp(interval, 0, Math.ceilDiv(length, 2));
+      }
+      candidates.add(
+          new Retention.Candidate(
+              export.name(), export.ended(), i, left > 0 ? "within keep-moments" : ""));
+    }
+    for (Retention.Fate fate : Retention.decide(policy.bases(), candidates)) {
+      Export export = all.get((int) fate.candidate().order());
+      fates.add(new Fate(export.ended(), export.bytes(), fate.kept(), fate.why()));
+      if (fate.kept()) {
+        export.chunks(archive).forEach(chunk -> chunks.remove(chunk.name()));
+      } else {
+        bases.add(export.name());
+      }
+    }
   }
 
   /// Returns the start of the point-in-time recovery window. The interval between two base backups

@@ -57,9 +57,14 @@ public record Verification(Restoration restoration, Path scratch) {
                 throw Archive.damaged("the restored data differs from the database");
               }
             });
-    String note = passed.at + " " + passed.moment + " " + passed.commit + " " + passed.documents;
-    restoration.archive().put(PASSED, note.getBytes(UTF_8));
+    record(restoration.archive(), passed);
     return passed;
+  }
+
+  /// Records a successful comparison with the database, for [#last].
+  public static void record(Archive archive, Passed passed) {
+    String note = passed.at + " " + passed.moment + " " + passed.commit + " " + passed.documents;
+    archive.put(PASSED, note.getBytes(UTF_8));
   }
 
   /// Verifies a restore point without comparing it with a database.
@@ -73,7 +78,7 @@ public record Verification(Restoration restoration, Path scratch) {
     try {
       Disk.deleteTree(scratch);
       Disk.makeDirectory(scratch);
-      requireRoom(GROWTH * restoration.archive().timeline().route(moment).bytes() + RESERVE);
+      requireRoom(scratch, GROWTH * restoration.archive().timeline().route(moment).bytes());
       Restoration.Restored restored = restoration.copy(moment, scratch, compare, null);
       try (Database copy =
           Database.open(
@@ -108,7 +113,8 @@ public record Verification(Restoration restoration, Path scratch) {
     return report.documents();
   }
 
-  private void requireRoom(long bytes) throws IOException {
+  static void requireRoom(Path scratch, long restored) throws IOException {
+    long bytes = restored + RESERVE;
     long free = Files.getFileStore(scratch).getUsableSpace();
     if (free < bytes) {
       throw new ProblemException(

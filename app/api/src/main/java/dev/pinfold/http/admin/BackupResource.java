@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Serves the backup routes: status, verification, and resuming unpins after a restore.
 /// @param backups null if backups are not configured
-/// @param database the id of the server's database; empty if it has none
+/// @param database the id of the server's database or keyspace
 /// @param notCovered the kinds of data that the backup does not contain, each with advice
 public record BackupResource(
     @Nullable Backups backups,

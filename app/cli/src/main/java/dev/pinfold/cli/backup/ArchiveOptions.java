@@ -10,6 +10,7 @@ import dev.pinfold.node.config.NodeConfig;
 import java.time.Clock;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -38,12 +39,6 @@ final class ArchiveOptions {
     return require(common, NodeConfig.read(node.file(), overrides(data)));
   }
 
-  /// Reads the configuration for a command that does not write to the configured pin store, which
-  /// may then be of any kind.
-  NodeConfig readForBackups(CommonOptions common, @Nullable String data) {
-    return require(common, NodeConfig.readForBackups(node.file(), overrides(data)));
-  }
-
   /// Returns whether the user named a server's configuration or admin address.
   boolean namesServer() {
     return node.file() != null || node.overrides().containsKey("admin.listen");
@@ -66,7 +61,16 @@ final class ArchiveOptions {
   }
 
   BackupConfig backup(CommonOptions common) {
-    return Objects.requireNonNull(readForBackups(common, null).backup());
+    return Objects.requireNonNull(read(common, null).backup());
+  }
+
+  /// Returns a callback that reports a count and stops the command when it is interrupted.
+  static LongConsumer counting(CommonOptions common, Progress progress) {
+    common.interruption().watch();
+    return done -> {
+      common.interruption().check();
+      progress.at(done);
+    };
   }
 
   /// Returns a restoration that reports progress and stops when the command is interrupted.

@@ -13,11 +13,16 @@ final class ArchiveOwner {
 
   private ArchiveOwner() {}
 
-  /// Returns the id of a running server's database: empty if it has none, and null if the server is
-  /// of an earlier release, which does not report it.
+  /// Returns the id of a running server's database: null, or empty with the CQL store, if the
+  /// server is of an earlier release.
   static @Nullable String idOf(ApiClient admin) {
     JsonNode id = StatusCommand.ask(admin).path("database");
     return id.isTextual() ? id.asText() : null;
+  }
+
+  /// Returns whether an id is that of a keyspace.
+  static boolean isKeyspace(@Nullable String id) {
+    return id != null && id.startsWith("cql-");
   }
 
   /// Fails if both ids are known and differ.

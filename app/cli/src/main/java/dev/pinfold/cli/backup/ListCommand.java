@@ -2,6 +2,7 @@ package dev.pinfold.cli.backup;
 
 import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.DocumentBackup;
+import dev.pinfold.backup.Export;
 import dev.pinfold.backup.Timeline;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.CommonOptions;
@@ -19,7 +20,8 @@ import picocli.CommandLine.Mixin;
 /// `pinfold backup ls`.
 @Command(
     name = "ls",
-    description = "Lists the point-in-time recovery windows of pins, and the backups of documents.",
+    description =
+        "Lists the point-in-time recovery windows of pins, and the backups of keyspaces and documents.",
     footer = {
       "",
       "Examples:",
@@ -39,11 +41,13 @@ final class ListCommand implements Callable<Integer> {
     try (Archive opened = Archives.open(archive.backup(common))) {
       List<Timeline.Stretch> windows = opened.timeline().stretches();
       List<DocumentBackup.Saved> documents = DocumentBackup.list(opened);
-      if (windows.isEmpty() && documents.isEmpty()) {
+      List<Export> exports = Export.list(opened);
+      if (windows.isEmpty() && documents.isEmpty() && exports.isEmpty()) {
         output.note("there is no backup at " + opened.location());
         return ExitCode.NOT_FOUND.number();
       }
       printWindows(windows, output);
+      printExports(exports, output);
       printDocuments(documents, output);
     }
     return ExitCode.DONE.number();
@@ -69,6 +73,24 @@ final class ListCommand implements Callable<Integer> {
             SizeText.of(one.bytes()),
             Integer.toString(one.pieces()),
             Long.toString(one.commit()));
+      }
+    }
+  }
+
+  private static void printExports(List<Export> all, Output output) {
+    try (Table table =
+        output.table(
+            Column.whole("KEYSPACE-BACKUP"),
+            Column.whole("STARTED"),
+            Column.number("PINS"),
+            Column.number("SIZE"))) {
+      for (Export one : all) {
+        table.row(
+            one,
+            one.ended().toString(),
+            one.began().toString(),
+            Long.toString(one.pins()),
+            SizeText.of(one.bytes()));
       }
     }
   }

@@ -12,11 +12,15 @@ import dev.pinfold.cli.command.Table;
 import dev.pinfold.node.backup.Archives;
 import dev.pinfold.node.config.BackupConfig;
 import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.config.StoreKind;
+import dev.pinfold.node.metrics.NodeMetrics;
+import dev.pinfold.node.store.Backends;
 import dev.pinfold.node.store.DatabaseIdFile;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -42,14 +46,14 @@ final class PruneCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    NodeConfig node = archive.readForBackups(common, null);
+    NodeConfig node = archive.read(common, null);
     BackupConfig config = Objects.requireNonNull(node.backup());
     Output output = common.output();
     try (Archive opened = Archives.open(config)) {
       if (archive.node.file() != null || archive.node.overrides().containsKey("data")) {
         ArchiveOwner.require(
             opened,
-            DatabaseIdFile.read(node),
+            databaseId(node),
             "correct backup.to, or prune with the configuration of the backup's server");
       }
       Pruning pruning = new Pruning(opened, config.keep(), Clock.systemUTC());
@@ -81,5 +85,14 @@ final class PruneCommand implements Callable<Integer> {
               : (yes ? "deleted: " : "--yes would delete ") + amount);
     }
     return ExitCode.DONE.number();
+  }
+
+  private static @Nullable String databaseId(NodeConfig node) throws IOException {
+    if (node.store() != StoreKind.CQL) {
+      return DatabaseIdFile.read(node);
+    }
+    try (Backends backends = new Backends(node, new NodeMetrics(), Clock.systemUTC())) {
+      return backends.configured().pins().history();
+    }
   }
 }

@@ -1,6 +1,7 @@
 package dev.pinfold.cli.backup;
 
 import dev.pinfold.backup.Archive;
+import dev.pinfold.backup.Export;
 import dev.pinfold.backup.Moment;
 import dev.pinfold.backup.Restoration;
 import dev.pinfold.backup.Verification;
@@ -20,6 +21,8 @@ import dev.pinfold.documents.Database;
 import dev.pinfold.node.Restore;
 import dev.pinfold.node.backup.Archives;
 import dev.pinfold.node.backup.BackupRestore;
+import dev.pinfold.node.backup.ExportRestore;
+import dev.pinfold.node.backup.ExportTrial;
 import dev.pinfold.node.backup.PastRequests;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.pins.state.StateImport;
@@ -110,10 +113,13 @@ public final class RestoreCommand implements Callable<Integer> {
               + " is a file: backup options do not apply to an exported state, which is always restored completely");
     }
     Moment moment = when.moment(common);
+    NodeConfig config = archive.read(common, place);
     if (pins.isEmpty()) {
-      return restoreAll(archive.read(common, place), moment).number();
+      return (ExportRestore.applies(config)
+              ? restoreKeyspace(config, moment)
+              : restoreAll(config, moment))
+          .number();
     }
-    NodeConfig config = archive.readForBackups(common, place);
     try (Archive opened = Archives.open(Objects.requireNonNull(config.backup()))) {
       return restorePins(config, opened, moment).number();
     }
@@ -149,6 +155,40 @@ public final class RestoreCommand implements Callable<Integer> {
     tell(database);
     output.note(NEXT);
     return ExitCode.DONE;
+  }
+
+  private ExitCode restoreKeyspace(NodeConfig config, Moment moment) throws IOException {
+    Output output = common.output();
+    ExportRestore.Restored restored;
+    try (Progress progress = output.progress("records", 0)) {
+      restored =
+          Restore.run(
+              new ExportRestore(
+                  config, check, ArchiveOptions.counting(common, progress), this::warn),
+              moment);
+    }
+    Export export = restored.export();
+    if (output.isJson()) {
+      output.json(
+          Json.object(
+              "pins",
+              restored.pins(),
+              "moment",
+              export.ended().toString(),
+              "commit",
+              export.change()));
+    }
+    output.note(String.format("%,d pins restored, with their owners", restored.pins()));
+    tell(export);
+    output.note("Set backup.to to a new location: this one stays with the original keyspace.");
+    output.note(NEXT);
+    return ExitCode.DONE;
+  }
+
+  private void tell(Export export) {
+    Output output = common.output();
+    output.note("  from     the backup taken between " + export.began() + " and " + export.ended());
+    output.note("  checked  all checksums" + (check ? ", every pin and index" : ""));
   }
 
   private void warn(String message) {
@@ -187,6 +227,16 @@ public final class RestoreCommand implements Callable<Integer> {
             ? Files.createTempDirectory(Files.createDirectories(config.data()), "past-pins-")
             : Files.createTempDirectory("past-pins-");
     try {
+      if (!Export.list(opened).isEmpty()) {
+        Export export = ExportRestore.choose(opened, moment, this::warn);
+        try (Database database = restoreAside(new ExportTrial(config, opened), export, aside)) {
+          check(database);
+          ExitCode code =
+              new PinRestorer(common, admin).run(new PastRequests(database, config), pins);
+          tell(export);
+          return code;
+        }
+      }
       Restoration.Restored restored;
       try (Progress progress = output.progress("MiB", 0)) {
         restored =
@@ -201,6 +251,12 @@ public final class RestoreCommand implements Callable<Integer> {
       }
     } finally {
       Disk.deleteTree(aside);
+    }
+  }
+
+  private Database restoreAside(ExportTrial trial, Export export, Path aside) throws IOException {
+    try (Progress progress = common.output().progress("records", 0)) {
+      return trial.restore(export, aside, ArchiveOptions.counting(common, progress));
     }
   }
 

@@ -2,6 +2,7 @@ package dev.pinfold.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.backup.Archive;
+import dev.pinfold.backup.Export;
 import dev.pinfold.backup.Verification;
 import dev.pinfold.base.Disk;
 import dev.pinfold.base.Problem;
@@ -13,7 +14,9 @@ import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Progress;
 import dev.pinfold.node.backup.Archives;
+import dev.pinfold.node.backup.ExportTrial;
 import dev.pinfold.node.config.BackupConfig;
+import dev.pinfold.node.config.NodeConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,22 +65,40 @@ final class VerifyCommand implements Callable<Integer> {
   }
 
   private void here() throws IOException {
-    BackupConfig config = archive.backup(common);
+    NodeConfig node = archive.read(common, null);
+    BackupConfig config = Objects.requireNonNull(node.backup());
     Path scratch =
         Files.isWritable(config.verifyIn())
             ? Files.createTempDirectory(config.verifyIn(), "backup-trial-")
             : Files.createTempDirectory("backup-trial-");
-    Verification.Passed passed;
-    try (Archive opened = Archives.open(config);
-        Progress progress = common.output().progress("MiB", 0)) {
-      passed =
-          new Verification(
-                  ArchiveOptions.restoration(opened, common, progress), scratch.resolve("copy"))
-              .run(when.moment(common));
+    try (Archive opened = Archives.open(config)) {
+      if (Export.list(opened).isEmpty()) {
+        database(opened, scratch.resolve("copy"));
+      } else {
+        keyspace(new ExportTrial(node, opened), scratch.resolve("copy"));
+      }
     } finally {
       Disk.deleteTree(scratch);
     }
-    tell(passed.commit(), passed.documents(), false);
+  }
+
+  private void database(Archive opened, Path scratch) throws IOException {
+    Verification.Passed passed;
+    try (Progress progress = common.output().progress("MiB", 0)) {
+      passed =
+          new Verification(ArchiveOptions.restoration(opened, common, progress), scratch)
+              .run(when.moment(common));
+    }
+    tell(passed.commit(), passed.documents(), false, false);
+  }
+
+  private void keyspace(ExportTrial trial, Path scratch) throws IOException {
+    Export export = Export.upTo(trial.archive(), when.moment(common)).getFirst();
+    long pins;
+    try (Progress progress = common.output().progress("lines", 0)) {
+      pins = trial.run(export, scratch, null, ArchiveOptions.counting(common, progress));
+    }
+    tell(export.change(), pins, false, true);
   }
 
   private void byServer(ApiClient admin) throws InterruptedException {
@@ -95,17 +116,26 @@ final class VerifyCommand implements Callable<Integer> {
       throw new ProblemException(
           Problem.of(Problem.Kind.CORRUPT, "verification_failed", failure.asText()));
     }
-    tell(backup.at("/verified/commit").asLong(), backup.at("/verified/documents").asLong(), true);
+    tell(
+        backup.at("/verified/commit").asLong(),
+        backup.at("/verified/documents").asLong(),
+        true,
+        ArchiveOwner.isKeyspace(ArchiveOwner.idOf(admin)));
   }
 
-  private void tell(long commit, long documents, boolean compared) {
+  /// @param documents for a keyspace, the number of pins
+  private void tell(long commit, long documents, boolean compared, boolean isKeyspace) {
+    String comparison =
+        isKeyspace
+            ? "; every unchanged pin matches the keyspace"
+            : "; every record matches the database";
     common
         .output()
         .thing(
             Json.object("commit", commit, "documents", documents, "compared", compared),
             Long.toString(commit),
             String.format(
-                "restored up to commit %d; %,d documents checked%s",
-                commit, documents, compared ? "; every record matches the database" : ""));
+                "restored up to commit %d; %,d %s checked%s",
+                commit, documents, isKeyspace ? "pins" : "documents", compared ? comparison : ""));
   }
 }

@@ -50,7 +50,7 @@ final class ContentCommands {
 
     @Override
     public Integer call() {
-      NodeConfig config = NodeConfig.readForBackups(node.file(), overrides());
+      NodeConfig config = NodeConfig.read(node.file(), overrides());
       ShardsConfig shards = config.shards();
       if (shards == null) {
         throw common.usage(

@@ -1,7 +1,6 @@
 package dev.pinfold.node.backup;
 
 import dev.pinfold.node.config.NodeConfig;
-import dev.pinfold.node.config.StoreKind;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -14,11 +13,7 @@ final class BackupCoverage {
   static Map<String, String> missing(NodeConfig config) {
     Map<String, String> missing = new LinkedHashMap<>();
     if (config.backup() == null) {
-      missing.put(
-          "pins",
-          config.store() == StoreKind.CQL
-              ? "schedule `pinfold export --all` or snapshots of the keyspace"
-              : "set backup.to");
+      missing.put("pins", "set backup.to");
     }
     if (config.shards() != null) {
       missing.put("documents", "schedule `pinfold cluster backup`");

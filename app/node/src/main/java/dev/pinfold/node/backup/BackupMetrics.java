@@ -15,7 +15,7 @@ record BackupMetrics(StartingBackups backups) implements MultiCollector {
   public MetricSnapshots collect() {
     Backups.Status status = backups.status();
     Backups.Verified verified = status.verified();
-    BackupWork work = backups.work().get();
+    RunningBackup work = backups.work().get();
     Archive.Traffic traffic = work == null ? new Archive.Traffic(0, 0, 0, 0, 0) : work.traffic();
     ScrapeBuilder scrape = new ScrapeBuilder();
     scrape.gauges(

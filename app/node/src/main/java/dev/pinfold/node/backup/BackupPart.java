@@ -1,6 +1,7 @@
 package dev.pinfold.node.backup;
 
 import dev.pinfold.backup.Archive;
+import dev.pinfold.backup.Export;
 import dev.pinfold.backup.Timeline;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -30,11 +31,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Continuous backup, and the suspension of unpinning after a restore.
+/// The backup of the pin store, and the suspension of unpinning after a restore.
 public final class BackupPart implements Part {
 
   private static final Logger LOG = LoggerFactory.getLogger(BackupPart.class);
@@ -71,11 +73,23 @@ public final class BackupPart implements Part {
     };
   }
 
-  private static BackupWork start(
+  private static RunningBackup start(
       NodeConfig config, BackupConfig backup, Context context, Closing closing) {
     Archive archive = Archives.open(backup);
     closing.add("archive", archive::close);
     Store store = context.store();
+    if (config.store() == StoreKind.CQL) {
+      KeyspaceBackup exports =
+          new KeyspaceBackup(
+              config,
+              Backends.host() + "/" + UUID.randomUUID(),
+              store.mover().serving()::now,
+              archive,
+              store.services().clock());
+      exports.start();
+      closing.add("backup", exports::close);
+      return exports;
+    }
     BackupWork work =
         new BackupWork(
             backup,
@@ -135,7 +149,9 @@ public final class BackupPart implements Part {
     BackupResource resource =
         new BackupResource(
             work,
-            database == null ? "" : database.identity(),
+            store.config().store() == StoreKind.CQL || database == null
+                ? store.mover().serving().now().pins().history()
+                : database.identity(),
             BackupCoverage.missing(store.config()),
             mark(context),
             store.pins(),
@@ -193,12 +209,16 @@ public final class BackupPart implements Part {
     try (Archive archive = Archives.open(config)) {
       List<Timeline.Stretch> times =
           archive.database() == null ? List.of() : archive.timeline().stretches();
+      List<Instant> ends =
+          times.isEmpty()
+              ? Export.list(archive).stream().map(Export::ended).toList()
+              : times.stream().map(Timeline.Stretch::to).toList();
       return Finding.ok(
           SUBJECT,
           archive.location()
-              + (times.isEmpty()
+              + (ends.isEmpty()
                   ? " is readable and contains no backup yet"
-                  : " can be restored up to " + times.getLast().to()));
+                  : " can be restored up to " + ends.getLast()));
     } catch (ProblemException e) {
       return Finding.failed(SUBJECT, e.problem().message(), MANUAL);
     }

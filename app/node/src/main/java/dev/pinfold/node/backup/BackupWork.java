@@ -4,7 +4,6 @@ import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.Archiver;
 import dev.pinfold.backup.Pruning;
 import dev.pinfold.documents.Database;
-import dev.pinfold.http.admin.Backups;
 import dev.pinfold.node.config.BackupConfig;
 import dev.pinfold.node.doctor.Finding.Status;
 import java.io.IOException;
@@ -14,7 +13,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /// backups and prunes, one verifies, and one monitors the others without ever waiting for the
 /// archive. An archive failure raises an alert and never affects requests.
 /// Thread-safe.
-public final class BackupWork implements Backups, AutoCloseable {
+public final class BackupWork implements RunningBackup {
 
   /// The names of alerts.
   public static final List<String> ALERTS =
@@ -55,7 +53,7 @@ public final class BackupWork implements Backups, AutoCloseable {
 
   private volatile @Nullable String pruningFailure;
   private long nextUpkeep = System.nanoTime();
-  private Set<String> told = Set.of();
+  private final AlertLog log = new AlertLog();
 
   /// @param scratch a dedicated directory on the database's file system
   /// @param archive the archive, which the caller closes
@@ -145,16 +143,7 @@ public final class BackupWork implements Backups, AutoCloseable {
   private void watch() throws InterruptedException {
     Map<String, String> alerts = new LinkedHashMap<>(status().alerts());
     put(alerts, "journal", BackupTask.attempt(database::trimJournal));
-    alerts.forEach(
-        (name, text) -> {
-          if (!told.contains(name)) {
-            LOG.atWarn().addKeyValue("alert", name).log("backup: {}", text);
-          }
-        });
-    told.stream()
-        .filter(name -> !alerts.containsKey(name))
-        .forEach(name -> LOG.atInfo().addKeyValue("alert", name).log("backup: alert resolved"));
-    told = alerts.keySet();
+    log.update(alerts);
   }
 
   @Override
@@ -190,11 +179,12 @@ public final class BackupWork implements Backups, AutoCloseable {
         alerts);
   }
 
-  Archive.Traffic traffic() {
+  @Override
+  public Archive.Traffic traffic() {
     return archive.traffic();
   }
 
-  private static void put(Map<String, String> alerts, String name, @Nullable String text) {
+  static void put(Map<String, String> alerts, String name, @Nullable String text) {
     if (text != null) {
       alerts.put(name, text);
     }

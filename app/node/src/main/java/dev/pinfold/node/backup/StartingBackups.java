@@ -9,12 +9,12 @@ import java.util.Objects;
 
 /// The backup as the admin API sees it, also while it has not started yet.
 /// @param sinceNanos the monotonic time of the first attempt to start it
-record StartingBackups(BackupConfig config, Component<BackupWork> work, long sinceNanos)
+record StartingBackups(BackupConfig config, Component<RunningBackup> work, long sinceNanos)
     implements Backups {
 
   @Override
   public Status status() {
-    BackupWork running = work.get();
+    RunningBackup running = work.get();
     if (running != null) {
       return running.status();
     }
@@ -32,7 +32,7 @@ record StartingBackups(BackupConfig config, Component<BackupWork> work, long sin
 
   @Override
   public long verify() {
-    BackupWork running = work.get();
+    RunningBackup running = work.get();
     if (running == null) {
       throw BackupVerifier.notReady(
           Objects.requireNonNullElse(work.failure(), "the backup is starting"));

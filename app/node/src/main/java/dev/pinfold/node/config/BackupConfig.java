@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.regex.Matcher;
 import org.jspecify.annotations.Nullable;
 
-/// The configuration of the continuous backup of the embedded database.
+/// The configuration of the backup of the pin store.
 /// @param to the destination: a bucket URL or an absolute path
 /// @param bucket the destination bucket; null if the destination is a directory
 /// @param defaultCredentials whether the bucket is accessed with the AWS SDK's provider chain
@@ -35,8 +35,8 @@ public record BackupConfig(
     Duration lease) {
 
   /// Reads the backup keys. Returns null if no backup is configured.
-  /// @param supported whether the pin store allows a destination
-  static @Nullable BackupConfig read(ConfigReader reader, Path data, boolean supported) {
+  /// @param shared whether several servers share the pin store
+  static @Nullable BackupConfig read(ConfigReader reader, Path data, boolean shared) {
     String to = Objects.requireNonNullElse(reader.get(BackupSettings.TO), "");
     Path verifyIn = reader.get(BackupSettings.VERIFY_IN);
     Duration every = reader.get(BackupSettings.EVERY);
@@ -67,12 +67,13 @@ public record BackupConfig(
       }
       return null;
     }
-    if (!supported) {
+    if (shared && config.restoreIfEmpty) {
       reader.wrong(
-          BackupSettings.TO,
-          "continuous backup requires the embedded or replicated store",
-          "null; use \"pinfold export --all\" to back up any store");
-    } else if (config.bucket == null && Path.of(to).startsWith(data.toAbsolutePath().normalize())) {
+          BackupSettings.RESTORE_IF_EMPTY,
+          "is not supported by the CQL store",
+          "false; restore a keyspace with \"pinfold restore\"");
+    }
+    if (config.bucket == null && Path.of(to).startsWith(data.toAbsolutePath().normalize())) {
       reader.wrong(
           BackupSettings.TO,
           "is inside the data directory and would be lost with it",

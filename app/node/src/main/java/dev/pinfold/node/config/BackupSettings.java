@@ -46,8 +46,8 @@ final class BackupSettings {
                   BackupSettings::place)),
           "null",
           "Backup destination: a directory on another disk, or a location in an S3-compatible"
-              + " object store. It must not be shared with another server. null disables"
-              + " backups.");
+              + " object store. Only the servers of one cluster or keyspace may share it. null"
+              + " disables backups.");
   static final Setting<@Nullable Path> KEY_FILE =
       KEYS.define(
           "key-file",
@@ -82,13 +82,15 @@ final class BackupSettings {
           ValueTypes.duration(Duration.ofSeconds(1), YEAR),
           "1d",
           "Interval between base backups, which copy only the table files that the archive"
-              + " lacks. Heavy write traffic triggers one sooner.");
+              + " lacks. Heavy write traffic triggers one sooner. With the CQL store, the interval"
+              + " between full backups.");
   static final Setting<Duration> KEEP_MOMENTS =
       KEYS.define(
           "keep-moments",
           ValueTypes.duration(Duration.ofSeconds(1), YEAR.multipliedBy(10)),
           "7d",
-          "Point-in-time recovery window: how far back any point in time can be restored.");
+          "Point-in-time recovery window: how far back any point in time can be restored."
+              + " With the CQL store, how long every backup is kept.");
   static final Setting<Grid> KEEP_BASES =
       KEYS.define(
           "keep-bases",

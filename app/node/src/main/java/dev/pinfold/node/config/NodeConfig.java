@@ -91,13 +91,6 @@ public record NodeConfig(
     return parse(layers(file, environment, overrides));
   }
 
-  /// Reads the configuration for a command that only accesses a backup location. Unlike a server,
-  /// such a command may have `backup.to` with any store.
-  /// @throws ProblemException as [#read(Path, Map)] does
-  public static NodeConfig readForBackups(@Nullable Path file, Map<String, String> overrides) {
-    return parse(layers(file, System.getenv(), overrides), false);
-  }
-
   /// Returns the effective value and source of every key, without secrets.
   /// @throws ProblemException as [#read(Path, Map)] does
   public static String effective(@Nullable Path file, Map<String, String> overrides) {
@@ -162,11 +155,6 @@ public record NodeConfig(
   }
 
   private static NodeConfig parse(ConfigLayers layers) {
-    return parse(layers, true);
-  }
-
-  /// @param continuous whether `backup.to` is meant for a continuous backup of the pin store
-  private static NodeConfig parse(ConfigLayers layers, boolean continuous) {
     ConfigReader reader = new ConfigReader(layers);
     Path data = reader.get(Settings.DATA);
     StoreKind store = reader.get(Settings.STORE);
@@ -190,7 +178,7 @@ public record NodeConfig(
             MemoryConfig.read(reader),
             reader.get(Settings.CHANGES_KEPT),
             LogConfig.read(reader),
-            BackupConfig.read(reader, data, !continuous || store != StoreKind.CQL),
+            BackupConfig.read(reader, data, store == StoreKind.CQL),
             ReplicatedConfig.read(reader, store),
             ShardsConfig.read(reader, store),
             CqlStoreConfig.read(reader),

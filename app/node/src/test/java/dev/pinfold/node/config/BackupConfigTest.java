@@ -37,9 +37,9 @@ class BackupConfigTest {
   }
 
   @Test
-  void commandsMayNameALocationWithTheCqlStore() {
+  void theCqlStoreHasABackupToo() {
     Map<String, String> keys = Map.of("store", "cql", "backup.to", "/mnt/documents");
-    assertEquals("/mnt/documents", NodeConfig.readForBackups(null, keys).backup().to());
+    assertEquals("/mnt/documents", NodeConfig.read(null, keys).backup().to());
   }
 
   @ParameterizedTest
@@ -52,7 +52,7 @@ class BackupConfigTest {
         "backup.to: s3://id:hush@pins/a                    | must be a directory or an S3 bucket",
         "backup.to: pinfold-data/backup                    | would be lost with it",
         "backup.restore-if-empty: true                     | other backup keys are set",
-        "{store: cql, backup.to: /b}                       | requires the embedded or replicated",
+        "{store: cql, backup: {to: /b, restore-if-empty: true}} | not supported by the CQL store",
         "backup: {to: /b, keep-bases: weekly}              | is not a retention grid",
         "backup: {to: /b, key-file: }                      | must not be empty",
         "backup: {to: /b, key-file: pom.xml, key-command: cat} | conflicts with backup.key-file",

@@ -8,6 +8,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
+import dev.pinfold.pins.BulkLoad;
 import dev.pinfold.pins.PastOperation;
 import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.move.Backend;
@@ -49,6 +50,9 @@ public final class StateImport {
   private long lines;
   private long batchBytes;
 
+  /// The store's bulk load, if it offers one. It takes the pins at the start of the export.
+  private @Nullable BulkLoad load;
+
   private StateImport(Backend into) {
     this.into = into;
   }
@@ -66,7 +70,25 @@ public final class StateImport {
   /// @throws IOException if reading fails
   public static Restored run(InputStream in, Backend into, LongConsumer progress)
       throws IOException {
-    return new StateImport(into).put(in, progress);
+    return run(in, into, progress, () -> {});
+  }
+
+  /// Imports all lines, and checks the result before the store is marked as complete.
+  ///
+  /// @param check throws to leave the store incomplete
+  public static Restored run(InputStream in, Backend into, LongConsumer progress, Runnable check)
+      throws IOException {
+    return new StateImport(into).put(in, progress, check);
+  }
+
+  /// Marks an empty store as incomplete before the export is opened, so that no server starts on it
+  /// if that fails.
+  ///
+  /// @throws ProblemException `target_not_empty`
+  public static void begin(Backend into) {
+    if (into.registry().get(KIND, MARK) == null) {
+      new StateImport(into).mark("not started");
+    }
   }
 
   /// Refuses a store that got only a part of a state.
@@ -79,12 +101,12 @@ public final class StateImport {
                   Problem.Kind.CONFLICT,
                   "store_incomplete",
                   "the store is incomplete because a restore did not finish; run the restore"
-                      + " again from the same file")
+                      + " again from the same file or backup")
               .with("store", store.name()));
     }
   }
 
-  private Restored put(InputStream in, LongConsumer progress) throws IOException {
+  private Restored put(InputStream in, LongConsumer progress, Runnable check) throws IOException {
     try (MappingIterator<StateLine> read =
         StateJson.MAPPER.readerFor(StateLine.class).readValues(in)) {
       StateLine first = read.hasNextValue() ? read.nextValue() : null;
@@ -102,10 +124,14 @@ public final class StateImport {
       }
       lines = 1;
       mark(begin.at().toString());
+      load = into.pins().bulkLoad();
       End end = null;
       while (end == null && read.hasNextValue()) {
         StateLine line = read.nextValue();
         end = line.end();
+        if (line.pin() == null) {
+          finishLoad(progress);
+        }
         if (end == null) {
           take(line);
           lines++;
@@ -122,11 +148,25 @@ public final class StateImport {
                     "the export is truncated or lines are missing; use a complete file")
                 .with("lines", lines));
       }
+      check.run();
       RestoreMark.set(into.registry(), begin.at());
       into.registry().remove(KIND, MARK);
       return new Restored(begin.at(), found);
     } catch (JsonProcessingException e) {
       throw unreadable(e.getOriginalMessage(), e);
+    } finally {
+      if (load != null) {
+        load.close();
+      }
+    }
+  }
+
+  private void finishLoad(LongConsumer progress) {
+    try (BulkLoad open = load) {
+      load = null;
+      while (open != null && open.step()) {
+        progress.accept(lines);
+      }
     }
   }
 
@@ -163,7 +203,12 @@ public final class StateImport {
     Cid gone = line.gone();
     PastOperation operation = line.operation();
     Small small = line.record();
-    if (image != null) {
+    if (image != null && load != null) {
+      // An earlier attempt may have added all pins already.
+      if (load.isReading()) {
+        load.add(image);
+      }
+    } else if (image != null) {
       pins.put(image.cid(), image);
       image.requests().forEach(request -> batchBytes += request.spec().heapBytes());
     } else if (gone != null) {

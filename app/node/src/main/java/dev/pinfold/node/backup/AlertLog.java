@@ -1,0 +1,28 @@
+package dev.pinfold.node.backup;
+
+import java.util.Map;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Logs each backup alert when it fires and when it resolves. Not thread-safe.
+final class AlertLog {
+
+  private static final Logger LOG = LoggerFactory.getLogger(AlertLog.class);
+
+  private Set<String> told = Set.of();
+
+  /// @param alerts the messages of all firing alerts, by name
+  void update(Map<String, String> alerts) {
+    alerts.forEach(
+        (name, text) -> {
+          if (!told.contains(name)) {
+            LOG.atWarn().addKeyValue("alert", name).log("backup: {}", text);
+          }
+        });
+    told.stream()
+        .filter(name -> !alerts.containsKey(name))
+        .forEach(name -> LOG.atInfo().addKeyValue("alert", name).log("backup: alert resolved"));
+    told = alerts.keySet();
+  }
+}

@@ -1,0 +1,126 @@
+package dev.pinfold.node.backup;
+
+import dev.pinfold.backup.Archive;
+import dev.pinfold.backup.Export;
+import dev.pinfold.backup.Moment;
+import dev.pinfold.backup.Verification;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.cql.pins.Check;
+import dev.pinfold.cql.pins.CqlPinStore;
+import dev.pinfold.documents.Database;
+import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.config.StoreKind;
+import dev.pinfold.node.metrics.NodeMetrics;
+import dev.pinfold.node.store.Backends;
+import dev.pinfold.node.store.UnfinishedRestore;
+import dev.pinfold.pins.move.Backend;
+import dev.pinfold.pins.state.StateImport;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.time.Clock;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+
+/// Restores the backup of a keyspace into the configured store, which must be empty.
+///
+/// @param check whether to check the restored store before it may be served
+/// @param progress receives the number of lines read so far; may throw to cancel
+/// @param warnings receives a message for each damaged backup that is skipped
+public record ExportRestore(
+    NodeConfig config, boolean check, LongConsumer progress, Consumer<String> warnings) {
+
+  /// The result of a restore.
+  public record Restored(Export export, long pins) {}
+
+  /// Returns whether a restore with this configuration is from the backup of a keyspace.
+  public static boolean applies(NodeConfig config) {
+    if (config.store() == StoreKind.CQL) {
+      return true;
+    }
+    try (Archive archive = Archives.open(Objects.requireNonNull(config.backup()))) {
+      return !Export.list(archive).isEmpty();
+    } catch (ProblemException _) {
+      // The other kind of restore reports this failure, after it has marked the data directory.
+      return false;
+    }
+  }
+
+  /// Returns the newest export up to a restore point whose objects are all intact. They are read
+  /// before anything is restored, because a partly restored store accepts no other export.
+  public static Export choose(Archive archive, Moment moment, Consumer<String> warnings)
+      throws IOException {
+    List<Export> candidates = Export.upTo(archive, moment);
+    for (int i = 0; ; i++) {
+      Export export = candidates.get(i);
+      try (InputStream in = export.open(archive)) {
+        in.transferTo(OutputStream.nullOutputStream());
+        return export;
+      } catch (ProblemException e) {
+        if (e.problem().kind() != Problem.Kind.CORRUPT || i + 1 == candidates.size()) {
+          throw e;
+        }
+        warnings.accept("skipping the backup of " + export.ended() + ": " + e.problem().message());
+      }
+    }
+  }
+
+  /// Runs the restore. No server starts on the store from now until a restore succeeds. The data
+  /// directory must be mounted.
+  public Restored run(Moment moment) throws IOException {
+    keepServersOut();
+    try (Archive archive = Archives.open(Objects.requireNonNull(config.backup()))) {
+      Export export = choose(archive, moment, warnings);
+      try (Backends backends = backends();
+          InputStream in = export.open(archive)) {
+        Backend into =
+            config.store() == StoreKind.CQL
+                ? backends.cqlToLoad("the backup of " + export.ended(), null)
+                : backends.configured();
+        long pins = StateImport.run(in, into, progress, () -> check(into, backends)).pins();
+        UnfinishedRestore.end(config);
+        return new Restored(export, pins);
+      }
+    }
+  }
+
+  private void keepServersOut() throws IOException {
+    if (config.store() != StoreKind.CQL) {
+      UnfinishedRestore.begin(config, UnfinishedRestore.Source.EXPORT);
+      return;
+    }
+    try (Backends backends = backends()) {
+      StateImport.begin(backends.configured());
+    } catch (ProblemException e) {
+      // The bulk load of an earlier attempt keeps them out already.
+      if (!e.problem().code().equals("load_unfinished")) {
+        throw e;
+      }
+    }
+  }
+
+  private Backends backends() {
+    return new Backends(config, new NodeMetrics(), Clock.systemUTC());
+  }
+
+  private void check(Backend restored, Backends backends) {
+    Database database = backends.database();
+    if (check && database != null) {
+      Verification.check(database, progress);
+    } else if (check && restored.pins() instanceof CqlPinStore keyspace) {
+      keyspace.awaitSettled();
+      keyspace.check().run(0, Integer.MAX_VALUE, false, ExportRestore::fail, progress::accept);
+    }
+  }
+
+  private static void fail(Check.Finding finding) {
+    throw new ProblemException(
+        Problem.of(
+            Problem.Kind.CORRUPT,
+            "backup_inconsistent",
+            "the restored keyspace failed its consistency check: " + finding));
+  }
+}

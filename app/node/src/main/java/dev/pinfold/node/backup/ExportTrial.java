@@ -1,0 +1,133 @@
+package dev.pinfold.node.backup;
+
+import dev.pinfold.backup.Archive;
+import dev.pinfold.backup.Export;
+import dev.pinfold.backup.Verification;
+import dev.pinfold.base.Disk;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.documents.Database;
+import dev.pinfold.documents.DatabaseOptions;
+import dev.pinfold.documents.storage.StoreOptions;
+import dev.pinfold.documents.transaction.EngineOptions;
+import dev.pinfold.model.Pin;
+import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.config.StoreKind;
+import dev.pinfold.pins.MovablePinStore;
+import dev.pinfold.pins.PinBatches;
+import dev.pinfold.pins.PinImage;
+import dev.pinfold.pins.documents.DocumentPinStore;
+import dev.pinfold.pins.documents.DocumentRegistry;
+import dev.pinfold.pins.move.Backend;
+import dev.pinfold.pins.rules.PinRules;
+import dev.pinfold.pins.state.StateImport;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// Restores an export into a temporary embedded store, to verify it or to read single pins.
+///
+/// @param archive the archive, which the caller closes
+public record ExportTrial(NodeConfig config, Archive archive) {
+
+  private static final int PAGE = 500;
+  private static final StoreOptions SMALL = new StoreOptions(64 << 20, 16 << 20);
+
+  /// A change can be committed this long after the time that it records.
+  private static final Duration MARGIN = Duration.ofMinutes(5);
+
+  /// Restores an export into an empty directory.
+  ///
+  /// @param progress receives the number of lines read so far; may throw to cancel
+  /// @return the open database, which the caller closes
+  public Database restore(Export export, Path directory, LongConsumer progress) throws IOException {
+    export.requireRoom(directory);
+    Database database =
+        Database.open(directory, DatabaseOptions.DEFAULT.with(EngineOptions.DEFAULT.with(SMALL)));
+    try (InputStream in = export.open(archive)) {
+      StateImport.run(in, backend(database), progress);
+      return database;
+    } catch (IOException | RuntimeException e) {
+      database.close();
+      throw e;
+    }
+  }
+
+  private Backend backend(Database database) {
+    return new Backend(
+        StoreKind.EMBEDDED.word(),
+        new DocumentPinStore(database, new PinRules(config.retry()), Clock.systemUTC()),
+        new DocumentRegistry(database));
+  }
+
+  /// Restores an export, checks the result, and deletes it.
+  ///
+  /// @param scratch a dedicated directory
+  /// @param live the store to compare the result with, or null
+  /// @return the number of restored pins
+  /// @throws ProblemException `backup_damaged`, `backup_inconsistent`, `backup_no_room`
+  public long run(
+      Export export, Path scratch, @Nullable MovablePinStore live, LongConsumer progress)
+      throws IOException {
+    Disk.deleteTree(scratch);
+    Files.createDirectories(scratch);
+    try (Database database = restore(export, scratch, progress)) {
+      Verification.check(database, _ -> stopIfInterrupted());
+      MovablePinStore copy = backend(database).pins();
+      if (live != null) {
+        for (List<Pin> page = PinBatches.page(live, null, PAGE);
+            !page.isEmpty();
+            page = PinBatches.page(live, page.getLast().cid(), PAGE)) {
+          compare(page, live, copy, export.began().minus(MARGIN));
+        }
+      }
+      return copy.pinCount();
+    } finally {
+      Disk.deleteTree(scratch);
+    }
+  }
+
+  private static void stopIfInterrupted() {
+    if (Thread.currentThread().isInterrupted()) {
+      throw new CancellationException();
+    }
+  }
+
+  /// Compares the pins that have not changed since the export, with all their requests.
+  private static void compare(
+      List<Pin> page, MovablePinStore live, MovablePinStore copy, Instant included) {
+    List<@Nullable Pin> copies = copy.pins(page.stream().map(Pin::cid).toList());
+    List<Pin> unchanged = new ArrayList<>();
+    for (int i = 0; i < page.size(); i++) {
+      Pin pin = page.get(i);
+      Pin restored = copies.get(i);
+      if (restored != null && restored.version() == pin.version()) {
+        unchanged.add(pin);
+      } else if (restored == null && pin.updated().isBefore(included)) {
+        throw differs(pin.cid() + " is missing");
+      }
+    }
+    Set<PinImage> restored = Set.copyOf(copy.images(unchanged, 0));
+    for (PinImage image : live.images(unchanged, 0)) {
+      if (!restored.contains(image)) {
+        throw differs(image.cid() + " differs from the keyspace");
+      }
+    }
+  }
+
+  private static ProblemException differs(String how) {
+    return new ProblemException(
+        Problem.of(
+            Problem.Kind.CORRUPT, "backup_damaged", "the backup is damaged: the pin " + how));
+  }
+}

@@ -1,0 +1,289 @@
+package dev.pinfold.node.backup;
+
+import dev.pinfold.backup.Archive;
+import dev.pinfold.backup.Export;
+import dev.pinfold.backup.ExportWriter;
+import dev.pinfold.backup.Moment;
+import dev.pinfold.backup.Pruning;
+import dev.pinfold.backup.Verification;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import dev.pinfold.node.config.BackupConfig;
+import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.doctor.Finding.Status;
+import dev.pinfold.pins.move.Backend;
+import dev.pinfold.pins.state.StateExport;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Backs up the CQL store with scheduled full exports, verifies them and prunes them.
+///
+/// Every server of the keyspace runs this. The archive is their only shared state: its newest
+/// export
+/// and verification show what is due, and its lease selects the server that does the work.
+/// Thread-safe.
+final class KeyspaceBackup implements RunningBackup {
+
+  private static final Logger LOG = LoggerFactory.getLogger(KeyspaceBackup.class);
+  private static final Duration TICK = Duration.ofMillis(200);
+  private static final Duration LOOK_MAX = Duration.ofMinutes(1);
+  private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+  /// Each attempt may read the whole keyspace, so failed work is not repeated sooner.
+  private static final Duration RETRY_MAX = Duration.ofMinutes(15);
+
+  /// Work that runs on a schedule, and waits before it is retried.
+  private final class Chore {
+    private volatile @Nullable String failure;
+    private Instant tried = Instant.EPOCH;
+
+    boolean mayRun() {
+      return failure == null
+          || isOver(tried, Collections.min(List.of(config.baseEvery(), RETRY_MAX)));
+    }
+
+    void run(BackupTask.Step step) throws InterruptedException {
+      failure = BackupTask.attempt(step);
+      tried = clock.instant();
+    }
+  }
+
+  private final BackupConfig config;
+  private final Supplier<Backend> store;
+  private final Archive archive;
+  private final ExportWriter writer;
+  private final ExportTrial trial;
+  private final Clock clock;
+  private final Instant started;
+  private final List<BackupTask> tasks;
+  private final Chore exporting = new Chore();
+  private final Chore pruning = new Chore();
+  private final Chore verifying = new Chore();
+
+  // Sequence numbers of verifications.
+  private final AtomicLong begun = new AtomicLong();
+  private final AtomicLong wanted = new AtomicLong();
+  private volatile long ended;
+
+  private volatile @Nullable String archiveFailure;
+  private volatile @Nullable Export newest;
+  private volatile Verification.@Nullable Passed passed;
+  private volatile boolean looked;
+  private long nextLook = System.nanoTime();
+
+  /// The export that failed its verification, and must be replaced.
+  private @Nullable Export damaged;
+
+  /// @param holder a name that no other running server has
+  /// @param archive the archive, which the caller closes
+  KeyspaceBackup(
+      NodeConfig node, String holder, Supplier<Backend> store, Archive archive, Clock clock) {
+    this.config = Objects.requireNonNull(node.backup());
+    this.store = store;
+    this.archive = archive;
+    this.writer = new ExportWriter(archive, holder, config.lease(), clock);
+    this.trial = new ExportTrial(node, archive);
+    this.clock = clock;
+    this.started = clock.instant();
+    AlertLog log = new AlertLog();
+    this.tasks =
+        List.of(
+            new BackupTask("exports", TICK, TICK.multipliedBy(2), this::step, () -> {}),
+            new BackupTask("watch", TICK, PATIENCE, () -> log.update(status().alerts()), () -> {}));
+  }
+
+  void start() {
+    tasks.forEach(BackupTask::start);
+  }
+
+  private void step() throws InterruptedException {
+    if (System.nanoTime() - nextLook >= 0) {
+      archiveFailure = BackupTask.attempt(this::doWhatIsDue);
+      Duration pause = Collections.min(List.of(config.baseEvery().dividedBy(4), LOOK_MAX));
+      nextLook = System.nanoTime() + pause.toNanos();
+    }
+    if (wanted.get() > ended) {
+      verifyNewest();
+    }
+  }
+
+  private void doWhatIsDue() throws InterruptedException {
+    String database = store.get().pins().history();
+    writer.requireOwn(database);
+    look();
+    archiveFailure = null;
+    if (!isExportDue() && !isVerificationDue()) {
+      return;
+    }
+    if (isExportDue()) {
+      // Pruning needs no lease and no writes, so it can free a full destination.
+      pruning.run(this::prune);
+    }
+    try (ExportWriter.Turn turn = writer.takeTurn(database)) {
+      // Another server may have finished just now.
+      look();
+      if (isExportDue()) {
+        exporting.run(() -> export(turn));
+        pruning.run(this::prune);
+      }
+      if (isVerificationDue()) {
+        verifyNewest();
+      }
+    } catch (ProblemException e) {
+      if (!e.problem().code().equals("backup_in_use")) {
+        throw e;
+      }
+      LOG.debug("another server is working on the backup");
+    }
+  }
+
+  /// Reads the archive's state. Another server's success also ends this server's failures.
+  private void look() {
+    List<Export> all = Export.list(archive);
+    Export last = all.isEmpty() ? null : all.getLast();
+    Verification.Passed verified = Verification.last(archive);
+    if (!Objects.equals(last, newest)) {
+      exporting.failure = null;
+      pruning.failure = null;
+    }
+    if (verified != null && verified.at().isAfter(verifying.tried)) {
+      verifying.failure = null;
+    }
+    newest = last;
+    passed = verified;
+    looked = true;
+  }
+
+  private boolean isExportDue() {
+    Export last = newest;
+    return exporting.mayRun()
+        && (last == null || last.equals(damaged) || isOver(last.began(), config.baseEvery()));
+  }
+
+  private boolean isVerificationDue() {
+    Verification.Passed last = passed;
+    return newest != null
+        && !config.verifyEvery().isZero()
+        && verifying.mayRun()
+        && (last == null || verifying.failure != null || isOver(last.at(), config.verifyEvery()));
+  }
+
+  /// A time in the future comes from a wrong clock, so the absolute difference is used.
+  private boolean isOver(Instant since, Duration length) {
+    return Duration.between(since, clock.instant()).abs().compareTo(length) >= 0;
+  }
+
+  private void export(ExportWriter.Turn turn) {
+    Backend from = store.get();
+    Export export =
+        turn.write(
+            from.pins().lastChange(),
+            from.pins().pinCount(),
+            sink -> StateExport.write(from, clock, sink));
+    newest = export;
+    LOG.atInfo()
+        .addKeyValue("to", archive.location())
+        .addKeyValue("pins", export.pins())
+        .log("keyspace backup completed");
+  }
+
+  private void prune() {
+    Pruning plan = new Pruning(archive, config.keep(), clock);
+    if (!plan.isHeld()) {
+      plan.run();
+    }
+  }
+
+  private void verifyNewest() throws InterruptedException {
+    long number = begun.incrementAndGet();
+    verifying.run(
+        () -> {
+          Backend live = store.get();
+          writer.requireOwn(live.pins().history());
+          Export export = Export.upTo(archive, Moment.NEWEST).getFirst();
+          Path scratch = config.verifyIn().resolve("backup-trial-" + live.pins().history());
+          try {
+            long pins = trial.run(export, scratch, live.pins(), _ -> {});
+            Verification.Passed now =
+                new Verification.Passed(clock.instant(), export.ended(), export.change(), pins);
+            Verification.record(archive, now);
+            passed = now;
+          } catch (ProblemException e) {
+            if (e.problem().kind() == Problem.Kind.CORRUPT) {
+              damaged = export;
+            }
+            throw e;
+          }
+        });
+    ended = number;
+  }
+
+  @Override
+  public long verify() {
+    String failure = archiveFailure;
+    if (failure != null) {
+      throw BackupVerifier.notReady(failure);
+    }
+    return wanted.accumulateAndGet(begun.get() + 1, Math::max);
+  }
+
+  @Override
+  public Status status() {
+    // Read this first, so that a caller who sees a finished verification also sees its result.
+    long verifications = ended;
+    Export last = newest;
+    Verification.Passed verified = passed;
+    Instant covered = last == null ? started : last.began();
+    Map<String, String> alerts = new LinkedHashMap<>();
+    BackupWork.put(alerts, "archiving", archiveFailure);
+    if (last == null && looked) {
+      alerts.put("gap", "nothing can be restored until the first backup completes");
+    }
+    if (isOver(covered, config.baseEvery().multipliedBy(2).plus(LOOK_MAX))) {
+      alerts.put("behind", "changes since " + covered + " may not be in any backup");
+    }
+    BackupWork.put(alerts, "base", exporting.failure);
+    BackupWork.put(alerts, "pruning", pruning.failure);
+    BackupWork.put(alerts, "verification", verifying.failure);
+    Instant since = verified == null ? started : verified.at();
+    if (!config.verifyEvery().isZero()
+        && isOver(since, config.verifyEvery().multipliedBy(2).plus(LOOK_MAX))) {
+      alerts.put("unverified", "no test restore has succeeded since " + since);
+    }
+    return new Status(
+        archive.location(),
+        config.key() != null,
+        last == null ? 0 : last.change(),
+        Duration.between(covered, clock.instant()).abs(),
+        last == null ? null : last.ended(),
+        verified == null
+            ? null
+            : new Verified(verified.at(), verified.commit(), verified.documents()),
+        verifications,
+        alerts);
+  }
+
+  @Override
+  public Archive.Traffic traffic() {
+    return archive.traffic();
+  }
+
+  /// Cancels the work in progress; the next server to get the lease starts it again.
+  @Override
+  public void close() {
+    tasks.forEach(BackupTask::cancel);
+    tasks.forEach(task -> task.await(PATIENCE));
+  }
+}

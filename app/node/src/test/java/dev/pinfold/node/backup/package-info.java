@@ -1,0 +1,4 @@
+@NullMarked
+package dev.pinfold.node.backup;
+
+import org.jspecify.annotations.NullMarked;

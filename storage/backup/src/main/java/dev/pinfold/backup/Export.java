@@ -1,0 +1,125 @@
+package dev.pinfold.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.github.luben.zstd.Zstd;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+
+/// A full logical backup in an archive: one stream of bytes, stored as chunks. It serves stores
+/// whose files and journal are out of reach. [ExportWriter] creates it and [Pruning] deletes it.
+///
+/// @param number the position among the archive's exports, which does not depend on any clock
+/// @param began every change that was acknowledged before this time is included
+/// @param ended no change after this time is included
+/// @param change the store's last change number at `began`
+/// @param pins the store's number of pins at `began`
+/// @param bytes the uncompressed length
+public record Export(
+    long number, Instant began, Instant ended, long change, long pins, long bytes) {
+
+  private static final String FOLDER = "exports";
+
+  /// Returns the complete exports, oldest first.
+  public static List<Export> list(Archive archive) {
+    return archive.list(FOLDER).keySet().stream()
+        .flatMap(name -> Names.numbers(name, 6).stream())
+        .map(n -> new Export(n[0], time(n[1]), time(n[2]), n[3], n[4], n[5]))
+        .sorted(Comparator.comparingLong(Export::number).thenComparing(Export::ended))
+        .toList();
+  }
+
+  private static Instant time(long millis) {
+    return Instant.ofEpochMilli(millis);
+  }
+
+  /// Returns the exports that contain nothing after a restore point, newest first.
+  ///
+  /// @throws ProblemException `backup_missing` if there are none
+  public static List<Export> upTo(Archive archive, Moment moment) {
+    List<Export> all = list(archive);
+    List<Export> found = all.reversed().stream().filter(one -> moment.has(one.ended)).toList();
+    if (found.isEmpty()) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.NOT_FOUND,
+              "backup_missing",
+              archive.location()
+                  + (all.isEmpty()
+                      ? " contains no backup of a keyspace"
+                      : " contains no backup that old; the oldest is of " + all.getFirst().ended)));
+    }
+    return found;
+  }
+
+  String name() {
+    return Names.of(
+        FOLDER, number, began.toEpochMilli(), ended.toEpochMilli(), change, pins, bytes);
+  }
+
+  List<Chunk> chunks(Archive archive) {
+    return new String(archive.require(name()), UTF_8).lines().map(Chunk::parse).toList();
+  }
+
+  /// Checks that a directory has the disk space for a test restore.
+  ///
+  /// @throws ProblemException `backup_no_room`
+  public void requireRoom(Path scratch) throws IOException {
+    Verification.requireRoom(scratch, bytes);
+  }
+
+  /// Opens the content, and protects it from pruning until the stream is closed. Reads throw the
+  /// problems of an [Archive].
+  public InputStream open(Archive archive) {
+    return new Content(archive, chunks(archive).iterator());
+  }
+
+  private static final class Content extends InputStream {
+    private final Archive archive;
+    private final Iterator<Chunk> chunks;
+    private final Hold hold;
+    private InputStream current = InputStream.nullInputStream();
+
+    Content(Archive archive, Iterator<Chunk> chunks) {
+      this.archive = archive;
+      this.chunks = chunks;
+      this.hold = new Hold(archive, InstantSource.system());
+    }
+
+    private InputStream current() throws IOException {
+      // A slow reader can spend longer on one chunk than a hold lasts.
+      hold.keep();
+      while (current.available() == 0 && chunks.hasNext()) {
+        Chunk chunk = chunks.next();
+        current =
+            new ByteArrayInputStream(
+                Zstd.decompress(archive.require(chunk.name()), chunk.length()));
+      }
+      return current;
+    }
+
+    @Override
+    public int read() throws IOException {
+      return current().read();
+    }
+
+    @Override
+    public int read(byte[] into, int offset, int length) throws IOException {
+      return current().read(into, offset, length);
+    }
+
+    @Override
+    public void close() {
+      hold.close();
+    }
+  }
+}

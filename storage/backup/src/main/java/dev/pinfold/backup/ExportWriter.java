@@ -1,0 +1,182 @@
+package dev.pinfold.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.github.luben.zstd.Zstd;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.pinfold.base.PeriodicTask;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import java.io.ByteArrayOutputStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/// Writes [exports][Export] to an archive that several servers share. They take turns with its
+/// [Lease].
+///
+/// Not thread-safe.
+public final class ExportWriter {
+
+  private static final String FILE = "export";
+
+  private final Archive archive;
+  private final Duration length;
+  private final InstantSource clock;
+
+  /// Also used by the thread that renews it.
+  @GuardedBy("this")
+  private final Lease lease;
+
+  /// Creates a writer that does not hold the lease yet.
+  ///
+  /// @param holder a name that no other running server has
+  /// @param length the duration of the lease
+  public ExportWriter(Archive archive, String holder, Duration length, InstantSource clock) {
+    this.archive = archive;
+    this.length = length;
+    this.clock = clock;
+    this.lease = new Lease(archive, holder, length, clock);
+  }
+
+  /// Checks that the archive is unused or belongs to a database. Writes nothing.
+  ///
+  /// @throws ProblemException `backup_of_another_database`
+  public void requireOwn(String database) {
+    String owner = archive.database();
+    if (owner != null && !owner.equals(database)) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.CONFLICT,
+              "backup_of_another_database",
+              archive.location()
+                  + " contains the backups of another keyspace or database: choose another"
+                  + " location. A restored keyspace also needs a new one"));
+    }
+  }
+
+  /// Assigns the archive to a database and acquires the lease.
+  ///
+  /// @throws ProblemException `backup_in_use`, `backup_of_another_database`
+  public Turn takeTurn(String database) {
+    archive.claim(database);
+    renew();
+    return new Turn();
+  }
+
+  private synchronized void renew() {
+    lease.take(() -> {});
+  }
+
+  private synchronized void release() {
+    lease.release();
+  }
+
+  /// The time during which this writer holds the lease and renews it in the background.
+  public final class Turn implements AutoCloseable {
+    private final PeriodicTask renewal;
+    private volatile @Nullable ProblemException lost;
+
+    private Turn() {
+      Duration every = length.dividedBy(3);
+      renewal =
+          new PeriodicTask(
+              Thread.ofPlatform().name("backup-lease").daemon(),
+              () -> {
+                renew();
+                return every;
+              },
+              failure -> {
+                // Any other failure of the archive also fails the export's own requests.
+                if (failure instanceof ProblemException e
+                    && e.problem().kind() == Problem.Kind.BUSY) {
+                  lost = e;
+                }
+                return every;
+              });
+      renewal.startAfter(every);
+    }
+
+    /// Writes an export. It is listed only when all of it is durable.
+    ///
+    /// @param content passes the export's bytes, in pieces, to its argument
+    /// @throws ProblemException `backup_in_use` if another server has taken the lease
+    public Export write(long change, long pins, Consumer<Consumer<byte[]>> content) {
+      Instant began = now();
+      try (Hold hold = new Hold(archive, clock)) {
+        Upload upload = new Upload(hold);
+        content.accept(upload::add);
+        upload.flush();
+        Instant ended = now();
+        renew();
+        if (!archive
+            .list(Chunk.FOLDER)
+            .keySet()
+            .containsAll(upload.chunks.stream().map(Chunk::name).toList())) {
+          throw Archive.damaged("chunks were deleted while a backup was in progress");
+        }
+        List<Export> earlier = Export.list(archive);
+        long number = earlier.isEmpty() ? 1 : earlier.getLast().number() + 1;
+        Export export = new Export(number, began, ended, change, pins, upload.offset);
+        archive.put(
+            export.name(),
+            upload.chunks.stream().map(Chunk::line).collect(Collectors.joining()).getBytes(UTF_8));
+        return export;
+      }
+    }
+
+    private Instant now() {
+      return Instant.ofEpochMilli(clock.millis());
+    }
+
+    /// Cuts the content into chunks. Existing chunks are replaced, because they may be damaged.
+    private final class Upload {
+      private final Hold hold;
+      private final List<Chunk> chunks = new ArrayList<>();
+      private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
+      private long offset;
+
+      Upload(Hold hold) {
+        this.hold = hold;
+      }
+
+      void add(byte[] piece) {
+        ProblemException loss = lost;
+        if (loss != null) {
+          throw loss;
+        }
+        hold.keep();
+        for (int at = 0; at < piece.length; ) {
+          int count = Math.min(piece.length - at, Chunk.BYTES - buffer.size());
+          buffer.write(piece, at, count);
+          at += count;
+          if (buffer.size() == Chunk.BYTES) {
+            flush();
+          }
+        }
+      }
+
+      void flush() {
+        byte[] bytes = buffer.toByteArray();
+        Chunk chunk = Chunk.of(FILE, offset, bytes);
+        archive.put(chunk.name(), Zstd.compress(bytes));
+        chunks.add(chunk);
+        offset += bytes.length;
+        buffer.reset();
+      }
+    }
+
+    /// Releases the lease.
+    @Override
+    public void close() {
+      renewal.stop();
+      renewal.join();
+      release();
+    }
+  }
+}
