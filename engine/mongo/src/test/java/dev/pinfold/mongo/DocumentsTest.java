@@ -177,6 +177,21 @@ final class DocumentsTest {
   }
 
   @Test
+  void aTransactionChecksAUniqueIndexAtEachWrite() {
+    things.createIndex(json("{a: 1}"), new IndexOptions().unique(true));
+    things.insertMany(List.of(json("{_id: 1, a: 1}"), json("{_id: 2, a: 2}")));
+    try (ClientSession session = served.client.startSession()) {
+      for (String duplicate : List.of("{a: 2}", "{a: 3}")) {
+        session.startTransaction();
+        things.updateOne(session, json("{_id: 1}"), json("{$set: {a: 3}}"));
+        things.insertOne(session, json("{a: 1}"));
+        assertCode(11_000, () -> things.insertOne(session, json(duplicate)));
+        session.abortTransaction();
+      }
+    }
+  }
+
+  @Test
   void anUpdateWaitsOnlyForItsOwnPaths() {
     things.insertOne(json("{_id: 'one', peers: {a: 0, b: 0}}"));
     served.database.transact(

@@ -73,7 +73,7 @@ final class Replay implements AutoCloseable {
   static String text(BsonValue value) {
     return value.isDocument()
         ? value.asDocument().toJson(TYPED)
-        : new BsonDocument("", value).toJson(TYPED);
+        : new BsonDocument("value", value).toJson(TYPED);
   }
 
   String run(BsonDocument command) {

@@ -6,6 +6,7 @@ import dev.pinfold.documents.index.IndexEntry;
 import dev.pinfold.documents.lock.rules.LockRequest;
 import dev.pinfold.documents.query.IndexDefinition;
 import dev.pinfold.documents.query.IndexRule;
+import dev.pinfold.documents.storage.DocumentLayout;
 import dev.pinfold.documents.storage.Keys;
 import dev.pinfold.documents.storage.RecordCursor;
 import dev.pinfold.documents.storage.Store;
@@ -22,10 +23,20 @@ import org.jspecify.annotations.Nullable;
 /// Creation takes two short exclusive locks on the collection: one announces the index to all
 /// writers, one to all readers. In between, small transactions lock batches of documents and insert
 /// their entries, while concurrent writers maintain their own. Inserting an entry twice is
-/// harmless, so an interrupted build can be resumed at any point.
+/// harmless, so an interrupted build can be resumed at any point. Until the first commit of another
+/// writer,
+/// each batch takes a shared lock on the collection instead of locking its documents.
 public final class Indexes {
 
   private static final int BATCH = 128;
+
+  /// The limits of a batch under a lock on the collection.
+  private static final int RANGE_DOCUMENTS = 1_024;
+
+  private static final int RANGE_BYTES = 256 << 10;
+
+  /// The key at which a build continues, and the number of documents before it.
+  private record Progress(byte[] next, long documents) {}
 
   private final Engine engine;
 
@@ -106,18 +117,31 @@ public final class Indexes {
   }
 
   private void build(CollectionState collection, IndexDefinition index, LongConsumer progress) {
-    byte[] start = Keys.collectionStart(collection.id());
-    long done = 0;
+    byte[] end = Keys.after(Keys.collectionStart(collection.id()));
+    Progress made = new Progress(Keys.collectionStart(collection.id()), 0);
+    // Each batch is one commit, so a further one shows that the database is in use.
+    for (long own = engine.lastSequence();
+        !Arrays.equals(made.next(), end) && engine.lastSequence() <= own;
+        own++) {
+      made = putRange(collection, index, made, end);
+      progress.accept(made.documents());
+    }
+    long done = made.documents();
     try (Store.View view = engine.store().view();
-        RecordCursor cursor = view.scan(start, Keys.after(start))) {
+        RecordCursor cursor = view.scan(made.next(), end)) {
       List<String> ids = new ArrayList<>(BATCH);
       boolean more = true;
       while (more) {
         more = cursor.next();
         if (more) {
           byte[] key = cursor.key();
-          ids.add(Keys.id(key));
-          cursor.seek(Keys.afterDocument(Arrays.copyOf(key, Keys.documentEnd(key))));
+          int length = Keys.documentEnd(key);
+          if (length == key.length) {
+            ids.add(Keys.id(key));
+          } else {
+            // A seek costs more than a step, so only the parts of a large document are skipped.
+            cursor.seek(Keys.afterDocument(Arrays.copyOf(key, length)));
+          }
         }
         if (ids.size() == BATCH || (!more && !ids.isEmpty())) {
           put(collection, index, ids);
@@ -128,6 +152,37 @@ public final class Indexes {
       }
     }
     engine.sync();
+  }
+
+  /// Inserts the entries of the next documents under one lock on the collection, which is much
+  /// faster
+  /// than locking and reading each, but makes writers wait.
+  private Progress putRange(
+      CollectionState collection, IndexDefinition index, Progress before, byte[] end) {
+    return engine.transact(
+        "build index " + index.name(),
+        Durability.BUFFERED,
+        List.of(new LockRequest.ReadCollection(collection.id())),
+        transaction -> {
+          long done = before.documents();
+          try (Store.View view = engine.store().view();
+              RecordCursor cursor = view.scan(before.next(), end)) {
+            for (long bytes = 0; cursor.next(); done++) {
+              byte[] key = cursor.key();
+              if (bytes >= RANGE_BYTES || done - before.documents() == RANGE_DOCUMENTS) {
+                return new Progress(key, done);
+              }
+              byte[] first = cursor.value();
+              byte[] packed = DocumentLayout.whole(view, key, first);
+              transaction.indexAgain(collection, index, key, packed);
+              bytes += packed.length;
+              if (DocumentLayout.isSpread(first)) {
+                cursor.seek(Keys.afterDocument(key));
+              }
+            }
+          }
+          return new Progress(end, done);
+        });
   }
 
   private void put(CollectionState collection, IndexDefinition index, List<String> ids) {

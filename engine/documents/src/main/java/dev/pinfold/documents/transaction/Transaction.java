@@ -517,9 +517,13 @@ public final class Transaction {
   void indexAgain(CollectionState collection, IndexDefinition index, String id) {
     byte[] packed = get(collection, id);
     if (packed != null) {
-      indexWrites.update(
-          List.of(index), collection, engine.documentKey(collection, id), null, packed);
+      indexAgain(collection, index, engine.documentKey(collection, id), packed);
     }
+  }
+
+  /// Inserts the entries of a document that the caller has locked and read.
+  void indexAgain(CollectionState collection, IndexDefinition index, byte[] key, byte[] packed) {
+    indexWrites.update(List.of(index), collection, key, null, packed);
   }
 
   /// Makes the commit write the collection's name if none has.

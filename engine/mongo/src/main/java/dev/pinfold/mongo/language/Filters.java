@@ -186,7 +186,11 @@ public record Filters(Context context) {
     return (ends, opens) -> {
       for (BsonValue end : ends) {
         Operation.progress((1L + (end.isArray() ? end.asArray().size() : 0)) * Operation.STEP);
-        if (test.test(end) || (opens && end.isArray() && end.asArray().stream().anyMatch(test))) {
+        if (test.test(end)
+            || (opens
+                && end.isArray()
+                && !(end instanceof PathResolver.Selected)
+                && end.asArray().stream().anyMatch(test))) {
           return true;
         }
       }
@@ -310,7 +314,9 @@ public record Filters(Context context) {
     long remainder = (long) Numbers.real(given.getLast());
     return value ->
         value instanceof BsonNumber number
-            && Numbers.isFinite(number)
+            && (number.isInt64()
+                || (number.doubleValue() >= Long.MIN_VALUE
+                    && number.doubleValue() < Long.MAX_VALUE))
             && number.longValue() % divisor == remainder;
   }
 

@@ -3,6 +3,7 @@ package dev.pinfold.mongo.language;
 import dev.pinfold.base.Operation;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Values;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -69,23 +70,29 @@ public record KeyPaths(List<List<String>> paths) {
   /// @param parallel the error code for paths that lead to different arrays
   public void forEach(
       BsonDocument document, boolean sparse, Code parallel, Consumer<List<BsonValue>> action) {
-    visit(
-        paths.stream().map(path -> new Place(document, path, 0, false, false).advanced()).toList(),
-        sparse,
-        parallel,
-        action);
+    List<Place> places = new ArrayList<>(paths.size());
+    for (List<String> path : paths) {
+      places.add(new Place(document, path, 0, false, false).advanced());
+    }
+    visit(places, sparse, parallel, action);
   }
 
   private static void visit(
       List<Place> places, boolean sparse, Code parallel, Consumer<List<BsonValue>> action) {
     Operation.progress((long) Operation.STEP * places.size());
-    List<Place> open = places.stream().filter(Place::isOpen).toList();
+    List<Place> open = new ArrayList<>(0);
+    List<BsonValue> key = new ArrayList<>(places.size());
+    boolean exists = false;
+    for (Place place : places) {
+      if (place.isOpen()) {
+        open.add(place);
+      }
+      key.add(Objects.requireNonNullElse(place.value(), BsonNull.VALUE));
+      exists |= place.value() != null;
+    }
     if (open.isEmpty()) {
-      if (!sparse || places.stream().anyMatch(place -> place.value() != null)) {
-        action.accept(
-            places.stream()
-                .<BsonValue>map(place -> Objects.requireNonNullElse(place.value(), BsonNull.VALUE))
-                .toList());
+      if (exists || !sparse) {
+        action.accept(key);
       }
       return;
     }

@@ -2,6 +2,7 @@ package dev.pinfold.mongo.language;
 
 import dev.pinfold.base.Operation;
 import dev.pinfold.mongo.values.Code;
+import dev.pinfold.mongo.values.Collation;
 import dev.pinfold.mongo.values.Fields;
 import dev.pinfold.mongo.values.Numbers;
 import dev.pinfold.mongo.values.Values;
@@ -57,7 +58,10 @@ record Modifiers(Context context) {
       Code.BAD_VALUE.unless(
           !result.isDouble() || old.isDouble() || given.isDouble(),
           "the result is too large for a long");
-      return result;
+      // An equal result of the same type is no change, even if it has other digits or a sign.
+      return result.getBsonType() == old.getBsonType() && Collation.SIMPLE.compare(result, old) == 0
+          ? old
+          : result;
     };
   }
 

@@ -70,8 +70,23 @@ public final class PathResolver {
           && (depth + 1 == path.size()
               || array.get(position).isDocument()
               || array.get(position).isArray())) {
-        walk(array.get(position), path, depth + 1, ends, below);
+        BsonValue element = array.get(position);
+        if (depth + 1 == path.size() && element instanceof BsonArray inner) {
+          Operation.progress(inner.size());
+          ends.add(new Selected(inner));
+        } else {
+          walk(element, path, depth + 1, ends, below);
+        }
       }
+    }
+  }
+
+  /// An array that the last name of a path selects by its position. A comparison does not look at
+  /// its
+  /// elements.
+  static final class Selected extends BsonArray {
+    Selected(BsonArray array) {
+      super(array);
     }
   }
 

@@ -28,6 +28,15 @@ record CoveredRange(Pushdown pushdown) {
 
   private static final int CONDITIONS_MAX = 16;
 
+  record Equality(Path path, Object value) {
+    /// Returns whether an index has an entry with the value for each match.
+    boolean isServedBy(IndexDefinition index) {
+      return index.paths().getFirst().equals(path)
+          && index.fields() == index.paths().size()
+          && (!index.sparse() || index.fields() == 1);
+    }
+  }
+
   private record Condition(Path path, String operator, Object value) {}
 
   /// Returns the range, or null if the index does not cover the filter.
@@ -101,6 +110,24 @@ record CoveredRange(Pushdown pushdown) {
       }
     }
     return all;
+  }
+
+  /// Returns the only condition of a filter other than `$expr`, if it requires one value.
+  @Nullable Equality equality(BsonDocument filter) {
+    List<Map.Entry<String, BsonValue>> conditions =
+        Filters.conjuncts(filter).filter(each -> !each.getKey().equals("$expr")).limit(2).toList();
+    List<BsonValue> values =
+        conditions.size() == 1 && !conditions.getFirst().getKey().startsWith("$")
+            ? Filters.wanted(conditions.getFirst().getValue())
+            : null;
+    if (values == null || values.size() != 1) {
+      return null;
+    }
+    Object value = plain(values.getFirst());
+    Path path = value == null ? null : pushdown.stored(conditions.getFirst().getKey());
+    return value != null && path != null && pushdown.isEqual(path, values.getFirst())
+        ? new Equality(path, value)
+        : null;
   }
 
   private static @Nullable Object plain(BsonValue value) {

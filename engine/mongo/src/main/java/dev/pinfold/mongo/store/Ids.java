@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.pinfold.documents.transaction.EngineOptions;
 import dev.pinfold.documents.value.Path;
 import dev.pinfold.documents.value.ValueReader;
+import dev.pinfold.documents.value.ValueType;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Collation;
 import dev.pinfold.mongo.values.Decimals;
@@ -77,9 +78,15 @@ public final class Ids {
 
   /// Reconstructs an `_id` from a key, for example for a deleted document.
   static BsonValue of(String key) {
+    if (!key.startsWith(MARK)) {
+      return new BsonString(key);
+    }
     Matcher made = MADE.matcher(key);
     if (!made.matches()) {
       return new BsonString(key);
+    }
+    if (made.group(2) != null) {
+      return Numbers.narrow(Long.parseLong(made.group(2)));
     }
     return made.group(1) == null
         ? StoredJson.read(key.substring(MARK.length()).getBytes(UTF_8))
@@ -110,12 +117,28 @@ public final class Ids {
     if (packed == null) {
       return null;
     }
-    BsonDocument stored = StoredJson.read(packed).asDocument();
+    StoredJson.reserve(packed);
+    return packed.type() == ValueType.OBJECT && packed.size() <= LazyDocument.BYTES_MAX
+        ? new LazyDocument(key, packed)
+        : identify(key, StoredJson.decode(packed).asDocument());
+  }
+
+  /// Returns a stored document as a client sees it, with `_id` first.
+  static BsonDocument identify(String key, BsonDocument stored) {
     BsonValue id = stored.get(MEMBER);
-    // A client that writes plain JSON may use $id for something else, as JSON Schema does.
-    return id != null && key(id).equals(key)
+    return id != null && isOwn(key, id)
         ? withName(renamed(stored, MEMBER, "_id", id), ESCAPED, MEMBER)
         : renamed(stored, "_id", "_id", of(key));
+  }
+
+  /// Returns the `_id` of a stored document, given its field `$id`.
+  static BsonValue of(String key, @Nullable BsonValue member) {
+    return member != null && isOwn(key, member) ? member : of(key);
+  }
+
+  /// A client that writes plain JSON may use `$id` for something else, as JSON Schema does.
+  private static boolean isOwn(String key, BsonValue member) {
+    return key(member).equals(key);
   }
 
   /// Renames a field in its place, if the document has it.

@@ -183,6 +183,11 @@ final class KeyPattern {
     return SortKey.of(value, collation, descending.get(field));
   }
 
+  /// Returns whether a document matches the partial filter.
+  boolean contains(BsonDocument document) {
+    return isIndexed.test(document);
+  }
+
   /// Fails if a document belongs in the index but cannot have keys.
   void requireIndexable(BsonDocument document) {
     if (isIndexed.test(document)) {

@@ -1,6 +1,8 @@
 package dev.pinfold.mongo.store;
 
 import dev.pinfold.documents.query.IndexDefinition;
+import dev.pinfold.mongo.language.KeyPaths;
+import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.CommandException;
 import dev.pinfold.mongo.values.Fields;
 import java.util.stream.Stream;
@@ -20,14 +22,12 @@ record ParallelArrays(Catalog catalog, Namespace namespace) {
     }
     for (IndexDefinition part : catalog.require(namespace).indexes()) {
       BsonDocument noted = catalog.note(namespace, part.name());
-      if (noted != null && noted.getDocument("key").size() > 1) {
-        KeyPattern pattern = pattern(new Fields("index", noted));
-        try {
-          pattern.requireIndexable(after);
-        } catch (CommandException e) {
-          if (before == null || !violates(pattern, before)) {
-            throw e;
-          }
+      if (noted != null && noted.getDocument("key").size() > 1 && violates(noted, after)) {
+        // The partial filter is compiled only in this rare case.
+        if (before == null
+            || !violates(noted, before)
+            || !pattern(new Fields("index", noted)).contains(before)) {
+          pattern(new Fields("index", noted)).requireIndexable(after);
         }
       }
     }
@@ -48,9 +48,10 @@ record ParallelArrays(Catalog catalog, Namespace namespace) {
     return KeyPattern.of(KeyPattern.definition(index, collated.document("collation"), false));
   }
 
-  private static boolean violates(KeyPattern pattern, BsonDocument document) {
+  private static boolean violates(BsonDocument index, BsonDocument document) {
     try {
-      pattern.requireIndexable(document);
+      KeyPaths.of(index.getDocument("key"))
+          .forEach(document, false, Code.CANNOT_INDEX_PARALLEL_ARRAYS, _ -> {});
       return false;
     } catch (CommandException _) {
       return true;

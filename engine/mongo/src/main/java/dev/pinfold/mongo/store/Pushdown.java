@@ -56,6 +56,8 @@ record Pushdown(Schema schema, Collation collation, MemoryBudget memory, Boolean
   /// The start of a regular expression that matches only ids with a hash tag.
   private static final Pattern PLACED = Pattern.compile("\\^\\\\\\{\\w");
 
+  private static final Pattern ID = Pattern.compile("^\\$id");
+
   /// Returns the only ids that the filter can match, or null if it does not restrict them.
   static @Nullable List<BsonValue> ids(Selection selection) {
     return Filters.conjuncts(selection.indexable())
@@ -185,7 +187,7 @@ record Pushdown(Schema schema, Collation collation, MemoryBudget memory, Boolean
             new String(
                 StoredJson.write(
                     new BsonDocument(
-                        path.toString().replaceFirst("^\\$id", "\"$0\""),
+                        ID.matcher(path.toString()).replaceFirst("\"$0\""),
                         new BsonDocument(operator, value))),
                 UTF_8)));
   }

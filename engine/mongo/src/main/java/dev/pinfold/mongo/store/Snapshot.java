@@ -28,15 +28,18 @@ import dev.pinfold.mongo.values.Numbers;
 import dev.pinfold.mongo.values.Scored;
 import dev.pinfold.mongo.values.Values;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -131,7 +134,13 @@ final class Snapshot implements AutoCloseable {
     }
     Filter placement = sharded ? Pushdown.placement(selection) : null;
     Pushdown pushdown = pushdown(namespace, selection, placement);
-    Filter pushed = pushdown.filter(selection.indexable());
+    BsonDocument indexable = selection.indexable();
+    Stream<BsonDocument> few =
+        sharded || selection.sorts() ? null : few(namespace, pushdown, indexable, plans);
+    if (few != null) {
+      return selection.among(few);
+    }
+    Filter pushed = pushdown.filter(indexable);
     Filter filter = placement == null ? pushed : new Filter.And(List.of(placement, pushed));
     KeyScan scan = placement == null ? keyScan(namespace, selection, pushdown, filter) : null;
     if (scan != null) {
@@ -164,6 +173,49 @@ final class Snapshot implements AutoCloseable {
     return selection.sorts()
         ? selection.among(documents)
         : inUsualOrder(namespace, selection, filter, plan, documents);
+  }
+
+  /// Returns the documents with one value in an index, sorted by id, or null unless the filter asks
+  /// for that and they are few. This avoids planning, which a `$lookup` would repeat for each
+  /// document.
+  private @Nullable Stream<BsonDocument> few(
+      Namespace namespace, Pushdown pushdown, BsonDocument filter, Consumer<Explanation> plans) {
+    CoveredRange.Equality equality = new CoveredRange(pushdown).equality(filter);
+    IndexDefinition index =
+        equality == null
+            ? null
+            : plainIndexes(namespace).stream()
+                .filter(equality::isServedBy)
+                .findFirst()
+                .orElse(null);
+    IndexScan all = index == null ? null : entries(namespace, index.name());
+    if (equality == null || index == null || all == null) {
+      return null;
+    }
+    List<String> keys = guarded(() -> firstKeys(all.equal(equality.value())));
+    if (keys.size() > FEW) {
+      return null;
+    }
+    plans.accept(new KeyScan(index.name(), List.of(), 1, false, false).explanation(keys.size()));
+    Map<BsonValue, String> byId = new TreeMap<>(Collation.SIMPLE);
+    keys.forEach(key -> byId.put(Ids.of(key), key));
+    return byId.values().stream().map(key -> get(namespace, key)).filter(Objects::nonNull);
+  }
+
+  /// Returns the keys of the documents that have an entry in a unique index.
+  List<String> holders(Namespace namespace, String index, List<String> values) {
+    IndexScan all = entries(namespace, index);
+    return all == null ? List.of() : guarded(() -> firstKeys(all.equal(values.toArray())));
+  }
+
+  private static List<String> firstKeys(IndexScan range) {
+    List<String> keys = new ArrayList<>();
+    try (IndexCursor cursor = range.open()) {
+      while (keys.size() <= FEW && cursor.next()) {
+        keys.add(cursor.id());
+      }
+    }
+    return keys;
   }
 
   /// Finds documents with the text index. Returns null if `$text` is only one of several

@@ -170,14 +170,13 @@ final class StoredJson {
     };
   }
 
-  /// Decodes a stored document, after reserving its memory.
-  static BsonValue read(ValueReader stored) {
+  /// Reserves the memory that decoding a stored document takes.
+  static void reserve(ValueReader stored) {
     int size = stored.size();
     Operation.progress(Operation.STEP + size);
     if (size > UNCOUNTED_BYTES_MAX) {
       Operation.current().reserveDocument(3L * size + count(stored) * MemoryBudget.FIELD_BYTES);
     }
-    return decode(stored);
   }
 
   /// Returns the number of values in a value. Containers count twice.

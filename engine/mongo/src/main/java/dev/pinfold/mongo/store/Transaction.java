@@ -37,6 +37,7 @@ public final class Transaction implements Workspace, AutoCloseable {
   private final Store store;
   private final Snapshot snapshot;
   private final MemoryBudget memory;
+  private final UniqueKeys unique;
   private final Map<Namespace, Map<String, Change>> written = new LinkedHashMap<>();
 
   /// The change event of each write, in order.
@@ -51,6 +52,7 @@ public final class Transaction implements Workspace, AutoCloseable {
     this.snapshot =
         new Snapshot(store.database.readView(), store.catalog(), store.database.isSharded());
     this.memory = memory;
+    this.unique = new UniqueKeys(store, snapshot, memory);
   }
 
   private @Nullable BsonDocument get(Namespace namespace, String key) {
@@ -130,7 +132,16 @@ public final class Transaction implements Workspace, AutoCloseable {
     } else if (!inEvents.contains(earlier.after())) {
       Optional.ofNullable(earlier.after()).ifPresent(memory::release);
     }
-    Optional.ofNullable(change.after()).ifPresent(memory::hold);
+    BsonDocument after = change.after();
+    if (after != null) {
+      memory.hold(after);
+    }
+    if (!store.database.isSharded() && store.catalog().has(namespace)) {
+      if (after != null) {
+        new ParallelArrays(store.catalog(), namespace).check(change.before(), after);
+      }
+      unique.write(namespace, key, change, own.keySet());
+    }
     BsonDocument event = store.event(namespace, change);
     events.add(() -> event);
     memory.hold(event.get("updateDescription", Values.MISSING));

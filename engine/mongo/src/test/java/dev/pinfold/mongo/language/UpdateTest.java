@@ -29,6 +29,7 @@ final class UpdateTest {
           {a: [1, 2], b: 1} | {$unset: {'a.0': 1, 'b.c': 1}} | {a: [null, 2], b: 1}
           {a: 2147483647} | {$inc: {a: 1, b: -0.0}} | {a: NumberLong(2147483648), b: -0.0}
           {a: NumberLong('9223372036854775807')} | {$inc: {a: 1}} | error 2
+          {a: 0.0, b: NumberDecimal('2')} | {$mul: {a: -1, b: NumberDecimal('1.0')}} | {a: 0.0, b: NumberDecimal('2')}
           {a: 'x'} | {$inc: {a: 1}} | error 14
           {a: NumberDecimal('1.10')} | {$mul: {a: 3, b: 2.5}} | {a: NumberDecimal('3.30'), b: 0.0}
           {a: 1, b: 'x'} | {$min: {a: 1.0, b: 5}, $max: {c: null}} | {a: 1, b: 5, c: null}

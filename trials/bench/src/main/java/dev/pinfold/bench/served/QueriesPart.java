@@ -20,7 +20,9 @@ record QueriesPart(Plan plan, PinSets sets, Report report) {
   private static final int BATCH = 5_000;
   private static final int ROUNDS_MIN = 3;
   private static final int ROUNDS_MAX = 1_000;
-  private static final Duration ROUNDS_FOR = Duration.ofSeconds(4);
+
+  /// The processor time of both servers after which a command has had enough rounds.
+  private static final Duration ROUNDS_FOR = Duration.ofSeconds(3);
 
   private static final String COLLATION = "collation: {locale: 'en', strength: 2}";
   private static final String INDEXES =
@@ -187,9 +189,13 @@ record QueriesPart(Plan plan, PinSets sets, Report report) {
       server.fastest = Long.MAX_VALUE;
       server.busy = 0;
     }
-    long end = System.nanoTime() + ROUNDS_FOR.toNanos();
+
     int rounds = 0;
-    for (; rounds < ROUNDS_MIN || (rounds < ROUNDS_MAX && System.nanoTime() < end); rounds++) {
+    for (;
+        rounds < ROUNDS_MIN
+            || (rounds < ROUNDS_MAX
+                && both.getFirst().busy + both.getLast().busy < ROUNDS_FOR.toNanos());
+        rounds++) {
       if (both.stream().map(server -> server.time(command)).distinct().count() > 1) {
         throw new IllegalStateException("the servers disagree on " + work.name());
       }
