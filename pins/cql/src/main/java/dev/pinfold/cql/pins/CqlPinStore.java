@@ -176,7 +176,7 @@ public final class CqlPinStore implements MovablePinStore {
             numbers,
             rows,
             events,
-            feed,
+            feed, statistics,
             List.of(coverage, usageCoverage, placementCoverage));
     this.usage =
         new CqlUsage(counts, new CountsCheck(counts, numbers), usageCoverage, scans::awaitMoment);

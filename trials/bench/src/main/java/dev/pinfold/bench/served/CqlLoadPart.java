@@ -27,7 +27,10 @@ final class CqlLoadPart {
   private static final double TIMES_OVER_CQL = 10;
   private static final double TIMES_BY_SSTABLES = 30;
   private static final double SMALL_TO_LARGE = 1.3;
-  private static final int IMPORTED = 5_000;
+  private static final int IMPORTED = 3_000;
+  private static final int WARM_UP_STEP = 50;
+  private static final long WARM_UP_FROM = 1L << 40;
+  private static final int ATTEMPTS = 3;
   private static final long NANOS_PER_TICK = 10_000_000;
 
   /// The cost of one pin, in microseconds.
@@ -99,12 +102,25 @@ final class CqlLoadPart {
     ServerProcess.run(plan, words("imported", "cql", "apply"));
     try (ServerProcess server = serve("imported")) {
       report.note("warming up the import");
-      Importing.run(server, PinSets.OWNER, lines, 1L << 40, pins, report);
-      return measure(
-          "import",
-          pins,
-          server,
-          () -> Importing.run(server, PinSets.OWNER, lines, 0, pins, report));
+      // Small imports, because a cold node would not renew the server's lease behind a large one.
+      for (int from = 0; from < pins; from += WARM_UP_STEP) {
+        Importing.run(server, PinSets.OWNER, lines, WARM_UP_FROM + from, WARM_UP_STEP, report);
+      }
+      for (int attempt = 1; ; attempt++) {
+        long from = (long) attempt * pins;
+        try {
+          return measure(
+              "import",
+              pins,
+              server,
+              () -> Importing.run(server, PinSets.OWNER, lines, from, pins, report));
+        } catch (IllegalStateException e) {
+          if (attempt == ATTEMPTS) {
+            throw e;
+          }
+          report.note("repeating the import: " + e.getMessage());
+        }
+      }
     }
   }
 

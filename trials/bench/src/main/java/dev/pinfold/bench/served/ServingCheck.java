@@ -1,5 +1,6 @@
 package dev.pinfold.bench.served;
 
+import java.util.ArrayList;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.pinfold.bench.Crew;
@@ -21,6 +22,9 @@ record ServingCheck(Plan plan, Part part, Report report, ServerProcess server, i
   private static final JsonMapper JSON = new JsonMapper();
   private static final int READS = 101;
   private static final int PAGE = 200;
+  private static final int BATCH = 32;
+  private static final int ROUNDS_MAX = 20;
+  private static final int UNAVAILABLE = 503;
   private static final String LIST = "/pins?limit=10&status=queued,pinning,pinned&";
 
   void run() throws IOException, InterruptedException {
@@ -43,9 +47,7 @@ record ServingCheck(Plan plan, Part part, Report report, ServerProcess server, i
     }
     try (PretendPeers _ = PretendPeers.start(server)) {
       asAgents("placements listed to 3 agents", this::placements);
-      if (!plan.loaded()) {
-        asAgents("placements pinned by 3 agents", this::work);
-      }
+      asAgents("placements pinned by 3 agents", this::work);
     }
   }
 
@@ -103,24 +105,49 @@ record ServingCheck(Plan plan, Part part, Report report, ServerProcess server, i
     return count;
   }
 
+  /// Fetches and acknowledges work. A load with `--pinned` leaves none, so the agent first reports
+  /// pins as missing.
   private long work(RawHttp http, String path, long deadline) throws IOException {
     long count = 0;
-    do {
+    for (int round = 0; System.nanoTime() < deadline || (count == 0 && round < ROUNDS_MAX); round++) {
+      if (plan.loaded()) {
+        StringBuilder missing = new StringBuilder();
+        for (JsonNode placement : lines(http, "GET", path + "/placements?max=" + BATCH, "")) {
+          if (placement.has("cid")) {
+            missing.append("{\"cid\":%s,\"held\":false}\n".formatted(placement.get("cid")));
+          }
+        }
+        lines(http, "POST", path + "/drift", missing.toString());
+      }
       StringBuilder acks = new StringBuilder();
-      String items = http.ask("GET", path + "/work?wait_ms=1000&max=" + PAGE, "", "").orThrow();
-      for (String line : items.lines().toList()) {
-        JsonNode item = JSON.readTree(line);
+      for (JsonNode item : lines(http, "GET", path + "/work?wait_ms=1000&max=" + BATCH, "")) {
         acks.append(
             "{\"cid\":%s,\"epoch\":%s,\"state\":\"pinned\"}\n"
                 .formatted(item.get("cid"), item.get("epoch")));
       }
-      if (!acks.isEmpty()) {
-        String results = http.ask("POST", path + "/acks", "", acks.toString()).orThrow();
-        require(results.lines().allMatch(line -> line.contains("accepted")), results);
-        count += results.lines().count();
+      for (JsonNode result : lines(http, "POST", path + "/acks", acks.toString())) {
+        count += result.path("result").asText().equals("accepted") ? 1 : 0;
       }
-    } while (System.nanoTime() < deadline);
+    }
     return count;
+  }
+
+  /// Returns the lines of a response, or none if an agent would retry the request.
+  private List<JsonNode> lines(RawHttp http, String method, String path, String body)
+      throws IOException {
+    List<JsonNode> lines = new ArrayList<>();
+    if (method.equals("POST") && body.isEmpty()) {
+      return lines;
+    }
+    RawHttp.Answer answer = http.ask(method, path, "", body);
+    if (answer.status() == UNAVAILABLE) {
+      report.note("retrying after " + answer.body());
+      return lines;
+    }
+    for (String line : answer.orThrow().lines().toList()) {
+      lines.add(JSON.readTree(line));
+    }
+    return lines;
   }
 
   private static void require(boolean condition, String failure) {

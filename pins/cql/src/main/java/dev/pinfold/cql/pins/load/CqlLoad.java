@@ -1,5 +1,6 @@
 package dev.pinfold.cql.pins.load;
 
+import dev.pinfold.cql.pins.stats.RangeSizes;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import dev.pinfold.base.Disk;
@@ -322,6 +323,7 @@ public final class CqlLoad implements BulkLoad {
     private final RowGroups groups = new RowGroups(codec, work.sorter(ROWS, state));
     private final Map<CountSubject, long[]> counts = new HashMap<>();
     private final PreparedStatement placement = target.cql().prepare(PlacementIndex.INSERT);
+    private final RangeSizes sizes = target.statistics().recount();
     private byte[] lastKey = {};
     private long pinCount;
     private long entryCount;
@@ -340,6 +342,7 @@ public final class CqlLoad implements BulkLoad {
       Pin pin = record.pin();
       write(record.partition(), record.rows());
       pinCount++;
+      sizes.add(pin, record.requests());
       byte[] cid = pin.cid().bytes();
       for (Entry entry : Lists.entriesOf(pin, record.requests())) {
         entries.add(entry.key(), cid);
@@ -358,6 +361,7 @@ public final class CqlLoad implements BulkLoad {
       counts.forEach(
           (subject, values) ->
               Counts.loaded(target.cql(), subject, values, state.number).forEach(groups::add));
+      target.statistics().correct(sizes);
       state.pins = pinCount;
       state.groups = groups.finish();
       begin(Stage.LISTS, entryCount, ENTRIES, ROWS, SAMPLES);

@@ -1,5 +1,6 @@
 package dev.pinfold.cql.pins.load;
 
+import dev.pinfold.cql.pins.stats.SlotStatistics;
 import com.datastax.oss.driver.api.core.metadata.schema.KeyspaceMetadata;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -23,6 +24,7 @@ public record LoadTarget(
     PinRows rows,
     Events events,
     FeedReader feed,
+    SlotStatistics statistics,
     List<Coverage> coverages) {
 
   KeyspaceMetadata keyspace() {
