@@ -1,5 +1,7 @@
 package dev.pinfold.cql.pins.load;
 
+import dev.pinfold.cql.pins.stats.SlotRange;
+import dev.pinfold.cql.pins.stats.StatsTable;
 import static dev.pinfold.cql.pins.load.LoadFixture.NOW;
 import static dev.pinfold.cql.pins.load.LoadFixture.assertConsistent;
 import static dev.pinfold.cql.pins.load.LoadFixture.assertHas;
@@ -68,6 +70,9 @@ class CqlLoadTest {
       assertTrue(load.status().finished());
     }
     assertFalse(Files.exists(directory.resolve("work")));
+    try (Cql cql = keyspace.cql()) {
+      assertEquals(60, new StatsTable(cql).read().stream().mapToLong(SlotRange::pins).sum());
+    }
 
     try (CqlPinStore store = keyspace.open()) {
       assertHas(store, images);
