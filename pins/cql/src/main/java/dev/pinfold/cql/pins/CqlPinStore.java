@@ -176,7 +176,8 @@ public final class CqlPinStore implements MovablePinStore {
             numbers,
             rows,
             events,
-            feed, statistics,
+            feed,
+            statistics,
             List.of(coverage, usageCoverage, placementCoverage));
     this.usage =
         new CqlUsage(counts, new CountsCheck(counts, numbers), usageCoverage, scans::awaitMoment);

@@ -1,6 +1,5 @@
 package dev.pinfold.bench.served;
 
-import java.util.ArrayList;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.pinfold.bench.Crew;
@@ -10,6 +9,7 @@ import dev.pinfold.bench.served.Plan.Part;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -109,7 +109,9 @@ record ServingCheck(Plan plan, Part part, Report report, ServerProcess server, i
   /// pins as missing.
   private long work(RawHttp http, String path, long deadline) throws IOException {
     long count = 0;
-    for (int round = 0; System.nanoTime() < deadline || (count == 0 && round < ROUNDS_MAX); round++) {
+    for (int round = 0;
+        System.nanoTime() < deadline || (count == 0 && round < ROUNDS_MAX);
+        round++) {
       if (plan.loaded()) {
         StringBuilder missing = new StringBuilder();
         for (JsonNode placement : lines(http, "GET", path + "/placements?max=" + BATCH, "")) {

@@ -1,6 +1,5 @@
 package dev.pinfold.cql.pins.load;
 
-import dev.pinfold.cql.pins.stats.RangeSizes;
 import com.datastax.oss.driver.api.core.cql.BoundStatement;
 import com.datastax.oss.driver.api.core.cql.PreparedStatement;
 import dev.pinfold.base.Disk;
@@ -15,6 +14,7 @@ import dev.pinfold.cql.pins.lists.ListLoader;
 import dev.pinfold.cql.pins.lists.Lists;
 import dev.pinfold.cql.pins.lists.PlacementIndex;
 import dev.pinfold.cql.pins.load.LoadState.Stage;
+import dev.pinfold.cql.pins.stats.RangeSizes;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.pins.BulkLoad;

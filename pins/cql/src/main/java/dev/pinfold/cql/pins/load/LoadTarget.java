@@ -1,6 +1,5 @@
 package dev.pinfold.cql.pins.load;
 
-import dev.pinfold.cql.pins.stats.SlotStatistics;
 import com.datastax.oss.driver.api.core.metadata.schema.KeyspaceMetadata;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -8,6 +7,7 @@ import dev.pinfold.cql.pins.changes.Events;
 import dev.pinfold.cql.pins.changes.FeedReader;
 import dev.pinfold.cql.pins.lists.Coverage;
 import dev.pinfold.cql.pins.rows.PinRows;
+import dev.pinfold.cql.pins.stats.SlotStatistics;
 import dev.pinfold.cql.pins.writers.Numbers;
 import dev.pinfold.cql.pins.writers.Writers;
 import dev.pinfold.cql.session.Cql;

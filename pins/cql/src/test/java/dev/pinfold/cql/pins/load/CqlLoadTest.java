@@ -1,7 +1,5 @@
 package dev.pinfold.cql.pins.load;
 
-import dev.pinfold.cql.pins.stats.SlotRange;
-import dev.pinfold.cql.pins.stats.StatsTable;
 import static dev.pinfold.cql.pins.load.LoadFixture.NOW;
 import static dev.pinfold.cql.pins.load.LoadFixture.assertConsistent;
 import static dev.pinfold.cql.pins.load.LoadFixture.assertHas;
@@ -17,6 +15,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.datastax.oss.driver.api.core.cql.Row;
 import dev.pinfold.cassandra.Ring;
 import dev.pinfold.cql.pins.CqlPinStore;
+import dev.pinfold.cql.pins.stats.SlotRange;
+import dev.pinfold.cql.pins.stats.StatsTable;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinRequest;
