@@ -2085,7 +2085,7 @@ paths:
     delete:
       operationId: removeMember
       tags: [cluster]
-      summary: Remove a member, unless the rest would lose quorum
+      summary: Remove a member, unless it has shard replicas or the rest would lose quorum
       responses:
         "200":
           $ref: "#/components/responses/Cluster"
@@ -3399,6 +3399,17 @@ components:
                     compared: {type: string, format: date-time}
                     fingerprint: {type: string}
               alerts: {type: object, additionalProperties: {type: string}}
+              documents:
+                type: object
+                description: Present if the responding member serves documents.
+                required: [shards, replicas, alerts]
+                properties:
+                  shards: {type: integer}
+                  replicas:
+                    type: object
+                    description: The number of shard replicas by node, including those of the directory.
+                    additionalProperties: {type: integer}
+                  alerts: {type: object, additionalProperties: {type: string}}
     NewToken:
       description: The new token.
       content:

@@ -15,8 +15,12 @@ import dev.pinfold.http.admin.ClusterResource;
 import dev.pinfold.http.admin.LocalResource;
 import dev.pinfold.http.admin.Membership;
 import dev.pinfold.node.config.Endpoint;
+import dev.pinfold.node.config.MemberAddress;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.ReplicatedConfig;
+import dev.pinfold.node.config.ShardsConfig;
+import dev.pinfold.node.documents.DocumentStore;
+import dev.pinfold.node.documents.DocumentsListener;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.lifecycle.Readiness;
 import dev.pinfold.node.listen.Apis;
@@ -24,6 +28,7 @@ import dev.pinfold.node.listen.Listener;
 import dev.pinfold.node.listen.SocketListener;
 import dev.pinfold.node.member.MemberMetrics;
 import dev.pinfold.node.member.MemberPort;
+import dev.pinfold.node.member.ReplicaReader;
 import dev.pinfold.node.metrics.NodeMetrics;
 import dev.pinfold.node.part.StandbyChecks;
 import dev.pinfold.node.relay.Relay;
@@ -31,18 +36,20 @@ import dev.pinfold.node.role.Follower;
 import dev.pinfold.node.role.Leader;
 import dev.pinfold.node.role.RoleApis;
 import dev.pinfold.node.role.ServerProcess;
+import dev.pinfold.node.shards.ShardMetrics;
 import dev.pinfold.node.store.Backends;
 import dev.pinfold.node.store.UnfinishedRestore;
 import dev.pinfold.pins.documents.DocumentPinStore;
 import dev.pinfold.pins.move.Mover;
-import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.state.StateImport;
+import dev.pinfold.replication.ClusterStatus;
 import dev.pinfold.replication.Leadership;
 import dev.pinfold.replication.Member;
 import dev.pinfold.replication.Readership;
 import dev.pinfold.replication.Tenant;
 import dev.pinfold.replication.Tenure;
 import dev.pinfold.replication.link.Link;
+import dev.pinfold.shards.ShardNode;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -54,7 +61,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A cluster member. Its listeners stay open for the life of the process and relay requests to the
 /// roles: a [Follower] while it belongs to the Raft group, and a [Leader] for each term that it
-/// leads.
+/// leads. If it serves documents, it is also a shard node for the life of the process.
 /// Thread-safe.
 final class ClusterMember implements Deployment, Tenant {
 
@@ -73,29 +80,40 @@ final class ClusterMember implements Deployment, Tenant {
   private final Readiness readiness = new Readiness();
   private final StandbyChecks checks;
   private final Member member;
+  private final ReplicaReader replica = new ReplicaReader();
+  private final @Nullable DocumentStore documents;
   private final Membership membership;
   private final Relay relay;
   private final Apis fronts;
   private final List<Listener> listeners;
   private volatile NodeConfig admitted;
+  private volatile @Nullable DocumentsListener documentsListener;
   private volatile @Nullable Running<Leader> leading;
   private volatile @Nullable Running<Follower> reading;
 
-  private ClusterMember(ServerProcess process, ReplicatedConfig replicated) {
+  private ClusterMember(ServerProcess process, ReplicatedConfig replicated, Closing closing) {
     this.process = process;
     this.config = process.config();
     this.admitted = config;
     this.checks = new StandbyChecks(config, Parts.ALL);
     this.member = new Member(replicated.options(config), this);
-    this.membership = new MemberPort(member, replicated);
+    // The shard node stops after the roles, whose backup and feeds read the documents.
+    Closing last = new Closing();
+    closing.add("shard node", last::run);
+    closing.add("member", member::close);
+    ShardsConfig shards = config.shards();
+    this.documents =
+        shards == null ? null : DocumentStore.ofShards(config, shards, this::shardSeeds, last);
+    this.membership =
+        new MemberPort(member, replicated, documents == null ? null : documents.node());
     this.relay = new Relay(replicated.name(), member);
     this.fronts =
         new Apis(
             config,
             new Apis.Callers(
                 _ -> null,
-                hash -> read(services -> services.owners().tokens().holding(hash)),
-                secret -> read(services -> services.sessions().token(secret))),
+                hash -> replica.peek(services -> services.owners().tokens().holding(hash)),
+                secret -> replica.peek(services -> services.sessions().token(secret))),
             process.budgets(),
             process.observer(),
             process.clock());
@@ -106,16 +124,40 @@ final class ClusterMember implements Deployment, Tenant {
   static ClusterMember start(ServerProcess process, Closing closing) {
     verifyFitToFound(process.config());
     ClusterMember node =
-        new ClusterMember(process, Objects.requireNonNull(process.config().replicated()));
-    closing.add("member", node.member::close);
+        new ClusterMember(process, Objects.requireNonNull(process.config().replicated()), closing);
     closing.add("member metrics", process.metrics().offer(new MemberMetrics(node.member::status)));
     node.readiness.check("member", () -> node.member.status().unready());
     Listener.startAll(node.listeners, closing);
     node.member.start();
+    node.serveDocuments(closing);
     closing.add("part checks", node.checks::close);
     node.checks.start();
     closing.add("lead", node::retire);
     return node;
+  }
+
+  /// Returns the addresses of the members' shard nodes. The list is empty until this member has
+  /// joined, so a server that the cluster has not admitted neither joins nor bootstraps shards.
+  private List<String> shardSeeds() {
+    ClusterStatus status = member.status();
+    if (status.unready() != null) {
+      return List.of();
+    }
+    return status.members().stream()
+        .map(other -> MemberAddress.of(other.name() + "=" + other.address()))
+        .map(other -> ShardsConfig.nodeOf(other).address().toString())
+        .toList();
+  }
+
+  private void serveDocuments(Closing closing) {
+    if (documents != null) {
+      ShardNode node = Objects.requireNonNull(documents.node());
+      closing.add("shard metrics", process.metrics().offer(new ShardMetrics(node::status)));
+      DocumentsListener listener =
+          new DocumentsListener(config, documents, replica, process.clock());
+      closing.add("MongoDB listener", listener::close);
+      documentsListener = listener;
+    }
   }
 
   /// Before a database becomes a replica, rejects it if a standalone server would not serve it.
@@ -168,19 +210,6 @@ final class ClusterMember implements Deployment, Tenant {
     exchange.answer(200, "text/plain", id.getBytes(StandardCharsets.US_ASCII));
   }
 
-  /// Runs a lookup on the local replica. Returns null while the replica is not readable.
-  private <T> @Nullable T read(Function<Services, @Nullable T> lookup) {
-    Running<Follower> now = reading;
-    if (now == null || !now.tenure().enter()) {
-      return null;
-    }
-    try {
-      return lookup.apply(now.role().services());
-    } finally {
-      now.tenure().leave();
-    }
-  }
-
   @Override
   public synchronized Runnable begin(Tenure tenure) {
     return Closing.orClosed(closing -> begin(tenure, closing));
@@ -192,7 +221,9 @@ final class ClusterMember implements Deployment, Tenant {
       case Leadership leadership -> {
         Function<String, Path> scratch =
             name -> tenure.scratch().resolve(name + "-" + UUID.randomUUID());
-        Leader leader = Leader.start(process, Parts.of(membership), backends, scratch, closing);
+        Leader leader =
+            Leader.start(
+                process, Parts.of(membership), backends, () -> documents, scratch, closing);
         leader.announce("this member is now the leader", closing);
         DocumentPinStore.expectRelayed(tenure.database());
         leader.take(admitted);
@@ -203,6 +234,7 @@ final class ClusterMember implements Deployment, Tenant {
         Follower follower = Follower.start(process, backends, closing);
         follower.apis().policies().admit(admitted);
         reading = new Running<>(tenure, follower);
+        replica.begin(readership, follower.services());
         relay.read(new Relay.Desk<>(readership, follower.apis().byName()));
       }
     }
@@ -256,6 +288,11 @@ final class ClusterMember implements Deployment, Tenant {
   @Override
   public List<Listener> listeners() {
     return listeners;
+  }
+
+  @Override
+  public @Nullable DocumentsListener documents() {
+    return documentsListener;
   }
 
   /// Returns null, because a member recovers without a restart.

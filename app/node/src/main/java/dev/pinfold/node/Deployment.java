@@ -2,6 +2,7 @@ package dev.pinfold.node;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.documents.DocumentsListener;
 import dev.pinfold.node.lifecycle.Readiness;
 import dev.pinfold.node.listen.Listener;
 import dev.pinfold.node.role.Leader;
@@ -18,6 +19,9 @@ interface Deployment {
   Readiness readiness();
 
   List<Listener> listeners();
+
+  /// Returns the MongoDB listener, or null if it is disabled.
+  @Nullable DocumentsListener documents();
 
   /// Applies the credentials of a reloaded configuration.
   void take(NodeConfig changed);

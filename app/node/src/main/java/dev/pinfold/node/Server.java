@@ -9,6 +9,7 @@ import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.PrivateFiles;
 import dev.pinfold.node.config.Secret;
 import dev.pinfold.node.config.TlsConfig;
+import dev.pinfold.node.documents.DocumentsListener;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.listen.Listener;
 import dev.pinfold.node.log.Logs;
@@ -25,6 +26,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -183,6 +185,7 @@ public final class Server implements AutoCloseable {
   /// changed keys that do need one.
   void take(NodeConfig changed) {
     node.take(changed);
+    Optional.ofNullable(node.documents()).ifPresent(documents -> documents.take(changed));
     node.listeners().forEach(Listener::renew);
     if (!Objects.equals(adminToken, changed.admin().token())) {
       adminToken = changed.admin().token();
@@ -228,9 +231,8 @@ public final class Server implements AutoCloseable {
 
   /// Returns the MongoDB connection string, or null if that listener is disabled.
   public @Nullable String documentsUri() {
-    return node instanceof Standalone single && single.documents() != null
-        ? single.documents().uri()
-        : null;
+    DocumentsListener documents = node.documents();
+    return documents == null ? null : documents.uri();
   }
 
   private @Nullable InetSocketAddress address(Endpoint endpoint) {

@@ -1,21 +1,20 @@
 package dev.pinfold.node;
 
 import dev.pinfold.base.Problem;
-import dev.pinfold.documents.Database;
 import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.documents.DocumentStore;
 import dev.pinfold.node.documents.DocumentsListener;
+import dev.pinfold.node.documents.PinReader;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.lifecycle.Readiness;
 import dev.pinfold.node.listen.Listener;
 import dev.pinfold.node.listen.SocketListener;
-import dev.pinfold.node.part.Part;
 import dev.pinfold.node.role.Leader;
 import dev.pinfold.node.role.ServerProcess;
 import dev.pinfold.node.store.Backends;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A server that is the leader of its own store for the life of the process.
@@ -28,21 +27,27 @@ record Standalone(Leader leader, List<Listener> listeners, @Nullable DocumentsLi
       ServerProcess process, Function<Leader, List<Listener>> listen, Closing closing) {
     NodeConfig config = process.config();
     Backends backends = new Backends(config, process.metrics(), process.clock());
-    Leader leader = Leader.start(process, Parts.ALL, backends, config.data()::resolve, closing);
+    Leader leader =
+        Leader.start(
+            process,
+            Parts.ALL,
+            backends,
+            () -> DocumentStore.open(config, closing),
+            config.data()::resolve,
+            closing);
     List<Listener> listeners = listen.apply(leader);
     Listener.startAll(listeners, closing);
     leader.announce("node is ready", closing);
     if (!config.mongodb().enabled()) {
       return new Standalone(leader, listeners, null);
     }
-    Supplier<Database> ofPart =
-        leader.parts().stream()
-            .map(Part.Running::documents)
-            .filter(Objects::nonNull)
-            .findAny()
-            .orElse(null);
-    DocumentsListener documents = new DocumentsListener(config, leader.services(), ofPart);
-    closing.add("documents", documents::close);
+    DocumentsListener documents =
+        new DocumentsListener(
+            config,
+            Objects.requireNonNull(leader.documents()),
+            PinReader.of(leader.services()),
+            process.clock());
+    closing.add("MongoDB listener", documents::close);
     leader.readiness().check("documents", documents::failure);
     return new Standalone(leader, listeners, documents);
   }
@@ -62,9 +67,6 @@ record Standalone(Leader leader, List<Listener> listeners, @Nullable DocumentsLi
   @Override
   public void take(NodeConfig changed) {
     leader.take(changed);
-    if (documents != null) {
-      documents.take(changed);
-    }
   }
 
   @Override

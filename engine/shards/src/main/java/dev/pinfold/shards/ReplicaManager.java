@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -37,14 +38,16 @@ final class ReplicaManager implements AutoCloseable {
   private static final long RESERVE_BYTES = 1L << 30;
 
   private final NodeOptions options;
+  private final Supplier<List<String>> seeds;
   private final Host host;
   private final Seldom seldom = new Seldom();
 
   /// The running replicas by volume name.
   private final Map<String, RunningReplica> running = new ConcurrentHashMap<>();
 
-  ReplicaManager(NodeOptions options, Host host) {
+  ReplicaManager(NodeOptions options, Supplier<List<String>> seeds, Host host) {
     this.options = options;
+    this.seeds = seeds;
     this.host = host;
   }
 
@@ -89,7 +92,7 @@ final class ReplicaManager implements AutoCloseable {
       running.put(
           name,
           new RunningReplica(
-              shard, copy, options.volumes().open(name, shard.tier()), options, host));
+              shard, copy, options.volumes().open(name, shard.tier()), options, seeds, host));
       return true;
     } catch (IOException | ProblemException e) {
       seldom.say(
@@ -114,6 +117,13 @@ final class ReplicaManager implements AutoCloseable {
       }
     }
     return null;
+  }
+
+  /// Asks the leader of a shard, if it is on this node, to hand over to the replica on another.
+  void transferLeadership(int shard, String node) {
+    if (leader(shard) instanceof ShardLeader leader) {
+      leader.preferLeader(node);
+    }
   }
 
   /// Returns the load of each shard that this node leads.

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A shard replica on this node. It is a member of the shard's Raft group, and has a [Leader] while
@@ -32,15 +33,23 @@ import org.jspecify.annotations.Nullable;
 final class RunningReplica implements Tenant, AutoCloseable {
   private final int shard;
   private final NodeOptions options;
+  private final Supplier<List<String>> seeds;
   private final Host host;
   private final Path directory;
   private final Member member;
   private volatile @Nullable Leader leader;
   private volatile @Nullable Readership readership;
 
-  RunningReplica(Shard shard, Copy copy, Path directory, NodeOptions options, Host host) {
+  RunningReplica(
+      Shard shard,
+      Copy copy,
+      Path directory,
+      NodeOptions options,
+      Supplier<List<String>> seeds,
+      Host host) {
     this.shard = shard.id();
     this.options = options;
+    this.seeds = seeds;
     this.host = host;
     this.directory = directory;
     ShardMap map = host.router().map();
@@ -109,7 +118,12 @@ final class RunningReplica implements Tenant, AutoCloseable {
         Leader begun =
             shard == Shard.DIRECTORY
                 ? new DirectoryLeader(
-                    options.self().name(), host.router().map(), options.steering(), member, leading)
+                    options.self().name(),
+                    host.router().map(),
+                    options.steering(),
+                    seeds,
+                    member,
+                    leading)
                 : new ShardLeader(shard, host, member, leading, () -> readership);
         leader = begun;
         yield begun::close;

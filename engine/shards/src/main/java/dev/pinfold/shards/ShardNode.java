@@ -30,8 +30,11 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A node of a sharded cluster. It caches the shard map, runs the replicas that the map
@@ -64,6 +67,7 @@ public final class ShardNode implements AutoCloseable {
       Map<String, String> alerts) {}
 
   private final NodeOptions options;
+  private final Supplier<List<String>> seeds;
   private final ShardMap map = new ShardMap();
   private final Connections connections;
   private final SplitBrainGuard guard;
@@ -80,7 +84,7 @@ public final class ShardNode implements AutoCloseable {
   private @Nullable Runnable deafen;
   private volatile boolean closed;
   private volatile Reply.HeartbeatAck lastAck =
-      new Reply.HeartbeatAck(List.of(), Map.of(), Map.of());
+      new Reply.HeartbeatAck(List.of(), Map.of(), Map.of(), null);
   private volatile long heard = System.nanoTime();
   private volatile String trouble = "the node is starting";
   private volatile long listeningSince;
@@ -92,14 +96,15 @@ public final class ShardNode implements AutoCloseable {
   private long saved;
   private long measured = System.nanoTime();
 
-  private ShardNode(NodeOptions options) {
+  private ShardNode(NodeOptions options, Supplier<List<String>> seeds) {
     this.options = options;
+    this.seeds = seeds;
     this.connections =
         new Connections(options.self().name(), options.tls(), this::clusterUnlessFenced);
     this.guard = new SplitBrainGuard(options, map, connections);
     this.router = new Router(map, connections, Cluster.TIMEOUT);
     this.host = new Host(router, () -> lastAck.pressures(), new Host.Tally());
-    this.copies = new ReplicaManager(options, host);
+    this.copies = new ReplicaManager(options, seeds, host);
     this.dispatcher = new RequestDispatcher(map, copies, guard);
   }
 
@@ -119,7 +124,17 @@ public final class ShardNode implements AutoCloseable {
   ///
   /// @throws ProblemException `cannot_listen`, `node_renamed`, `format_newer`, `storage_failed`
   public static ShardNode start(NodeOptions options) {
-    ShardNode node = new ShardNode(options);
+    return start(options, options.steering()::founders);
+  }
+
+  /// Starts a node whose initial nodes can change until the cluster has been bootstrapped.
+  ///
+  /// @param seeds supplies the list to use instead of
+  /// [dev.pinfold.shards.leader.Steering#founders].
+  ///     While it is empty, a node without a cluster waits
+  /// @throws ProblemException as [#start(NodeOptions)] does
+  public static ShardNode start(NodeOptions options, Supplier<List<String>> seeds) {
+    ShardNode node = new ShardNode(options, seeds);
     try {
       node.start();
       return node;
@@ -226,6 +241,9 @@ public final class ShardNode implements AutoCloseable {
             Reply.HeartbeatAck.class);
     next.amendments().forEach(map::apply);
     lastAck = next;
+    if (next.successors() != null) {
+      next.successors().forEach(copies::transferLeadership);
+    }
     heard = System.nanoTime();
     trouble = "";
     return Duration.ZERO;
@@ -234,7 +252,10 @@ public final class ShardNode implements AutoCloseable {
   /// Joins an existing cluster. If every initial node reports that it has no cluster, the first of
   /// them bootstraps one, unless a node of an existing cluster calls it.
   private void findCluster() {
-    List<String> founders = options.steering().founders();
+    List<String> founders = seeds.get();
+    if (founders.isEmpty()) {
+      throw RetryableErrors.elsewhere("this server has not joined its cluster yet");
+    }
     String self = options.self().address();
     // Read the clock first, so that every call within the delay is among the claimants.
     boolean listened =
@@ -315,6 +336,13 @@ public final class ShardNode implements AutoCloseable {
   /// Returns whether this node's map contains the cluster's initial shards.
   public boolean hasBegun() {
     return map.header().lastShard() > 0;
+  }
+
+  /// Returns the number of shard replicas on each node, according to this node's map.
+  public SortedMap<String, Integer> replicasByNode() {
+    SortedMap<String, Integer> replicas = new TreeMap<>();
+    map.nodes().forEach(node -> replicas.put(node.name(), map.shardsOn(node.name()).size()));
+    return replicas;
   }
 
   /// Returns why this node is not ready for requests, or null if it is ready.

@@ -77,12 +77,6 @@ final class ListenerRules {
   /// Rejects a MongoDB listener that would be less safe than the rest of the server.
   static void checkDocuments(NodeConfig config, ConfigReader reader) {
     Endpoint endpoint = config.mongodb();
-    if (endpoint.enabled() && config.store() == StoreKind.REPLICATED) {
-      reader.wrong(
-          Settings.MONGODB.enabled(),
-          "the replicated store does not replicate documents",
-          "false; run \"pinfold db serve\" as a separate server");
-    }
     if (endpoint.isReachable() && (endpoint.tls() == null || config.admin().isOpen())) {
       reader.wrong(
           Settings.MONGODB.listen(),

@@ -158,6 +158,7 @@ public record NodeConfig(
     ConfigReader reader = new ConfigReader(layers);
     Path data = reader.get(Settings.DATA);
     StoreKind store = reader.get(Settings.STORE);
+    ReplicatedConfig replicated = ReplicatedConfig.read(reader, store);
     NodeConfig config =
         new NodeConfig(
             data,
@@ -179,8 +180,10 @@ public record NodeConfig(
             reader.get(Settings.CHANGES_KEPT),
             LogConfig.read(reader),
             BackupConfig.read(reader, data, store == StoreKind.CQL),
-            ReplicatedConfig.read(reader, store),
-            ShardsConfig.read(reader, store),
+            replicated,
+            store == StoreKind.REPLICATED
+                ? ShardsConfig.ofMember(reader, replicated)
+                : ShardsConfig.read(reader),
             CqlStoreConfig.read(reader),
             FeedsConfig.read(reader, layers.feeds()),
             CachesConfig.read(reader, store),

@@ -39,26 +39,28 @@ public record ShardsConfig(
   private static final long LOG_BYTES = 64 << 20;
   private static final int PORT_MAX = 65_535;
 
-  /// Reads the `shards.*` keys. Returns null if sharding is not configured or the keys are invalid.
-  static @Nullable ShardsConfig read(ConfigReader reader, StoreKind store) {
+  /// The keys for which a cluster member uses the `replicated.*` keys.
+  private static final List<Setting<?>> IDENTITY =
+      List.of(
+          ShardsSettings.NODES,
+          ShardsSettings.NAME,
+          ShardsSettings.LISTEN,
+          ShardsSettings.TLS,
+          ShardsSettings.PLAINTEXT);
+
+  /// Reads the `shards.*` keys of a server that is not a cluster member. Returns null if sharding
+  /// is not configured or the keys are invalid.
+  static @Nullable ShardsConfig read(ConfigReader reader) {
     ShardsSettings.ALL.forEach(reader::get);
     List<MemberAddress> nodes = reader.get(ShardsSettings.NODES);
     if (nodes.isEmpty()) {
-      if (reader.sound(ShardsSettings.NODES)
-          && reader.given().keySet().stream()
-              .anyMatch(path -> path.startsWith(ShardsSettings.SECTION))) {
+      if (reader.sound(ShardsSettings.NODES) && anyKeyIsSet(reader)) {
         reader.wrong(
             ShardsSettings.NODES,
             "must be set, because other shards.* keys are set",
             MemberAddress.ALLOWED + ", or no shards.* keys");
       }
       return null;
-    }
-    if (store == StoreKind.REPLICATED) {
-      reader.wrong(
-          ShardsSettings.NODES,
-          "a member of a replicated store cannot be a shard node",
-          "[]; run shard nodes as separate servers");
     }
     MemberAddress self =
         reader.sound(ShardsSettings.NAME)
@@ -67,34 +69,109 @@ public record ShardsConfig(
     if (self == null) {
       return null;
     }
-    ListenAddress address = self.address();
     Path tls = reader.get(ShardsSettings.TLS);
     ShardsConfig config =
-        new ShardsConfig(
-            new Node(
-                self.name(),
-                address.host(),
-                address.port(),
-                or(reader, ShardsSettings.REGION, ""),
-                or(reader, ShardsSettings.ZONE, address.host()),
-                or(reader, ShardsSettings.CAPACITY, 0L),
-                reader.get(ShardsSettings.COPIES_MAX).intValue(),
-                false,
-                false),
-            or(reader, ShardsSettings.LISTEN, address.host()),
+        of(
+            reader,
+            self,
+            or(reader, ShardsSettings.LISTEN, self.address().host()),
             tls == null ? null : new MutualTls(tls),
-            datasets(reader),
-            reader.get(ShardsSettings.COPY_MEMORY),
-            new MemberOptions.Tuning(
-                reader.get(ShardsSettings.ELECTION),
-                LOG_BYTES,
-                Duration.ofHours(6),
-                reader.get(ShardsSettings.MOVE_RATE),
-                Duration.ofDays(7),
-                1),
-            steering(reader, nodes));
-    config.check(reader, nodes);
+            steering(reader, nodes, 2L * nodes.size(), false));
+    config.checkTls(reader, nodes);
+    config.checkPorts(reader, ShardsSettings.NODES, nodes);
     return config;
+  }
+
+  /// Reads the `shards.*` keys of a cluster member, which is a shard node if it serves documents.
+  /// Returns null if it does not.
+  /// @param member null if the `replicated.*` keys are invalid
+  static @Nullable ShardsConfig ofMember(ConfigReader reader, @Nullable ReplicatedConfig member) {
+    ShardsSettings.ALL.forEach(reader::get);
+    for (Setting<?> key : IDENTITY) {
+      if (reader.given().containsKey(key.path())) {
+        reader.wrong(
+            key,
+            "is not used by a cluster member, whose shard node has the name, the certificates and"
+                + " the host of the replicated.* keys, and the next port",
+            "no value");
+      }
+    }
+    if (!reader.get(Settings.MONGODB.enabled())) {
+      if (anyKeyIsSet(reader) && reader.sound(Settings.MONGODB.enabled())) {
+        reader.wrong(
+            Settings.MONGODB.enabled(),
+            "shards.* keys are set, but this member serves no documents",
+            "true, or no shards.* keys");
+      }
+      return null;
+    }
+    if (member == null) {
+      return null;
+    }
+    if (member.members().stream().anyMatch(each -> each.address().port() == PORT_MAX)
+        || member.listen().port() != member.self().address().port()) {
+      reader.wrong(
+          ReplicatedSettings.MEMBERS,
+          "a member that serves documents also listens on the ports after its own",
+          "ports below 65000, and the same port in replicated.listen");
+      return null;
+    }
+    List<MemberAddress> nodes = member.members().stream().map(ShardsConfig::nodeOf).toList();
+    ShardsConfig config =
+        of(
+            reader,
+            nodeOf(member.self()),
+            member.listen().host(),
+            member.tls(),
+            steering(reader, nodes, 1, true));
+    config.checkPorts(
+        reader,
+        ReplicatedSettings.MEMBERS,
+        Stream.concat(nodes.stream(), member.members().stream()).toList());
+    return config;
+  }
+
+  /// Returns the address of a cluster member's shard node.
+  public static MemberAddress nodeOf(MemberAddress member) {
+    ListenAddress address = member.address();
+    return new MemberAddress(member.name(), new ListenAddress(address.host(), address.port() + 1));
+  }
+
+  private static boolean anyKeyIsSet(ConfigReader reader) {
+    return reader.given().keySet().stream()
+        .anyMatch(path -> path.startsWith(ShardsSettings.SECTION));
+  }
+
+  private static ShardsConfig of(
+      ConfigReader reader,
+      MemberAddress self,
+      String listenHost,
+      @Nullable MutualTls tls,
+      Steering steering) {
+    ListenAddress address = self.address();
+    return new ShardsConfig(
+        new Node(
+            self.name(),
+            address.host(),
+            address.port(),
+            or(reader, ShardsSettings.REGION, ""),
+            or(reader, ShardsSettings.ZONE, address.host()),
+            or(reader, ShardsSettings.CAPACITY, 0L),
+            reader.get(ShardsSettings.COPIES_MAX).intValue(),
+            false,
+            false),
+        listenHost,
+        tls,
+        datasets(reader),
+        reader.get(ShardsSettings.COPY_MEMORY),
+        new MemberOptions.Tuning(
+            reader.get(ShardsSettings.ELECTION),
+            LOG_BYTES,
+            Duration.ofHours(6),
+            reader.get(ShardsSettings.MOVE_RATE),
+            Duration.ofDays(7),
+            1),
+        steering);
   }
 
   private static <T> T or(ConfigReader reader, Setting<@Nullable T> setting, T otherwise) {
@@ -117,7 +194,10 @@ public record ShardsConfig(
     return datasets;
   }
 
-  private static Steering steering(ConfigReader reader, List<MemberAddress> nodes) {
+  /// @param initial the default of `shards.initial`
+  /// @param balances the default of `shards.balance`
+  private static Steering steering(
+      ConfigReader reader, List<MemberAddress> nodes, long initial, boolean balances) {
     Policy usual = Policy.DEFAULT;
     Policy policy =
         new Policy(
@@ -134,14 +214,14 @@ public record ShardsConfig(
             .sorted(Comparator.comparing(MemberAddress::name))
             .map(node -> node.address().toString())
             .toList(),
-        or(reader, ShardsSettings.INITIAL, 2L * nodes.size()).intValue(),
+        or(reader, ShardsSettings.INITIAL, initial).intValue(),
         FIRST_TIER,
         policy,
-        reader.get(ShardsSettings.BALANCE),
+        or(reader, ShardsSettings.BALANCE, balances),
         reader.get(ShardsSettings.LOST_AFTER));
   }
 
-  private void check(ConfigReader reader, List<MemberAddress> nodes) {
+  private void checkTls(ConfigReader reader, List<MemberAddress> nodes) {
     boolean local =
         new ListenAddress(listenHost, 0).isLoopback()
             && nodes.stream().allMatch(node -> node.address().isLoopback());
@@ -154,11 +234,14 @@ public record ShardsConfig(
           "without TLS, anyone who can reach a node could read and change all documents",
           "a directory created by \"pinfold cluster certify\", or shards.plaintext: true");
     }
+  }
+
+  private void checkPorts(ConfigReader reader, Setting<?> list, List<MemberAddress> nodes) {
     if (self.port() + self.copiesMax() > PORT_MAX
         || nodes.stream()
             .anyMatch(node -> !node.name().equals(self.name()) && takes(node.address()))) {
       reader.wrong(
-          ShardsSettings.NODES,
+          list,
           "this node needs the ports " + self.port() + " to " + (self.port() + self.copiesMax()),
           "ports that are further apart, or a smaller shards.copies-max");
     }
@@ -179,7 +262,7 @@ public record ShardsConfig(
         .forEach(
             endpoint ->
                 reader.wrong(
-                    ShardsSettings.NODES,
+                    config.replicated() == null ? ShardsSettings.NODES : ReplicatedSettings.MEMBERS,
                     endpoint.api() + ".listen uses a port in this node's port range",
                     "a port followed by shards.copies-max free ports"));
   }

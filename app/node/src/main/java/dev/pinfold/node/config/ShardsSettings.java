@@ -28,7 +28,8 @@ final class ShardsSettings {
                   "a node", MemberAddress.ALLOWED, (text, _) -> MemberAddress.parse(text))),
           "[]",
           "This node and the nodes with which it bootstraps the cluster, or some nodes of an"
-              + " existing cluster. Empty disables sharding.");
+              + " existing cluster. Leave this key empty with store: replicated, where the members"
+              + " are the shard nodes.");
 
   static final Setting<@Nullable String> NAME =
       KEYS.define(
@@ -143,16 +144,16 @@ final class ShardsSettings {
           "initial",
           ValueTypes.optional(ValueTypes.number(1, 10_000)),
           "null",
-          "Initial number of shards. null creates two per node.");
+          "Initial number of shards. null creates one with store: replicated, and otherwise two per node.");
 
-  static final Setting<Boolean> BALANCE =
+  static final Setting<@Nullable Boolean> BALANCE =
       KEYS.define(
           "balance",
-          ValueTypes.flag(),
-          "false",
-          "Automatically apply the rebalancing plan that \"pinfold cluster plan\" shows."
-              + " Otherwise even lost replicas are replaced only by \"pinfold cluster"
-              + " apply\".");
+          ValueTypes.optional(ValueTypes.flag()),
+          "null",
+          "Automatically apply the plan that \"pinfold cluster plan\" shows, and spread the"
+              + " shard leaders over the nodes. null means true with store: replicated, and"
+              + " otherwise false. Lost replicas are replaced in either case.");
 
   static final Setting<Long> SPLIT_SIZE =
       KEYS.define(

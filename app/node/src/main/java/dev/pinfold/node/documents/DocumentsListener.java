@@ -11,10 +11,10 @@ import dev.pinfold.node.config.StoreKind;
 import dev.pinfold.node.config.TlsConfig;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.Token;
-import java.nio.file.Path;
+import java.time.Clock;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,36 +28,38 @@ public final class DocumentsListener implements AutoCloseable {
   private final Database database;
   private final MongoServer server;
 
-  /// @param shards supplies the sharded database; null to use the data directory
+  /// Starts the listener. Closing it leaves the documents open.
   public DocumentsListener(
-      NodeConfig config, Services services, @Nullable Supplier<Database> shards) {
-    Path directory = config.data().resolve("documents");
-    if (shards != null && Database.isIn(directory)) {
-      LOG.warn(
-          "the documents in {} are not served; run `pinfold cluster load` to load them into"
-              + " the shards",
-          directory);
-    } else if (shards == null && (config.backup() != null || config.store() == StoreKind.CQL)) {
+      NodeConfig config, DocumentStore documents, PinReader pins, Clock clock) {
+    if (documents.node() == null && (config.backup() != null || config.store() == StoreKind.CQL)) {
       LOG.warn(
           "documents are stored only in {}; they are not included in the backup or the CQL"
               + " keyspace",
-          directory);
+          DocumentStore.localDirectory(config));
     }
-    MongoServer.Options options =
-        new MongoServer.Options(
-            config.mongodb().listen().socketAddress(),
-            tls(config),
-            password(config),
-            text -> account(services.owners().tokens().authenticate(text)),
-            Map.of(PinsCollection.NAME, new PinsCollection(services)),
-            services.clock());
-    this.database = shards == null ? Database.open(directory, config.database()) : shards.get();
-    try {
-      this.server = MongoServer.start(database, options);
-    } catch (RuntimeException e) {
-      database.close();
-      throw e;
+    this.database = documents.database();
+    this.server =
+        MongoServer.start(
+            database,
+            new MongoServer.Options(
+                config.mongodb().listen().socketAddress(),
+                tls(config),
+                password(config),
+                text -> account(authenticate(pins, text)),
+                Map.of(PinsCollection.NAME, new PinsCollection(pins)),
+                clock));
+  }
+
+  /// A replica may not have received a new token yet, so an unknown one is looked up again.
+  private static @Nullable Token authenticate(PinReader pins, String text) {
+    Function<Services, @Nullable Token> lookup =
+        services -> services.owners().tokens().authenticate(text);
+    Token token = pins.read(lookup);
+    if (token != null) {
+      return token;
     }
+    pins.catchUp();
+    return pins.read(lookup);
   }
 
   private static @Nullable SSLContext tls(NodeConfig config) {
@@ -100,6 +102,5 @@ public final class DocumentsListener implements AutoCloseable {
   @Override
   public void close() {
     server.close();
-    database.close();
   }
 }

@@ -15,30 +15,35 @@ import dev.pinfold.pins.PinBatches;
 import dev.pinfold.pins.PinStore;
 import dev.pinfold.pins.RequestQuery;
 import dev.pinfold.pins.service.Owner;
-import dev.pinfold.pins.service.Services;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.Nullable;
 
 /// Exposes pin requests as the collection `pinfold.pins`. Filters on `_id`, `cid` and `owner` are
 /// pushed down to the store. Other queries scan all pins.
-record PinsCollection(Services services) implements VirtualCollection {
+record PinsCollection(PinReader pins) implements VirtualCollection {
   static final Namespace NAME = new Namespace("pinfold", "pins");
 
   private static final int PAGE = 200;
 
   @Override
   public Stream<BsonDocument> find(Account account, BsonDocument filter) {
+    pins.catchUp();
     Optional<String> name = Optional.ofNullable(account.owner()).or(() -> wanted(filter, "owner"));
-    Owner owner = name.map(services.owners()::find).orElse(null);
+    Owner owner = pins.read(services -> name.map(services.owners()::find)).orElse(null);
     if (name.isPresent() && owner == null) {
       return Stream.empty();
     }
     return requests(filter, owner)
         .filter(request -> owner == null || request.owner() == owner.number())
         .map(this::document);
+  }
+
+  private <T> T read(Function<PinStore, T> lookup) {
+    return pins.read(services -> lookup.apply(services.store()));
   }
 
   private static Optional<String> wanted(BsonDocument filter, String member) {
@@ -49,29 +54,31 @@ record PinsCollection(Services services) implements VirtualCollection {
   }
 
   private Stream<PinRequest> requests(BsonDocument filter, @Nullable Owner owner) {
-    PinStore store = services.store();
     Optional<String> id = wanted(filter, "_id");
     Optional<String> cid = wanted(filter, "cid");
     if (id.isPresent()) {
-      return id.flatMap(RequestId::parse).map(store::request).stream();
+      return read(store -> id.flatMap(RequestId::parse).map(store::request)).stream();
     }
     if (cid.isPresent()) {
-      return requests(cid.flatMap(PinsCollection::cid).map(store::pin).stream());
+      return requests(read(store -> cid.flatMap(PinsCollection::cid).map(store::pin)).stream());
     }
     if (owner == null) {
       return requests(
           Stream.iterate(
-                  PinBatches.page(store, null, PAGE),
+                  read(store -> PinBatches.page(store, null, PAGE)),
                   page -> !page.isEmpty(),
-                  page -> PinBatches.page(store, page.getLast().cid(), PAGE))
+                  page -> read(store -> PinBatches.page(store, page.getLast().cid(), PAGE)))
               .flatMap(List::stream));
     }
-    RequestQuery hers = RequestQuery.of(owner.number());
+    RequestQuery query = RequestQuery.of(owner.number());
     PinStore.RequestPage none = new PinStore.RequestPage(List.of(), null);
     return Stream.iterate(
-            store.requests(hers, PAGE, null),
+            read(store -> store.requests(query, PAGE, null)),
             page -> !page.equals(none),
-            page -> page.next() == null ? none : store.requests(hers, PAGE, page.next()))
+            page ->
+                page.next() == null
+                    ? none
+                    : read(store -> store.requests(query, PAGE, page.next())))
         .flatMap(page -> page.requests().stream());
   }
 
@@ -84,10 +91,11 @@ record PinsCollection(Services services) implements VirtualCollection {
     }
   }
 
-  private Stream<PinRequest> requests(Stream<Pin> pins) {
-    return pins.flatMap(pin -> pin.requests().stream())
+  private Stream<PinRequest> requests(Stream<Pin> found) {
+    return found
+        .flatMap(pin -> pin.requests().stream())
         .filter(ref -> !ref.id().isRetention())
-        .flatMap(ref -> Stream.ofNullable(services.store().request(ref.id())));
+        .flatMap(ref -> read(store -> Optional.ofNullable(store.request(ref.id()))).stream());
   }
 
   private BsonDocument document(PinRequest request) {
@@ -99,7 +107,7 @@ record PinsCollection(Services services) implements VirtualCollection {
     return Values.document(
         "_id", request.id().toString(),
         "cid", request.cid().toString(),
-        "owner", services.owners().nameOf(request.owner()),
+        "owner", pins.read(services -> services.owners().nameOf(request.owner())),
         "name", spec.name(),
         "status", request.status().word(),
         "priority", spec.priority().word(),

@@ -10,11 +10,17 @@ import dev.pinfold.node.config.ReplicatedConfig;
 import dev.pinfold.replication.ClusterStatus;
 import dev.pinfold.replication.Member;
 import dev.pinfold.replication.Report;
+import dev.pinfold.shards.ShardNode;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// Adapts a cluster [Member] to the admin API's [Membership] interface.
-public record MemberPort(Member member, ReplicatedConfig config) implements Membership {
+/// @param shards the member's shard node; null if it serves no documents
+public record MemberPort(Member member, ReplicatedConfig config, @Nullable ShardNode shards)
+    implements Membership {
 
   @Override
   public void status(JsonWriter json) {
@@ -31,7 +37,34 @@ public record MemberPort(Member member, ReplicatedConfig config) implements Memb
     }
     json.beginArray("members");
     status.members().forEach(one -> print(one, status, json));
-    json.endArray().texts("alerts", status.alerts()).endObject();
+    json.endArray().texts("alerts", status.alerts());
+    if (shards != null) {
+      print(shards, status, json);
+    }
+    json.endObject();
+  }
+
+  private static void print(ShardNode shards, ClusterStatus cluster, JsonWriter json) {
+    ShardNode.Status status = shards.status();
+    Map<String, Integer> replicas = shards.replicasByNode();
+    json.beginObject("documents").number("shards", status.shards()).beginObject("replicas");
+    replicas.forEach((node, count) -> json.number(node, count));
+    Map<String, String> alerts = new LinkedHashMap<>(status.alerts());
+    String unready = shards.unready();
+    if (unready != null && alerts.isEmpty()) {
+      alerts.put("leader", unready);
+    }
+    Set<String> members = cluster.self().charter().members().keySet();
+    replicas.forEach(
+        (node, count) -> {
+          if (count > 0 && !members.contains(node)) {
+            alerts.merge(
+                "node",
+                node + " has shard replicas but is not a member: add it or drain it",
+                (a, b) -> a + "; " + b);
+          }
+        });
+    json.endObject().texts("alerts", alerts).endObject();
   }
 
   private static void print(ClusterStatus.Seen one, ClusterStatus status, JsonWriter json) {
@@ -91,7 +124,30 @@ public record MemberPort(Member member, ReplicatedConfig config) implements Memb
 
   @Override
   public void remove(String name) {
+    if (shards != null) {
+      leaveShards(shards, name);
+    }
     member.administration().remove(name);
+  }
+
+  /// Keeps new shard replicas off a node that has none. Fails if it has some.
+  private static void leaveShards(ShardNode shards, String name) {
+    Integer replicas = shards.replicasByNode().get(name);
+    if (replicas != null && replicas > 0) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.CONFLICT,
+              "member_has_shards",
+              name
+                  + " has "
+                  + replicas
+                  + " shard replicas; run `pinfold cluster drain "
+                  + name
+                  + "`, which moves them and then removes the member"));
+    }
+    if (replicas != null) {
+      shards.cluster().drain(name, true);
+    }
   }
 
   @Override

@@ -1,12 +1,12 @@
 package dev.pinfold.node.part;
 
-import dev.pinfold.documents.Database;
 import dev.pinfold.http.Router;
 import dev.pinfold.http.Routes;
 import dev.pinfold.http.admin.Alert;
 import dev.pinfold.http.admin.Audit;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.doctor.PartCheck;
+import dev.pinfold.node.documents.DocumentStore;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.lifecycle.Readiness;
 import dev.pinfold.node.store.Store;
@@ -46,10 +46,12 @@ public interface Part extends PartCheck {
   }
 
   /// The components that a part may use.
+  /// @param documents null if the server has none
   /// @param scratch maps a name to a private directory on the database's file system
   /// @param closing runs its steps after the last request and before the store closes
   record Context(
       Store store,
+      @Nullable DocumentStore documents,
       Readiness readiness,
       Function<String, Path> scratch,
       Components components,
@@ -71,15 +73,10 @@ public interface Part extends PartCheck {
   /// @param routes [#routes] with their handlers
   /// @param alerts supplies the firing alerts without blocking
   /// @param metrics at most one collector per class
-  /// @param documents supplies the database for the MongoDB listener; null if the part has none
-  record Running(
-      Router routes,
-      Supplier<List<Alert>> alerts,
-      List<MultiCollector> metrics,
-      @Nullable Supplier<Database> documents) {
+  record Running(Router routes, Supplier<List<Alert>> alerts, List<MultiCollector> metrics) {
 
     public Running(Router routes, Supplier<List<Alert>> alerts, MultiCollector... metrics) {
-      this(routes, alerts, List.of(metrics), null);
+      this(routes, alerts, List.of(metrics));
     }
   }
 }

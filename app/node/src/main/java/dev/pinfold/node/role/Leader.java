@@ -5,6 +5,7 @@ import dev.pinfold.http.cluster.IpfsDaemon;
 import dev.pinfold.http.cluster.Uploads;
 import dev.pinfold.node.config.ClusterConfig;
 import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.documents.DocumentStore;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.lifecycle.Readiness;
 import dev.pinfold.node.metrics.NodeMetrics;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -35,9 +37,9 @@ import org.slf4j.LoggerFactory;
 /// @param startNanos the monotonic time at which startup began
 public record Leader(
     Store store,
+    @Nullable DocumentStore documents,
     Jobs jobs,
     Readiness readiness,
-    List<Part.Running> parts,
     RoleApis apis,
     long startNanos) {
 
@@ -50,11 +52,13 @@ public record Leader(
   private static final Duration FAILOVER_GRACE = Duration.ofMillis(300);
 
   /// Starts the components from the store upwards. `closing` stops them in reverse order.
+  /// @param openDocuments returns the server's documents, or null if it has none
   /// @param scratch see [Part.Context]
   public static Leader start(
       ServerProcess process,
       List<Part> parts,
       Backends backends,
+      Supplier<@Nullable DocumentStore> openDocuments,
       Function<String, Path> scratch,
       Closing closing) {
     long startNanos = System.nanoTime();
@@ -67,7 +71,7 @@ public record Leader(
     List<Part.Starter> starters = new ArrayList<>();
     parts.forEach(part -> starters.add(part.prepare(config, closing)));
 
-    // 2. The store and its services.
+    // 2. The store, its services and the documents.
     Store store = Store.open(config, backends, metrics, process.clock(), closing);
     Services services = store.services();
     readiness.check("store", store::unready);
@@ -75,11 +79,13 @@ public record Leader(
         "metrics", metrics.watch(store.pins(), services.peers(), services.owners(), store.mover()));
     SettingsWatch.look(config.given(), config.member(), services.registry(), services.audit());
     ensureOwners(config, services);
+    DocumentStore documents = openDocuments.get();
 
     // 3. The optional parts.
     List<Part.Running> running = new ArrayList<>();
     Components components = new Components();
-    Part.Context context = new Part.Context(store, readiness, scratch, components, closing);
+    Part.Context context =
+        new Part.Context(store, documents, readiness, scratch, components, closing);
     closing.add("metrics", metrics.offer(components));
     running.add(new Part.Running(Router.EMPTY, components::alerts));
     running.add(new Part.Running(Router.EMPTY, store.alerts()));
@@ -107,7 +113,7 @@ public record Leader(
     // 5. The APIs. The caller connects them to listeners or to the relay.
     RoleApis apis = RoleApis.build(process, store, readiness, jobs, uploads, running, closing);
     components.awaitFirstAttempts(config.member() == null ? STARTUP_GRACE : FAILOVER_GRACE);
-    return new Leader(store, jobs, readiness, running, apis, startNanos);
+    return new Leader(store, documents, jobs, readiness, apis, startNanos);
   }
 
   /// Starts the upload tracker. Returns null if no IPFS daemon is configured.

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /// Metrics of a shard node. A scrape does not contact other nodes.
-record ShardMetrics(Supplier<ShardNode.Status> node) implements MultiCollector {
+public record ShardMetrics(Supplier<ShardNode.Status> node) implements MultiCollector {
   @Override
   public MetricSnapshots collect() {
     ShardNode.Status status = node.get();

@@ -9,6 +9,7 @@ import dev.pinfold.node.config.StoreKind;
 import dev.pinfold.node.doctor.CertificateCheck;
 import dev.pinfold.node.doctor.Finding;
 import dev.pinfold.node.doctor.RunningServer;
+import dev.pinfold.node.documents.DocumentStore;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.part.Part;
 import dev.pinfold.shards.ShardNode;
@@ -28,7 +29,7 @@ public final class ShardsPart implements Part {
   private static final String OWN_PINS =
       "this shard node accepts pins into a store of its own, which other nodes do not share";
   private static final String OWN_PINS_REMEDY =
-      "set cluster.enabled and pinning.enabled to false, or use store: cql";
+      "use store: replicated or store: cql, or set cluster.enabled and pinning.enabled to false";
 
   @Override
   public Routes<?> routes() {
@@ -38,22 +39,24 @@ public final class ShardsPart implements Part {
   @Override
   public Starter prepare(NodeConfig config, Closing closing) {
     return context -> {
-      if (config.shards() == null) {
+      DocumentStore documents = context.documents();
+      ShardNode node = documents == null ? null : documents.node();
+      if (node == null) {
         return new Running(
             ShardsResource.ROUTES.bind(new ShardsResource(null, context.audit())), List::of);
       }
       if (hasOwnPins(config)) {
         LOG.warn("{}: {}", OWN_PINS, OWN_PINS_REMEDY);
       }
-      ShardsPort shards = ShardsPort.start(config.shards(), config.data());
-      ShardNode node = shards.node();
-      context.closing().add(SUBJECT, node::close);
-      context.readiness().check(SUBJECT, node::unready);
+      // A cluster member exports the metrics in every role, and stays ready for pin requests.
+      boolean standalone = config.replicated() == null;
+      if (standalone) {
+        context.readiness().check(SUBJECT, node::unready);
+      }
       return new Running(
-          ShardsResource.ROUTES.bind(new ShardsResource(shards, context.audit())),
+          ShardsResource.ROUTES.bind(new ShardsResource(new ShardsPort(node), context.audit())),
           () -> Alert.all(SUBJECT, "", node.status().alerts()),
-          List.of(new ShardMetrics(node::status)),
-          () -> node.cluster().database());
+          standalone ? List.of(new ShardMetrics(node::status)) : List.of());
     };
   }
 
@@ -75,7 +78,7 @@ public final class ShardsPart implements Part {
     if (hasOwnPins(config)) {
       findings.add(Finding.warning("pins", OWN_PINS, OWN_PINS_REMEDY));
     }
-    if (shards.tls() != null) {
+    if (shards.tls() != null && config.replicated() == null) {
       findings.add(CertificateCheck.examine(SUBJECT, "node", shards.tls(), now));
     }
     return findings;

@@ -1,44 +1,19 @@
 package dev.pinfold.node.shards;
 
-import dev.pinfold.base.Disk;
 import dev.pinfold.http.admin.Shards;
 import dev.pinfold.http.json.JsonWriter;
-import dev.pinfold.node.config.ShardsConfig;
 import dev.pinfold.shards.ShardNode;
-import dev.pinfold.shards.Volumes;
 import dev.pinfold.shards.map.Copy;
 import dev.pinfold.shards.map.Shard;
 import dev.pinfold.shards.plan.Load;
 import dev.pinfold.shards.plan.Overview;
 import dev.pinfold.shards.plan.Plan;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Locale;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Adapts a [ShardNode] to the admin API's [Shards] interface.
 record ShardsPort(ShardNode node) implements Shards {
-  /// Starts the configured shard node.
-  static ShardsPort start(ShardsConfig config, Path data) {
-    Path directory = data.resolve("shards");
-    try { // A server on CQL may have no data directory yet.
-      Files.createDirectories(data);
-      Disk.makeDirectory(directory);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return new ShardsPort(
-        ShardNode.start(
-            config.options(
-                directory,
-                config.datasets().isEmpty()
-                    ? Volumes.in(directory.resolve("copies"))
-                    : ShardDatasets.of(config.datasets()))));
-  }
-
   @Override
   public Consumer<JsonWriter> status(int from, int limit) {
     Overview all = node.cluster().overview(from, limit);

@@ -2,7 +2,9 @@ package dev.pinfold.node.config;
 
 import static dev.pinfold.node.config.ConfigAssertions.parse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.base.ProblemException;
 import java.util.List;
@@ -36,8 +38,48 @@ class ShardsConfigTest {
           shards.datasets | nodes: ["a=127.0.0.1:9200"], datasets: [cold=slow/shards]
           """)
   void refuses(String key, String shards) {
-    ProblemException refused =
-        assertThrows(ProblemException.class, () -> parse("shards: {" + shards + "}"));
+    assertRejected(key, "shards: {" + shards + "}");
+  }
+
+  @Test
+  void aMemberThatServesDocumentsIsAShardNodeOnTheNextPort() {
+    String member =
+        "store: replicated\nreplicated: {members: [here=127.0.0.1, far=192.0.2.77], tls: keys}\n";
+    assertNull(parse(member).shards());
+    NodeConfig config = parse(member + "mongodb: {enabled: true}");
+    assertEquals("127.0.0.1:9099", config.shards().self().address());
+    assertEquals(config.replicated().tls(), config.shards().tls());
+    assertEquals(1, config.shards().steering().initial());
+    assertTrue(config.shards().steering().balances());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          shards.nodes       | a=127.0.0.1:9200                   | true  | nodes: ["a=127.0.0.1:9400"]
+          shards.tls         | a=127.0.0.1:9200                   | true  | tls: keys
+          mongodb.enabled    | a=127.0.0.1:9200                   | false | copies: 5
+          replicated.members | a=127.0.0.1:9200, b=127.0.0.1:9201 | true  | copies: 3
+          replicated.members | a=127.0.0.1:9200, b=127.0.0.1:9265 | true  | copies: 3
+          replicated.members | a=127.0.0.1:9090                   | true  | copies: 3
+          replicated.members | a=127.0.0.1:65535                  | true  | copies: 3
+          """)
+  void refusesOnAMember(String key, String members, boolean documents, String shards) {
+    assertRejected(
+        key,
+        """
+        store: replicated
+        replicated: {members: [%s], name: a}
+        mongodb: {enabled: %s}
+        shards: {%s}
+        """
+            .formatted(members, documents, shards));
+  }
+
+  private static void assertRejected(String key, String yaml) {
+    ProblemException refused = assertThrows(ProblemException.class, () -> parse(yaml));
     assertEquals(
         List.of(key),
         NodeConfig.mistakes(refused.problem()).stream()

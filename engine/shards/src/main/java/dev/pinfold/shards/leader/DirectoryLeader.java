@@ -11,6 +11,7 @@ import dev.pinfold.shards.map.Rules;
 import dev.pinfold.shards.map.Shard;
 import dev.pinfold.shards.map.ShardMap;
 import dev.pinfold.shards.map.Transfer;
+import dev.pinfold.shards.plan.LeaderBalance;
 import dev.pinfold.shards.plan.Plan;
 import dev.pinfold.shards.plan.Planner;
 import dev.pinfold.shards.wire.Caller;
@@ -25,6 +26,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /// The leader of the directory. It applies events to the shard map, receives node heartbeats, and
@@ -43,8 +46,13 @@ public final class DirectoryLeader implements Leader {
   private static final Duration PLAN_PAUSE = Duration.ofSeconds(1);
   private static final int PLAN_SHARE = 20;
 
+  /// The interval between plans to balance the leaders. It is longer than the time after which a
+  /// stopped node counts as down.
+  private static final Duration LEADER_PAUSE = Duration.ofSeconds(6);
+
   private final String self;
   private final Steering steering;
+  private final Supplier<List<String>> founders;
   private final Leadership leadership;
   private final MapStore store;
   private final BackgroundTasks tasks;
@@ -60,15 +68,28 @@ public final class DirectoryLeader implements Leader {
   private volatile Map<String, String> alerts = Map.of();
   private long nextPlan = System.nanoTime();
 
+  /// The leadership transfers to request in the next heartbeat response, by node.
+  private final Map<String, Map<Integer, String>> successors = new ConcurrentHashMap<>();
+
+  private List<LeaderBalance.Move> lastMoves = List.of();
+  private long nextMoves = System.nanoTime();
+
   /// Loads the shard map and starts the background tasks.
   ///
   /// @param self the name of this node
   /// @param known this node's copy of the map
+  /// @param founders supplies the addresses of the initial nodes, or none while they are unknown
   /// @throws ProblemException `directory_lost`
   public DirectoryLeader(
-      String self, ShardMap known, Steering steering, Member member, Leadership leadership) {
+      String self,
+      ShardMap known,
+      Steering steering,
+      Supplier<List<String>> founders,
+      Member member,
+      Leadership leadership) {
     this.self = self;
     this.steering = steering;
+    this.founders = founders;
     this.leadership = leadership;
     this.store = new MapStore(leadership.database());
     this.tasks = new BackgroundTasks("shard directory", leadership);
@@ -140,7 +161,8 @@ public final class DirectoryLeader implements Leader {
     } catch (InterruptedException _) {
       throw RetryableErrors.cancelled();
     }
-    return new Reply.HeartbeatAck(map.since(beat.since()), tracker.pressures(), alerts);
+    return new Reply.HeartbeatAck(
+        map.since(beat.since()), tracker.pressures(), alerts, successors.remove(beat.node()));
   }
 
   private Planner planner() {
@@ -198,11 +220,8 @@ public final class DirectoryLeader implements Leader {
       alerts = tracker.alerts(map, steering);
       if (map.header().lastShard() == 0) {
         beginCluster();
-      } else if (tracker.isComplete()
-          && (steering.balances() || map.nodes().stream().anyMatch(Node::draining))) {
-        plan(
-            steering.balances() ? EnumSet.allOf(Plan.Reason.class) : EnumSet.of(Plan.Reason.DRAIN),
-            true);
+      } else if (tracker.isComplete()) {
+        rebalance();
       }
     } finally {
       nextPlan =
@@ -213,6 +232,33 @@ public final class DirectoryLeader implements Leader {
                   5 * PLAN_PAUSE.toNanos());
     }
     return false;
+  }
+
+  /// Without automatic balancing, only the replicas of draining and lost nodes are moved.
+  private void rebalance() {
+    if (steering.balances()) {
+      plan(EnumSet.allOf(Plan.Reason.class), true);
+      balanceLeaders();
+    } else if (map.nodes().stream().anyMatch(Node::lost)) {
+      plan(EnumSet.of(Plan.Reason.REPAIR, Plan.Reason.DRAIN), true);
+    } else if (map.nodes().stream().anyMatch(Node::draining)) {
+      plan(EnumSet.of(Plan.Reason.DRAIN), true);
+    }
+  }
+
+  /// Requests the transfers that two plans in a row contain. A node that gives up its leaderships
+  /// to shut down is in only the first of them.
+  private void balanceLeaders() {
+    if (System.nanoTime() - nextMoves < 0) {
+      return;
+    }
+    nextMoves = System.nanoTime() + LEADER_PAUSE.toNanos();
+    List<LeaderBalance.Move> moves = LeaderBalance.plan(map, tracker.healthyLeaders(map));
+    successors.clear();
+    moves.stream()
+        .filter(Set.copyOf(lastMoves)::contains)
+        .forEach(move -> successors.put(move.from(), Map.of(move.shard(), move.to())));
+    lastMoves = moves;
   }
 
   private void undoLongFences() {
@@ -248,10 +294,12 @@ public final class DirectoryLeader implements Leader {
   /// Bootstraps the cluster once all initial nodes have joined: first replicates the directory,
   /// then creates the initial shards.
   private void beginCluster() {
-    if (map.nodes().stream()
-        .map(Node::address)
-        .collect(Collectors.toSet())
-        .containsAll(steering.founders())) {
+    List<String> initial = founders.get();
+    if (!initial.isEmpty()
+        && map.nodes().stream()
+            .map(Node::address)
+            .collect(Collectors.toSet())
+            .containsAll(initial)) {
       synchronized (amending) {
         if (plan(EnumSet.of(Plan.Reason.REPAIR), true).steps().isEmpty()
             && !Objects.requireNonNull(map.shard(Shard.DIRECTORY)).isMoving()) {

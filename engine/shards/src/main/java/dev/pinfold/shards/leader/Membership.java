@@ -36,12 +36,24 @@ record Membership(
         leave(shard, copy, self);
       } else if (node != null && !members.contains(copy.member())) {
         member.administration().add(copy.member(), node.address(copy.port()));
-      } else if (copy.role() == Copy.Role.JOINING
-          && status.members().stream()
-              .anyMatch(seen -> seen.name().equals(copy.member()) && seen.isIn())) {
+      } else if (copy.role() == Copy.Role.JOINING && isIn(status, copy)) {
         report.accept(new Event.Joined(shard.id(), copy.number()));
       }
     }
+  }
+
+  /// Transfers the leadership to the replica on a node, if that is an available follower.
+  void transferLeadership(Shard shard, String node) {
+    for (Copy copy : shard.copies()) {
+      if (copy.node().equals(node) && !shard.isMoving() && isIn(member.status(), copy)) {
+        handOver.accept(() -> member.administration().transfer(copy.member()));
+      }
+    }
+  }
+
+  private static boolean isIn(ClusterStatus status, Copy copy) {
+    return status.members().stream()
+        .anyMatch(seen -> seen.name().equals(copy.member()) && seen.isIn());
   }
 
   private void leave(Shard shard, Copy copy, Report self) {

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -94,6 +95,20 @@ final class NodeTracker {
 
   Map<String, Double> pressures() {
     return Map.copyOf(pressures);
+  }
+
+  /// Returns the leading node of each shard whose replicas are all responsive, by shard id.
+  Map<Integer, String> healthyLeaders(ShardMap map) {
+    Map<Integer, String> healthy = new TreeMap<>();
+    for (Shard shard : map.owners()) {
+      String leader = leader(shard, "");
+      if (leader != null
+          && voters.getOrDefault(shard.id(), 0) == shard.copies().size()
+          && shard.copies().stream().allMatch(copy -> isUp(copy.node()))) {
+        healthy.put(shard.id(), leader);
+      }
+    }
+    return healthy;
   }
 
   private @Nullable String leader(Shard shard, String self) {

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -33,6 +34,7 @@ public final class ShardLeader implements Leader {
   private final Supplier<@Nullable Readership> readership;
   private final Decisions decisions;
   private final CatalogSync definitions;
+  private final AtomicReference<@Nullable String> successor = new AtomicReference<>();
   private volatile @Nullable Expiry expiry;
 
   /// Starts the background tasks. The leader accepts requests once all prepared transactions have
@@ -65,6 +67,10 @@ public final class ShardLeader implements Leader {
         "replicas",
         assignment -> {
           membership.follow(assignment.shard());
+          String node = successor.getAndSet(null);
+          if (node != null && assignment.transfer() == null) {
+            membership.transferLeadership(assignment.shard(), node);
+          }
           context.meter.measure(context.shard.engine(), assignment.shard());
           return false;
         });
@@ -101,6 +107,11 @@ public final class ShardLeader implements Leader {
       context.close(null);
       context.tasks.wake();
     }
+  }
+
+  /// Makes one attempt, in the background, to transfer the leadership to the replica on a node.
+  public void preferLeader(String node) {
+    successor.set(node);
   }
 
   /// Returns the last load measurement, or null before the first.

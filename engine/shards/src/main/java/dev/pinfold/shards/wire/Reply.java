@@ -23,8 +23,13 @@ public final class Reply {
   /// The response to a heartbeat.
   ///
   /// @param pressures the disk pressure by node name, for nodes where it is above 0
+  /// @param successors the nodes that should take over shards that the receiver leads, by shard id;
+  ///     null if there are none
   public record HeartbeatAck(
-      List<MapUpdate> amendments, Map<String, Double> pressures, Map<String, String> alerts) {}
+      List<MapUpdate> amendments,
+      Map<String, Double> pressures,
+      Map<String, String> alerts,
+      @Nullable Map<Integer, String> successors) {}
 
   /// The result of an operation.
   ///

@@ -1,4 +1,4 @@
-package dev.pinfold.node.shards;
+package dev.pinfold.node.documents;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -23,10 +23,10 @@ import java.util.stream.Stream;
 /// Creates a ZFS dataset for each shard replica under its tier's parent dataset. A tier without a
 /// parent on this node uses that of `hot`.
 /// @param roots the parent dataset of each tier
-public record ShardDatasets(Zfs zfs, Map<Tier, DatasetName> roots) implements Volumes {
+record ShardDatasets(Zfs zfs, Map<Tier, DatasetName> roots) implements Volumes {
   private static final List<String> MOUNT = List.of("mountpoint", "mounted");
 
-  public static ShardDatasets of(Map<Tier, String> roots) {
+  static ShardDatasets of(Map<Tier, String> roots) {
     Map<Tier, DatasetName> names = new TreeMap<>();
     roots.forEach((tier, root) -> names.put(tier, new DatasetName(root)));
     return new ShardDatasets(new Zfs(new Tool(Host.HERE)), names);

@@ -1,0 +1,76 @@
+package dev.pinfold.node.documents;
+
+import dev.pinfold.base.Disk;
+import dev.pinfold.documents.Database;
+import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.config.ShardsConfig;
+import dev.pinfold.node.lifecycle.Closing;
+import dev.pinfold.shards.NodeOptions;
+import dev.pinfold.shards.ShardNode;
+import dev.pinfold.shards.Volumes;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// The documents of a server: a local database, or a sharded one of which this process is a node.
+/// @param node null if the database is local
+public record DocumentStore(Database database, @Nullable ShardNode node) {
+
+  private static final Logger LOG = LoggerFactory.getLogger(DocumentStore.class);
+
+  /// Opens the configured documents. Returns null if the server has none.
+  public static @Nullable DocumentStore open(NodeConfig config, Closing closing) {
+    ShardsConfig shards = config.shards();
+    if (shards != null) {
+      return ofShards(config, shards, shards.steering()::founders, closing);
+    }
+    if (!config.mongodb().enabled()) {
+      return null;
+    }
+    Database database = Database.open(localDirectory(config), config.database());
+    closing.add("documents", database::close);
+    return new DocumentStore(database, null);
+  }
+
+  /// Starts a shard node.
+  /// @param seeds see [ShardNode#start(NodeOptions, Supplier)]
+  public static DocumentStore ofShards(
+      NodeConfig config, ShardsConfig shards, Supplier<List<String>> seeds, Closing closing) {
+    if (Database.isIn(localDirectory(config))) {
+      LOG.warn(
+          "the documents in {} are not served; run `pinfold cluster load` to load them into"
+              + " the shards",
+          localDirectory(config));
+    }
+    ShardNode node = ShardNode.start(nodeOptions(config, shards), seeds);
+    closing.add("shards", node::close);
+    return new DocumentStore(node.cluster().database(), node);
+  }
+
+  /// Returns the directory of the local database.
+  public static Path localDirectory(NodeConfig config) {
+    return config.data().resolve("documents");
+  }
+
+  /// Returns the options of the server's shard node, and creates its directory.
+  public static NodeOptions nodeOptions(NodeConfig config, ShardsConfig shards) {
+    Path directory = config.data().resolve("shards");
+    try { // A server on CQL may have no data directory yet.
+      Files.createDirectories(config.data());
+      Disk.makeDirectory(directory);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return shards.options(
+        directory,
+        shards.datasets().isEmpty()
+            ? Volumes.in(directory.resolve("copies"))
+            : ShardDatasets.of(shards.datasets()));
+  }
+}
