@@ -17,6 +17,7 @@ import dev.pinfold.documents.transaction.EngineOptions;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -53,8 +54,7 @@ public abstract class Database implements AutoCloseable {
   protected abstract Engine engine();
 
   /// Whether its documents are spread over shards. Then other processes write to it too, and it has
-  /// no files, journal, feed or numbers of commits: what asks for those is refused as
-  /// `not_on_shards`.
+  /// no files, journal or numbers of commits: what asks for those is refused as `not_on_shards`.
   public boolean isSharded() {
     return false;
   }
@@ -249,6 +249,27 @@ public abstract class Database implements AutoCloseable {
   ///     or if that commit was lost or rolled back
   public List<CommittedChanges> changes(long after, int max) {
     return engine().changes(after, max);
+  }
+
+  /// Returns a reader of the commits after the last one. Unlike [#changes], it also works on
+  /// shards.
+  public ChangeReader changeReader() {
+    return new LocalChangeReader(this, sequence());
+  }
+
+  /// Returns a reader that resumes at a [ChangeReader#position] of this database.
+  ///
+  /// @throws ProblemException `invalid_change_position`
+  public ChangeReader changeReader(String position) {
+    return LocalChangeReader.at(this, position);
+  }
+
+  /// Returns a reader that starts after the last commit before a time.
+  ///
+  /// @throws ProblemException `changes_gone` if the commits since then are no longer retained, or
+  ///     if shards have been split or merged since then
+  public ChangeReader changeReader(Instant since) {
+    return LocalChangeReader.since(this, since);
   }
 
   /// Lists the current locks, their holders, and the waiting transactions.

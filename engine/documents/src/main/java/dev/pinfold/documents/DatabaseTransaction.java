@@ -40,6 +40,15 @@ public abstract class DatabaseTransaction {
   /// on shards.
   public abstract long sequence();
 
+  /// Returns an id for a new document that this transaction commits on the same shard as another
+  /// document. Both then appear in one commit of the change feed.
+  ///
+  /// @param neighbor the id of the other document
+  /// @param unique a unique string without braces, with which the id ends
+  public String colocatedId(String neighbor, String unique) {
+    return unique;
+  }
+
   /// The document as JSON, or null.
   public byte @Nullable [] get(String collection, String id) {
     ValueReader document = read(collection, id);

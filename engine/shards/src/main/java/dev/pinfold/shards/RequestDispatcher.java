@@ -81,7 +81,8 @@ final class RequestDispatcher implements AutoCloseable {
         case Request.Ping _ -> caller.reply(true);
         case Request.Probe probe ->
             caller.reply(
-                new Reply.Probed(copies.leader(probe.shard()) != null, map.since(probe.since())));
+                new Reply.Probed(
+                    copies.leader(probe.shard()) != null, map.since(probe.since()), true));
         case Request.ToDirectory _ -> leader(Shard.DIRECTORY).answer(request, caller);
         case Request.ToShard to -> leader(to.shard()).answer(request, caller);
         case Request.End _ -> {}

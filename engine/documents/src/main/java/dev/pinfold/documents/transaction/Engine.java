@@ -539,6 +539,18 @@ public final class Engine implements AutoCloseable {
     return (later - earlier) % Branches.GAP;
   }
 
+  /// Returns the last commit that a snapshot can contain, which may not be acknowledged yet.
+  public long lastVisibleSequence() {
+    long last = lastSequence();
+    try (RecordCursor later =
+        store.scan(Table.CHANGES, ChangeRecord.key(last + 1), ChangeRecord.key(Long.MAX_VALUE))) {
+      while (later.next()) {
+        last = ChangeRecord.sequence(later.key());
+      }
+    }
+    return last;
+  }
+
   /// The number that the next commit will have. It is far greater where a branch begins.
   public long nextSequence() {
     return committer.nextSequence();

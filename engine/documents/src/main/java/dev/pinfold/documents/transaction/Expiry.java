@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /// A background thread that deletes expired documents every few seconds, using the TTL indexes.
 public final class Expiry implements AutoCloseable {
@@ -30,12 +31,19 @@ public final class Expiry implements AutoCloseable {
 
   private final Engine engine;
   private final Clock clock;
+  private final Predicate<String> scope;
   private final CountDownLatch closing = new CountDownLatch(1);
   private final Thread thread;
   private String told = "";
 
   /// Begins with it.
   public Expiry(Engine engine, Clock clock) {
+    this(engine, clock, _ -> true);
+  }
+
+  /// Starts a task that deletes only the documents whose ids are in a scope at the time.
+  public Expiry(Engine engine, Clock clock, Predicate<String> scope) {
+    this.scope = scope;
     this.engine = engine;
     this.clock = clock;
     this.thread = Thread.ofPlatform().daemon().name("expiry").start(Threads.restarting(this::run));
@@ -86,7 +94,10 @@ public final class Expiry implements AutoCloseable {
       while (more && closing.getCount() > 0) {
         more = ended.next();
         if (more) {
-          ids.add(IndexEntry.documentId(ended.key(), index.fields()));
+          String id = IndexEntry.documentId(ended.key(), index.fields());
+          if (scope.test(id)) {
+            ids.add(id);
+          }
         }
         if (ids.size() == AT_ONCE || !more) {
           while (!ids.isEmpty()) {
@@ -100,7 +111,7 @@ public final class Expiry implements AutoCloseable {
   /// Deletes those of the first documents that are still expired, up to one batch of bytes.
   ///
   /// @return the number of documents examined
-  private int delete(
+  private synchronized int delete(
       CollectionState collection, IndexDefinition index, List<String> ids, byte[] last) {
     List<LockRequest> requests = new ArrayList<>(ids.size());
     for (String id : ids) {
@@ -119,7 +130,7 @@ public final class Expiry implements AutoCloseable {
           while (examined < ids.size() && bytes < MemoryPool.batchBytes()) {
             String id = ids.get(examined++);
             byte[] packed = transaction.get(collection, id);
-            if (packed != null) {
+            if (packed != null && scope.test(id)) {
               bytes += packed.length;
               List<byte[]> ends =
                   collection.rule(index).entriesOf(index, packed, collection.schema());
@@ -131,6 +142,9 @@ public final class Expiry implements AutoCloseable {
           return examined;
         });
   }
+
+  /// Waits for a deletion in progress, which may have begun before the scope became smaller.
+  public synchronized void awaitDeletion() {}
 
   /// Stops the task and waits for a deletion in progress.
   @Override

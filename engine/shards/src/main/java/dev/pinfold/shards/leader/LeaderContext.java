@@ -50,6 +50,8 @@ final class LeaderContext {
   final RecordStore prepared;
   final RecordStore decisions;
 
+  final ShardChangeLog changes;
+
   /// The open sessions by transaction id.
   final Map<String, Session> sessions = new ConcurrentHashMap<>();
 
@@ -72,6 +74,7 @@ final class LeaderContext {
     this.prepared = new RecordStore(database, "prepared");
     this.decisions = new RecordStore(database, "decisions");
     this.assignment = own.get(ASSIGNMENT, ShardAssignment.class);
+    this.changes = new ShardChangeLog(this);
   }
 
   /// Returns the stored assignment, or null before the first.
@@ -94,18 +97,28 @@ final class LeaderContext {
               "shard_lost",
               "all replicas of the shard have lost their data: restore a backup into a new cluster"));
     }
-    own.put(ASSIGNMENT, next);
+    changes.store(next, transaction -> own.put(transaction, ASSIGNMENT, next));
     assignment = next;
     tasks.wake();
     return true;
   }
 
   /// Drains the transactions of a fenced shard. Only then may the target copy the last changes.
-  void seal() {
+  ///
+  /// @param awaitExpiry waits for a deletion of expired documents that began before the fence
+  void seal(Runnable awaitExpiry) {
     ShardAssignment now = assignment;
     if (now != null && now.isFenced() && closed == null && drain()) {
+      awaitExpiry.run();
       sealed = Objects.requireNonNull(now.transfer()).id();
     }
+  }
+
+  /// Returns whether the shard may delete an expired document now. During a transfer two shards
+  /// store it, and the deletion must appear in the change log of exactly one.
+  boolean mayExpire(String document) {
+    ShardAssignment now = assignment;
+    return now != null && !now.isFenced() && now.shard().slots().has(host.map().slot(document));
   }
 
   boolean isSealedFor(long transfer) {

@@ -19,6 +19,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
@@ -60,7 +61,7 @@ public final class ShardLeader implements Leader {
         "assignment",
         () -> {
           boolean taken = context.storeAssignment();
-          context.seal();
+          context.seal(() -> Optional.ofNullable(expiry).ifPresent(Expiry::awaitDeletion));
           return taken;
         });
     start(
@@ -103,7 +104,7 @@ public final class ShardLeader implements Leader {
             context.tasks.run(
                 "prepared", () -> Session.recover(context, id, () -> unlocked.remove(id))));
     if (context.tasks.await(unlocked::isEmpty, Duration.ofDays(30))) {
-      expiry = new Expiry(context.shard.engine(), Clock.systemUTC());
+      expiry = new Expiry(context.shard.engine(), Clock.systemUTC(), context::mayExpire);
       context.close(null);
       context.tasks.wake();
     }
@@ -156,6 +157,8 @@ public final class ShardLeader implements Leader {
       }
       case Request.Pull pull -> new TransferSource(context).pull(pull);
       case Request.Follow follow -> new TransferSource(context).follow(follow);
+      case Request.LocateChanges locate -> context.changes.locate(locate);
+      case Request.ReadChanges read -> context.changes.read(read);
       default -> throw new IllegalArgumentException(request.getClass() + " is not a shard request");
     };
   }

@@ -52,10 +52,25 @@ record TransferWorker(LeaderContext context, Decisions decisions) {
       return false;
     }
     // A shard without slots is removed entirely, so its documents need no cleanup.
-    if (assignment.shard().slots().isEmpty() ? decisions.areGone() : clean(transfer.slots())) {
+    if (assignment.shard().slots().isEmpty() ? retire() : clean(transfer.slots())) {
       report(new Event.Cleaned(transfer.id()));
     }
     return false;
+  }
+
+  /// Archives the change log of a shard without slots. Returns whether the shard can be removed.
+  private boolean retire() {
+    try {
+      context.changes.archive();
+    } catch (ProblemException e) { // Removing the shard frees space, so it must not wait for any.
+      if (!e.problem().code().equals("disk_full")) {
+        throw e;
+      }
+      LOG.log(
+          System.Logger.Level.WARNING,
+          "cannot archive the change log of shard " + context.id + ": " + e.problem().message());
+    }
+    return decisions.areGone();
   }
 
   private void report(Event event) {

@@ -1,5 +1,6 @@
 package dev.pinfold.shards.router;
 
+import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.shards.map.Event;
 import dev.pinfold.shards.map.Node;
@@ -44,6 +45,10 @@ public final class Router {
   private final Connections connections;
   private final Duration timeout;
   private final Map<Integer, String> leaders = new ConcurrentHashMap<>();
+
+  /// The addresses of the nodes that are known to serve change logs.
+  private final Set<String> servingChanges = ConcurrentHashMap.newKeySet();
+
   private final AtomicLong lastMicros = new AtomicLong();
   private final int mark = new SecureRandom().nextInt(1 << AGE_BITS);
 
@@ -124,6 +129,44 @@ public final class Router {
     }
   }
 
+  /// Does the same as [#askAll] for requests about change logs. An earlier release would close the
+  /// link and log an error, so each leader is probed first.
+  ///
+  /// @throws ProblemException `upgrade_incomplete`
+  <T> List<T> askForChanges(List<Route> routes, Function<Route, Request> request, Class<T> reply) {
+    for (Route route : routes) {
+      String known = leaders.get(route.shard());
+      String address = known == null ? findLeader(route.shard()) : known;
+      if (!servingChanges.contains(address)) {
+        requireServingChanges(route.shard(), address);
+      }
+    }
+    return askAll(routes, request, reply);
+  }
+
+  private void requireServingChanges(int shard, String address) {
+    // If the probe fails, the next attempt looks for the leader again.
+    leaders.remove(shard, address);
+    Reply.Probed probed =
+        connections.ask(address, new Request.Probe(shard, map.epoch()), Reply.Probed.class);
+    if (!probed.leads()) {
+      throw RetryableErrors.elsewhere("the leader of shard " + shard + " has changed");
+    }
+    leaders.put(shard, address);
+    if (probed.servesChanges() == null) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.UNAVAILABLE,
+              "upgrade_incomplete",
+              "cannot read the changes of shard "
+                  + shard
+                  + ": upgrade the node at "
+                  + address
+                  + ", which runs an earlier release"));
+    }
+    servingChanges.add(address);
+  }
+
   /// Sends an event to the directory, without retrying, and brings the map up to date.
   ///
   /// @param event the event, or null to only refresh the map
@@ -153,6 +196,7 @@ public final class Router {
     if (RetryableErrors.isUnknown(failure)
         || (RetryableErrors.isElsewhere(failure) && !leads(address, shard))) {
       leaders.remove(shard, address);
+      servingChanges.remove(address);
     }
   }
 

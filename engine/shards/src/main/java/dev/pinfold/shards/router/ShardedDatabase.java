@@ -3,6 +3,7 @@ package dev.pinfold.shards.router;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Access;
+import dev.pinfold.documents.ChangeReader;
 import dev.pinfold.documents.Collection;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseTransaction;
@@ -15,6 +16,7 @@ import dev.pinfold.shards.map.Shard;
 import dev.pinfold.shards.plan.Load;
 import dev.pinfold.shards.plan.Overview;
 import dev.pinfold.shards.wire.Request;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -26,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Safe for use by many threads.
 public final class ShardedDatabase extends Database {
+  /// The name prefix of the cluster's own collections, which are neither listed nor backed up.
+  public static final String INTERNAL = "$cluster.";
+
   private final Router router;
   private final Catalog catalog;
   private final Runnable close;
@@ -48,7 +53,7 @@ public final class ShardedDatabase extends Database {
         Problem.of(
             Problem.Kind.INVALID,
             "not_on_shards",
-            "not supported on a sharded cluster: shards share no files, locks, change feed or commit numbers"));
+            "not supported on a sharded cluster: shards share no files, locks or commit numbers"));
   }
 
   @Override
@@ -66,9 +71,35 @@ public final class ShardedDatabase extends Database {
     router.amendWithRetry(null);
     return router.map().listings().stream()
         .map(CollectionInfo::name)
-        .filter(name -> !name.equals(RestoreMarker.COLLECTION))
+        .filter(name -> !isInternal(name))
         .sorted()
         .toList();
+  }
+
+  static boolean isInternal(String collection) {
+    return collection.equals(RestoreMarker.COLLECTION) || collection.startsWith(INTERNAL);
+  }
+
+  @Override
+  public ChangeReader changeReader() {
+    return ShardedChangeReader.since(catalog, null);
+  }
+
+  @Override
+  public ChangeReader changeReader(String position) {
+    return new ShardedChangeReader(catalog, ChangePosition.parse(position));
+  }
+
+  @Override
+  public ChangeReader changeReader(Instant since) {
+    return ShardedChangeReader.since(catalog, since);
+  }
+
+  /// Returns the cluster's identity. A restore creates a new cluster, and each shard checks its own
+  /// timeline when a position is resumed.
+  @Override
+  public String history() {
+    return identity();
   }
 
   @Override

@@ -18,6 +18,7 @@ import dev.pinfold.documents.value.Portable;
 import dev.pinfold.documents.value.ValueReader;
 import dev.pinfold.shards.map.CollectionInfo;
 import dev.pinfold.shards.map.CounterShare;
+import dev.pinfold.shards.map.Slots;
 import dev.pinfold.shards.wire.Operation;
 import dev.pinfold.shards.wire.Reply;
 import dev.pinfold.shards.wire.Request;
@@ -41,6 +42,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Not thread-safe.
 final class ShardedTransaction extends DatabaseTransaction {
+  /// The longest hash tag that [#colocatedId] copies.
+  private static final int COLOCATED_CHARS_MAX = 128;
+
   private final Catalog catalog;
   private final Coordinator coordinator;
 
@@ -251,6 +255,21 @@ final class ShardedTransaction extends DatabaseTransaction {
   @Override
   public long sequence() {
     return 0;
+  }
+
+  /// Uses the neighbor's hash tag, or its id as one. If neither is possible, tries other tags until
+  /// one falls into the shard's slots, which cannot change before the commit.
+  @Override
+  public String colocatedId(String neighbor, String unique) {
+    Slots slots = coordinator.connection(catalog.slot(neighbor)).route().slots();
+    int end = neighbor.startsWith("{") ? neighbor.indexOf('}') : -1;
+    String id = (end > 1 ? neighbor.substring(0, end + 1) : "{" + neighbor + "}") + unique;
+    for (int n = 0;
+        id.length() > COLOCATED_CHARS_MAX + unique.length() || !slots.has(catalog.slot(id));
+        n++) {
+      id = n + "-" + unique;
+    }
+    return id;
   }
 
   @Override

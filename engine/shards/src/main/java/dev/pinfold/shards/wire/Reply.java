@@ -15,7 +15,10 @@ public final class Reply {
   private Reply() {}
 
   /// The response to a probe.
-  public record Probed(boolean leads, List<MapUpdate> amendments) {}
+  ///
+  /// @param servesChanges null from a release that lacks [Request.ReadChanges]
+  public record Probed(
+      boolean leads, List<MapUpdate> amendments, @Nullable Boolean servesChanges) {}
 
   /// The updates that the caller's map is missing.
   public record Amended(List<MapUpdate> amendments) {}

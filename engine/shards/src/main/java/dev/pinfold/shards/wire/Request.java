@@ -105,6 +105,19 @@ public sealed interface Request {
   @JsonTypeName("Follow")
   record Follow(int shard, long transfer, Slots slots, long after) implements ToShard {}
 
+  /// Gets the commit after which a new change reader starts, as a number.
+  ///
+  /// @param millis the time to start at, or null for the end of the log
+  @JsonTypeName("LocateChanges")
+  record LocateChanges(int shard, Slots slots, @Nullable Long millis) implements ToShard {}
+
+  /// Reads the shard's change log after a commit: [ChangePage].
+  ///
+  /// @param slots the slots that the shard owned at that commit
+  /// @param changes the number of changes at which the page ends
+  @JsonTypeName("ReadChanges")
+  record ReadChanges(int shard, Slots slots, long after, int changes) implements ToShard {}
+
   /// Opens a view, or retakes its snapshot: [Reply.Seen]. The view uses the link until [End].
   ///
   /// @param alone whether the view covers only this shard, and so needs no [Confirm]
