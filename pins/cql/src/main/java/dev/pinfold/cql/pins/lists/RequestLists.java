@@ -18,6 +18,7 @@ import dev.pinfold.pins.RequestQuery.NameMatch;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +53,12 @@ final class RequestLists {
   private static final int SHORT = 100;
 
   private static final int AHEAD_MAX = 16;
+
+  /// Number of entries that [#exceeds] validates.
+  private static final int SAMPLE = 200;
+
+  /// Number of entries per slice that [#exceeds] reads in one step.
+  private static final int COUNT_STEP = 4_096;
 
   private final SlicedList lists;
   private final CheckedLists checked;
@@ -125,6 +133,9 @@ final class RequestLists {
       }
       return new Tally(count, true);
     }
+    if (max > SAMPLE && Arrays.stream(countsOfOwner).sum() > max && exceeds(query, max)) {
+      return new Tally(max, false);
+    }
     long count = 0;
     String token = null;
     do {
@@ -134,6 +145,45 @@ final class RequestLists {
       token = page.next();
     } while (token != null && count <= max);
     return new Tally(Math.min(count, max), count <= max);
+  }
+
+  /// Checks whether more than `max` requests match, without reading the pin of each.
+  ///
+  /// It reads a quarter more than `max` entries and validates a random sample of them. If at most
+  /// `max` of the entries match, the whole sample does with a probability below 0.8^200, or 10^-19.
+  ///
+  /// @return false if the requests must be counted one by one
+  private boolean exceeds(RequestQuery query, int max) {
+    if (!query.cids().isEmpty()) {
+      return false;
+    }
+    Place from = from(query);
+    Place end = to(query, null);
+    List<ListKey> leading = leading(query, from, end);
+    long needed = max + max / 4L + 1;
+    List<SlicedList.Hint> sample = new ArrayList<>(SAMPLE);
+    long seen = 0;
+    Place previous = null;
+    while (end != null && from.compareTo(end) < 0 && seen < needed) {
+      SlicedList.Block block = lists.readOnce(leading, from, end, COUNT_STEP);
+      for (SlicedList.Hint hint : block.hints()) {
+        if (!hint.entry().place().equals(previous)) {
+          previous = hint.entry().place();
+          // Reservoir sampling.
+          long index = ThreadLocalRandom.current().nextLong(++seen);
+          if (sample.size() < SAMPLE) {
+            sample.add(hint);
+          } else if (index < SAMPLE) {
+            sample.set((int) index, hint);
+          }
+        }
+      }
+      end = block.covered();
+    }
+    return seen >= needed
+        && checked.check(sample).stream()
+            .map(entry -> entry.found().request())
+            .allMatch(request -> request != null && query.matches(request));
   }
 
   // ---- the range

@@ -328,6 +328,11 @@ final class SlicedList {
         both, newestFirst ? Place.max(one, other) : Place.min(one, other), end, newestFirst);
   }
 
+  /// Reads lists of one table as one merged list, and may miss an entry that moves between them.
+  Block readOnce(List<ListKey> lists, Place from, Place to, int limit) {
+    return once(lists, from, to, from, limit, 1);
+  }
+
   /// Reads a block in ascending order, skipping the entries before `begin`.
   ///
   /// @param begin the first wanted place. The directory is still read from `from`, which is faster

@@ -28,6 +28,7 @@ final class Facts implements EntryValidator {
   record Fact(@Nullable Pin pin, List<PinRequest> requests, long version) {}
 
   private final Map<Cid, Fact> facts = new HashMap<>();
+  private int reads;
 
   /// A pin with these requests.
   static Pin pin(
@@ -63,8 +64,16 @@ final class Facts implements EntryValidator {
     facts.put(cid, new Fact(null, List.of(), version));
   }
 
+  /// Returns the number of pins that were read since the last call.
+  synchronized int reads() {
+    int count = reads;
+    reads = 0;
+    return count;
+  }
+
   @Override
   public synchronized List<Found> look(List<? extends @Nullable RequestId> ids, List<Cid> cids) {
+    reads += cids.size();
     List<Found> found = new ArrayList<>();
     for (int i = 0; i < cids.size(); i++) {
       Fact fact = facts.get(cids.get(i));

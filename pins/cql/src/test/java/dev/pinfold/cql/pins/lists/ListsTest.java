@@ -13,6 +13,7 @@ import dev.pinfold.cql.GuardedCql;
 import dev.pinfold.cql.SharedKeyspace;
 import dev.pinfold.cql.session.Cql;
 import dev.pinfold.cql.session.Decision;
+import dev.pinfold.cql.session.Mutations;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.Pin;
 import dev.pinfold.model.PinIntent;
@@ -299,6 +300,43 @@ class ListsTest {
     }
     assertEquals(new Tally(9, true), lists.count(in(PinStatus.PINNED), 1, new long[] {1, 2, 9, 4}));
     assertEquals(new Tally(16, true), lists.count(every, 1, new long[] {1, 2, 9, 4}));
+  }
+
+  @Test
+  void aCountAboveItsLimitReadsOnlyASampleOfPins() {
+    int all = 1_400;
+    long[] counts = new long[PinStatus.values().length];
+    List<Statement<?>> writes = new ArrayList<>();
+    for (int n = 0; n < all; n++) {
+      PinStatus status = n % 2 == 0 ? PinStatus.QUEUED : PinStatus.PINNED;
+      PinRequest request = request(n, START.toEpochMilli() + n, PinSpec.DEFAULT, status);
+      Pin pin = pin(request, NUMBER + n, Map.of());
+      ListDelta delta = lists.delta(null, pin, List.of(), List.of(request), List.of());
+      writes.addAll(lists.writes(delta, null, NUMBER + n).puts());
+      facts.put(pin, List.of(request));
+      counts[status.number()]++;
+    }
+    cql.write(Mutations.joined(writes));
+    RequestQuery both = in(PinStatus.QUEUED, PinStatus.PINNED);
+    RequestQuery older = both.withTimes(null, START.plusMillis(1_300));
+
+    assertEquals(new Tally(1_000, false), lists.count(older, 1_000, counts));
+    assertEquals(200, facts.reads());
+    assertEquals(new Tally(1_299, false), lists.count(older, 1_299, counts));
+    assertEquals(new Tally(1_300, true), lists.count(older, 1_300, counts));
+    assertEquals(
+        new Tally(0, true),
+        lists.count(
+            older.withName(new RequestQuery.NameMatch("x", RequestQuery.NameMatch.Kind.PART, true)),
+            1_000,
+            counts),
+        "the list does not decide this query");
+
+    // The stale entries are the oldest, so a sample of only the first entries would miss them.
+    for (int n = 0; n < 300; n++) {
+      facts.gone(Samples.v1(n), NUMBER + all + n);
+    }
+    assertEquals(new Tally(1_000, true), lists.count(older, 1_000, counts));
   }
 
   @Test
