@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 
 /// Takes pins from their request to `pinned` through the services of one or more servers, without
 /// HTTP. Clients send one request at a time, and the agents of four peers pin immediately. Clients
@@ -32,7 +33,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class PinningLoad {
 
   private static final int CLIENTS = 32;
-  private static final List<String> PEERS = List.of("peer-0", "peer-1", "peer-2", "peer-3");
+  private static final int PEERS = 4;
   private static final int WORK_MAX = 1_000;
   private static final Duration WORK_WAIT = Duration.ofSeconds(1);
   private static final Duration DAY = Duration.ofDays(1);
@@ -41,10 +42,11 @@ final class PinningLoad {
 
   private final List<Services> servers;
   private final Owner owner;
-  private final boolean reportsStart;
+  private final List<Observation> reports;
+  private final List<String> peers;
 
-  /// @param reportsStart whether agents acknowledge `pinning` before `pinned`
-  PinningLoad(List<? extends PinStore> stores, Registry registry, boolean reportsStart) {
+  /// @param reports what an agent acknowledges for each pin, in order; empty to run no agents
+  PinningLoad(List<? extends PinStore> stores, Registry registry, List<Observation> reports) {
     ServiceSettings settings = new ServiceSettings(2, 2, List.of(), DAY, Duration.ZERO, DAY, DAY);
     this.servers =
         stores.stream()
@@ -60,10 +62,13 @@ final class PinningLoad {
                         new SecureRandom()))
             .toList();
     this.owner = servers.getFirst().owners().ensure("bench");
-    this.reportsStart = reportsStart;
+    this.reports = reports;
+    // Work that no agent fetches must not fill the queues of other loads.
+    String prefix = reports.isEmpty() ? "idle-" : "peer-";
+    this.peers = IntStream.range(0, PEERS).mapToObj(peer -> prefix + peer).toList();
     Instant now = Instant.now();
     for (Services server : servers) {
-      for (String id : PEERS) {
+      for (String id : peers) {
         Peer peer = new Peer(id, id, id, List.of(), "", 1L << 40, 0, Map.of(), "", now, now);
         server.work().heartbeat(peer, "bench");
       }
@@ -76,11 +81,11 @@ final class PinningLoad {
   void run(int pins) throws IOException, InterruptedException {
     AtomicInteger left = new AtomicInteger(pins);
     Crew.run(
-        PEERS.size() + CLIENTS,
+        PEERS + CLIENTS,
         (member, crew) -> {
           Services server = servers.get(member % servers.size());
-          if (member < PEERS.size()) {
-            work(server, PEERS.get(member), 2 * pins / PEERS.size(), crew);
+          if (member < PEERS) {
+            work(server, peers.get(member), reports.isEmpty() ? 0 : 2 * pins / PEERS, crew);
           } else {
             while (!crew.hasFailed() && left.getAndDecrement() > 0) {
               server.pins().want(owner, wish(NEXT_PIN.getAndIncrement()));
@@ -89,11 +94,11 @@ final class PinningLoad {
         });
   }
 
-  private static Wish wish(long number) {
+  private Wish wish(long number) {
     var pin = LINES.imported(number);
-    int first = (int) (number % PEERS.size());
-    List<String> peers = List.of(PEERS.get(first), PEERS.get((first + 1) % PEERS.size()));
-    PinSpec spec = pin.spec().toBuilder().userAllocations(peers).build();
+    int first = (int) (number % PEERS);
+    List<String> chosen = List.of(peers.get(first), peers.get((first + 1) % PEERS));
+    PinSpec spec = pin.spec().toBuilder().userAllocations(chosen).build();
     return Wish.of(pin.cid(), spec, true);
   }
 
@@ -101,10 +106,7 @@ final class PinningLoad {
       throws InterruptedException {
     for (int done = 0; done < assignments && !crew.hasFailed(); ) {
       List<Pin> work = server.work().work(peer, WORK_MAX, WORK_MAX, WORK_WAIT);
-      if (reportsStart) {
-        acknowledge(server, peer, work, Observation.PINNING);
-      }
-      acknowledge(server, peer, work, Observation.PINNED);
+      reports.forEach(state -> acknowledge(server, peer, work, state));
       done += work.size();
     }
   }

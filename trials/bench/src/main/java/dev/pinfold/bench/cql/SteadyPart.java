@@ -6,6 +6,7 @@ import dev.pinfold.bench.cql.Plan.Part;
 import dev.pinfold.cql.pins.CqlPinStore;
 import dev.pinfold.cql.pins.CqlRegistry;
 import dev.pinfold.cql.session.Cql;
+import dev.pinfold.pins.Command.Observation;
 import dev.pinfold.pins.ForwardingPinStore;
 import dev.pinfold.pins.Outcome;
 import dev.pinfold.pins.PinStore;
@@ -17,6 +18,8 @@ import java.util.List;
 
 /// Measures the rate and the cost of pins from their request to `pinned`.
 final class SteadyPart {
+
+  private static final List<Observation> FINAL = List.of(Observation.PINNED);
 
   private final Plan plan;
   private final BenchRing ring;
@@ -37,8 +40,8 @@ final class SteadyPart {
     private final PinningLoad load;
     private Costs.Totals totals = new Costs.Totals();
 
-    Variant(List<? extends PinStore> stores, Registry registry, boolean reportsStart) {
-      this.load = new PinningLoad(stores, registry, reportsStart);
+    Variant(List<? extends PinStore> stores, Registry registry, List<Observation> reports) {
+      this.load = new PinningLoad(stores, registry, reports);
     }
 
     @Override
@@ -70,14 +73,16 @@ final class SteadyPart {
       List<PinStore> separate = List.of(new NotCombining(store));
       List<Variant> variants =
           List.of(
-              new Variant(List.of(store), registry, false),
-              new Variant(separate, registry, false),
-              new Variant(separate, registry, true));
-      List<String> names = List.of("combined", "separate", "separate, with pinning");
+              new Variant(List.of(store), registry, FINAL),
+              new Variant(separate, registry, FINAL),
+              new Variant(separate, registry, List.of(Observation.PINNING, Observation.PINNED)),
+              new Variant(separate, registry, List.of()));
+      List<String> names = List.of("combined", "separate", "separate, with pinning", "omitted");
       List<Double> rates = measure(variants);
       for (int i = 0; i < variants.size(); i++) {
         variants.get(i).print(Part.STEADY, "acknowledgements " + names.get(i), rates.get(i));
       }
+      report.note("per pin, combined: " + variants.getFirst().totals.byTable(pins * plan.rounds()));
       for (int i = 1; i < variants.size(); i++) {
         double cost =
             variants.get(i).totals.processorMillis() / variants.getFirst().totals.processorMillis();
@@ -108,7 +113,7 @@ final class SteadyPart {
           stores.add(open("scale_" + servers));
           opened.add(stores.getLast());
         }
-        variants.add(new Variant(stores, new CqlRegistry(cql), false));
+        variants.add(new Variant(stores, new CqlRegistry(cql), FINAL));
       }
       List<Double> rates = measure(variants);
       for (int i = 0; i < sizes.size(); i++) {
