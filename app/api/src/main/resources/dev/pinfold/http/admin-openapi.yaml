@@ -1966,8 +1966,9 @@ paths:
       responses:
         "200":
           description: |-
-            `backup` is omitted if backups are not configured, and `restored` if the store was never
-            restored.
+            `backup` describes the backup of the pins, and `documents` that of the documents. The `alerts` and
+            `verifications` of `backup` cover both. `backup` is omitted if backups are not configured, `documents` also
+            if the server has no documents, and `restored` if the store was never restored.
           content:
             application/json:
               schema:
@@ -1981,25 +1982,9 @@ paths:
                     description: The kinds of data that the continuous backup does not contain (`pins`, `documents`), each with advice.
                     additionalProperties: {type: string}
                   backup:
-                    type: object
-                    required: [to, encrypted, commit, lag_ms, verifications, alerts]
-                    properties:
-                      to: {type: string}
-                      encrypted: {type: boolean}
-                      commit: {type: integer, description: The last archived commit.}
-                      lag_ms: {type: integer, description: 'An upper bound on the age of the oldest unarchived change, in milliseconds.'}
-                      base: {type: string, format: date-time}
-                      verifications: {type: integer, description: The number of verifications finished since startup.}
-                      verified:
-                        type: object
-                        description: The last successful verification.
-                        properties:
-                          at: {type: string, format: date-time}
-                          commit: {type: integer}
-                          documents: {type: integer}
-                      alerts:
-                        type: object
-                        additionalProperties: {type: string}
+                    $ref: "#/components/schemas/BackupStatus"
+                  documents:
+                    $ref: "#/components/schemas/BackupStatus"
                   restored:
                     type: object
                     required: [moment, unpins_held, unpins_waiting]
@@ -3535,6 +3520,26 @@ components:
               error:
                 $ref: "#/components/schemas/LineError"
   schemas:
+    BackupStatus:
+      type: object
+      required: [to, encrypted, commit, lag_ms, verifications, alerts]
+      properties:
+        to: {type: string}
+        encrypted: {type: boolean}
+        commit: {type: integer, description: The last archived commit.}
+        lag_ms: {type: integer, description: 'An upper bound on the age of the oldest unarchived change, in milliseconds.'}
+        base: {type: string, format: date-time}
+        verifications: {type: integer, description: The number of verifications finished since startup.}
+        verified:
+          type: object
+          description: The last successful verification.
+          properties:
+            at: {type: string, format: date-time}
+            commit: {type: integer}
+            documents: {type: integer}
+        alerts:
+          type: object
+          additionalProperties: {type: string}
     Feed:
       type: object
       required: [name, to, state, position, lag_ms, rows, walked, carried, refused, differences, alerts]

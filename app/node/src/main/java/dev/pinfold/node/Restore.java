@@ -7,6 +7,7 @@ import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
 import dev.pinfold.node.backup.Archives;
 import dev.pinfold.node.backup.BackupRestore;
+import dev.pinfold.node.backup.DocumentRestore;
 import dev.pinfold.node.backup.ExportRestore;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.StoreKind;
@@ -25,6 +26,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /// Restores the configured store, which must be empty, from a state export or a backup. No server
 /// may be running on it.
@@ -52,21 +54,34 @@ public final class Restore {
 
   /// Restores the configured backup to a point in time.
   /// @param reading creates the restoration for the opened archive
-  /// @param check may reject the restored database before it is moved into place
+  /// @param withDocuments whether to restore the documents as well as the pins
+  /// @param check may reject a restored database before it is moved into place
   /// @param warnings receives a message for each damaged base backup that is skipped
   /// @throws ProblemException if the archive cannot be opened or [Restoration#run] fails
   public static BackupRestore.Restored run(
       NodeConfig config,
       Function<Archive, Restoration> reading,
       Moment moment,
+      boolean withDocuments,
       Consumer<Database> check,
       Consumer<String> warnings)
       throws IOException {
     try (Closeable _ = mount(config)) {
       UnfinishedRestore.begin(config, UnfinishedRestore.Source.BACKUP);
       try (Archive archive = Archives.open(Objects.requireNonNull(config.backup()))) {
-        return BackupRestore.restore(config, reading.apply(archive), moment, check, warnings);
+        return BackupRestore.restore(
+            config, reading.apply(archive), moment, withDocuments, check, warnings);
       }
+    }
+  }
+
+  /// Restores the documents of the configured backup, without the pins.
+  /// @param alone false if the pins were just restored; documents are then optional
+  /// @return null if no documents were restored
+  public static Restoration.@Nullable Restored documents(
+      DocumentRestore restore, Moment moment, boolean alone) throws IOException {
+    try (Closeable _ = mount(restore.config())) {
+      return alone ? restore.alone(moment) : restore.withPins(moment);
     }
   }
 

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -27,29 +28,56 @@ public final class Archive implements AutoCloseable {
 
   private final Target target;
   private final Seal seal;
-  private final LongAdder writes = new LongAdder();
-  private final LongAdder reads = new LongAdder();
-  private final LongAdder lists = new LongAdder();
-  private final LongAdder deletions = new LongAdder();
-  private final LongAdder bytesWritten = new LongAdder();
+  private final Counts counts;
+
+  /// The prefix of this archive's object names on the target: empty, or ending with a slash.
+  private final String prefix;
+
+  private static final class Counts {
+    final LongAdder writes = new LongAdder();
+    final LongAdder reads = new LongAdder();
+    final LongAdder lists = new LongAdder();
+    final LongAdder deletions = new LongAdder();
+    final LongAdder bytesWritten = new LongAdder();
+  }
 
   /// @param target the storage, which is closed with the archive
   /// @param key a 32-byte key for client-side encryption, or null for no encryption
   public Archive(Target target, byte @Nullable [] key) {
+    this(target, new Seal(key), new Counts(), "");
+  }
+
+  private Archive(Target target, Seal seal, Counts counts, String prefix) {
     this.target = target;
-    this.seal = new Seal(key);
+    this.seal = seal;
+    this.counts = counts;
+    this.prefix = prefix;
+  }
+
+  /// Returns the archive of another database, in a folder of this one. It shares this archive's
+  /// target, key and traffic counters, and needs no closing.
+  ///
+  /// @param folder a name that the archive format does not use
+  public Archive within(String folder) {
+    return new Archive(target, seal, counts, prefix + folder + "/");
   }
 
   /// The requests made to the target so far, in the categories that object stores bill.
   public record Traffic(long writes, long reads, long lists, long deletions, long bytesWritten) {}
 
   public Traffic traffic() {
-    return new Traffic(writes.sum(), reads.sum(), lists.sum(), deletions.sum(), bytesWritten.sum());
+    return new Traffic(
+        counts.writes.sum(),
+        counts.reads.sum(),
+        counts.lists.sum(),
+        counts.deletions.sum(),
+        counts.bytesWritten.sum());
   }
 
   /// Returns the location, for messages.
   public String location() {
-    return target.location();
+    String root = target.location();
+    return prefix.isEmpty() || root.endsWith("/") ? root + prefix : root + "/" + prefix;
   }
 
   /// Returns the identity of the backed-up database, or null if the archive is unused.
@@ -96,23 +124,24 @@ public final class Archive implements AutoCloseable {
   }
 
   void put(String name, byte[] content) {
-    byte[] object = seal.close(name, content);
+    byte[] object = seal.close(prefix + name, content);
     call(
-        writes,
+        counts.writes,
         () -> {
-          target.put(name, object);
+          target.put(prefix + name, object);
           return true;
         });
-    bytesWritten.add(object.length);
+    counts.bytesWritten.add(object.length);
   }
 
   boolean putIfAbsent(String name, byte[] content) {
-    return call(writes, () -> target.putIfAbsent(name, seal.close(name, content)));
+    return call(
+        counts.writes, () -> target.putIfAbsent(prefix + name, seal.close(prefix + name, content)));
   }
 
   byte @Nullable [] get(String name) {
-    return call(reads, () -> Optional.ofNullable(target.get(name)))
-        .map(object -> seal.open(name, object))
+    return call(counts.reads, () -> Optional.ofNullable(target.get(prefix + name)))
+        .map(object -> seal.open(prefix + name, object))
         .orElse(null);
   }
 
@@ -125,21 +154,24 @@ public final class Archive implements AutoCloseable {
   byte[] require(String name) {
     byte[] content = get(name);
     if (content == null) {
-      throw damaged(name + " is missing");
+      throw damaged(prefix + name + " is missing");
     }
     return content;
   }
 
   SortedMap<String, Long> list(String folder) {
-    return call(lists, () -> target.list(folder));
+    SortedMap<String, Long> sizes = new TreeMap<>();
+    call(counts.lists, () -> target.list(prefix + folder))
+        .forEach((name, size) -> sizes.put(name.substring(prefix.length()), size));
+    return sizes;
   }
 
   void delete(List<String> names) {
     if (!names.isEmpty()) {
       call(
-          deletions,
+          counts.deletions,
           () -> {
-            target.delete(names);
+            target.delete(names.stream().map(prefix::concat).toList());
             return true;
           });
     }
@@ -178,6 +210,8 @@ public final class Archive implements AutoCloseable {
 
   @Override
   public void close() {
-    target.close();
+    if (prefix.isEmpty()) {
+      target.close();
+    }
   }
 }

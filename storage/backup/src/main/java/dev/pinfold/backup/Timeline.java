@@ -207,6 +207,12 @@ public final class Timeline {
                     segment.follows(end) || (segment.has(end) && !segment.end().equals(end)));
   }
 
+  /// Returns the recovery windows that had started by a restore point, in its timeline if it names
+  /// one.
+  public List<Stretch> stretches(Moment moment) {
+    return stretches().stream().filter(moment::reaches).toList();
+  }
+
   /// Returns the recovery windows in the order in which they were archived.
   public List<Stretch> stretches() {
     List<List<Part>> runs = new ArrayList<>();

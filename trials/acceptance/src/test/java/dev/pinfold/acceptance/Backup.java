@@ -23,6 +23,22 @@ record Backup(ServerProcess server) {
                 && asked.getValue().path("lag_ms").asLong() < asked.getKey());
   }
 
+  /// Waits until this server has archived all documents that were written so far.
+  void awaitDocuments() throws Exception {
+    long since = System.nanoTime();
+    Await.until(
+        "the documents are archived",
+        () -> Map.entry((System.nanoTime() - since) / 1_000_000, documents()),
+        asked ->
+            asked.getValue().has("base")
+                && asked.getValue().path("alerts").isEmpty()
+                && asked.getValue().path("lag_ms").asLong() < asked.getKey());
+  }
+
+  JsonNode documents() throws Exception {
+    return server.admin().get("/v1/backup").json().path("documents");
+  }
+
   void awaitAlert(String name, String words) throws Exception {
     Await.until(
         "the alert " + name + " says: " + words,

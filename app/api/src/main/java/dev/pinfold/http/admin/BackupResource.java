@@ -47,6 +47,10 @@ public record BackupResource(
               json.beginObject().text("database", database).texts("not_covered", notCovered);
               if (backups != null) {
                 print(backups.status(), json.beginObject("backup")).endObject();
+                Backups.Status documents = backups.documents();
+                if (documents != null) {
+                  print(documents, json.beginObject("documents")).endObject();
+                }
               }
               if (restore != null) {
                 json.beginObject("restored")

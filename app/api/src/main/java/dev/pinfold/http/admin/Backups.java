@@ -11,6 +11,13 @@ public interface Backups {
   /// Returns the backup status without blocking or contacting the archive.
   Status status();
 
+  /// Returns the status of the documents' backup, or null if the server has no documents. Its
+  /// alerts
+  /// and verifications are also part of [#status].
+  default @Nullable Status documents() {
+    return null;
+  }
+
   /// Requests a verification as soon as possible.
   /// @return the value of [Status#verifications] once that verification has finished
   /// @throws dev.pinfold.base.ProblemException `backup_not_ready`

@@ -6,6 +6,7 @@ import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.node.backup.Archives;
+import dev.pinfold.node.backup.DocumentArchive;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -33,6 +34,9 @@ final class AllowTimelineCommand implements Callable<Integer> {
   public Integer call() {
     try (Archive opened = Archives.open(archive.backup(common))) {
       boolean allowed = TimelineGuard.allow(opened, timeline);
+      for (DocumentArchive kind : DocumentArchive.values()) {
+        allowed |= TimelineGuard.allow(kind.in(opened), timeline);
+      }
       common
           .output()
           .thing(

@@ -7,13 +7,18 @@ import dev.pinfold.backup.Timeline;
 import dev.pinfold.cli.command.Column;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.SizeText;
 import dev.pinfold.cli.command.Table;
 import dev.pinfold.node.backup.Archives;
+import dev.pinfold.node.backup.DocumentArchive;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -21,7 +26,7 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "ls",
     description =
-        "Lists the point-in-time recovery windows of pins, and the backups of keyspaces and documents.",
+        "Lists the point-in-time recovery windows of pins and documents, and the full backups.",
     footer = {
       "",
       "Examples:",
@@ -35,11 +40,21 @@ final class ListCommand implements Callable<Integer> {
   @Mixin CommonOptions common = new CommonOptions();
   @Mixin ArchiveOptions archive = new ArchiveOptions();
 
+  /// @param data `pins` or `documents`
+  private record Window(Timeline.Stretch stretch, String data) {}
+
   @Override
   public Integer call() {
     Output output = common.output();
     try (Archive opened = Archives.open(archive.backup(common))) {
-      List<Timeline.Stretch> windows = opened.timeline().stretches();
+      List<Window> windows = new ArrayList<>();
+      opened.timeline().stretches().forEach(one -> windows.add(new Window(one, "pins")));
+      for (DocumentArchive kind : DocumentArchive.values()) {
+        kind.in(opened)
+            .timeline()
+            .stretches()
+            .forEach(one -> windows.add(new Window(one, "documents")));
+      }
       List<DocumentBackup.Saved> documents = DocumentBackup.list(opened);
       List<Export> exports = Export.list(opened);
       if (windows.isEmpty() && documents.isEmpty() && exports.isEmpty()) {
@@ -53,7 +68,7 @@ final class ListCommand implements Callable<Integer> {
     return ExitCode.DONE.number();
   }
 
-  private static void printWindows(List<Timeline.Stretch> all, Output output) {
+  private static void printWindows(List<Window> all, Output output) {
     try (Table table =
         output.table(
             Column.whole("FROM"),
@@ -61,16 +76,21 @@ final class ListCommand implements Callable<Integer> {
             Column.whole("BRANCH"),
             Column.number("BASES"),
             Column.number("JOURNAL"),
+            Column.whole("DATA"),
             Column.number("SEGMENTS").wide(),
             Column.number("COMMIT").wide())) {
-      for (Timeline.Stretch one : all) {
+      for (Window window : all) {
+        Timeline.Stretch one = window.stretch();
+        Map<String, @Nullable Object> fields = Json.fields(one);
+        fields.put("data", window.data());
         table.row(
-            one,
+            fields,
             one.from().toString(),
             one.to().toString(),
             one.branch().substring(0, BRANCH_SHOWN),
             Integer.toString(one.bases()),
             SizeText.of(one.bytes()),
+            window.data(),
             Integer.toString(one.pieces()),
             Long.toString(one.commit()));
       }

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 final class MomentOptions {
 
   @Option(
-      names = "--to",
+      names = {"--to", "--at"},
       paramLabel = "TIME",
       description =
           "Point in time, such as 2026-12-18T10:15:00Z, or an age, such as 90m (default: the latest).")

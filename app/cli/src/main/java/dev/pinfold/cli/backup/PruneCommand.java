@@ -10,6 +10,7 @@ import dev.pinfold.cli.command.Output;
 import dev.pinfold.cli.command.SizeText;
 import dev.pinfold.cli.command.Table;
 import dev.pinfold.node.backup.Archives;
+import dev.pinfold.node.backup.DocumentArchive;
 import dev.pinfold.node.config.BackupConfig;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.StoreKind;
@@ -18,6 +19,8 @@ import dev.pinfold.node.store.Backends;
 import dev.pinfold.node.store.DatabaseIdFile;
 import java.io.IOException;
 import java.time.Clock;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -56,35 +59,50 @@ final class PruneCommand implements Callable<Integer> {
             databaseId(node),
             "correct backup.to, or prune with the configuration of the backup's server");
       }
-      Pruning pruning = new Pruning(opened, config.keep(), Clock.systemUTC());
-      try (Table table =
-          output.table(
-              Column.whole("BASE"),
-              Column.number("SIZE"),
-              Column.whole("ACTION"),
-              Column.text("REASON", 12))) {
-        for (Pruning.Fate base : pruning.bases()) {
-          table.row(
-              base,
-              base.moment().toString(),
-              SizeText.of(base.bytes()),
-              base.kept() ? "keep" : "delete",
-              base.why());
-        }
+      Map<Pruning, String> plans = new LinkedHashMap<>();
+      plans.put(new Pruning(opened, config.keep(), Clock.systemUTC()), "pins");
+      for (DocumentArchive kind : DocumentArchive.usedIn(opened)) {
+        plans.put(new Pruning(kind.in(opened), config.keep(), Clock.systemUTC()), "documents");
       }
-      output.flush();
+      print(plans, output);
       if (yes) {
-        pruning.run();
+        plans.keySet().forEach(Pruning::run);
       }
-      String amount =
-          String.format("%,d objects, %s", pruning.objects(), SizeText.of(pruning.bytes()));
+      int objects = plans.keySet().stream().mapToInt(Pruning::objects).sum();
+      long bytes = plans.keySet().stream().mapToLong(Pruning::bytes).sum();
+      String amount = String.format("%,d objects, %s", objects, SizeText.of(bytes));
       output.note(
-          Json.object("objects", pruning.objects(), "bytes", pruning.bytes(), "deleted", yes),
-          pruning.objects() == 0
-              ? "nothing to prune"
-              : (yes ? "deleted: " : "--yes would delete ") + amount);
+          Json.object("objects", objects, "bytes", bytes, "deleted", yes),
+          objects == 0 ? "nothing to prune" : (yes ? "deleted: " : "--yes would delete ") + amount);
     }
     return ExitCode.DONE.number();
+  }
+
+  /// @param plans the kind of data that each plan prunes
+  private static void print(Map<Pruning, String> plans, Output output) {
+    try (Table table =
+        output.table(
+            Column.whole("BASE"),
+            Column.number("SIZE"),
+            Column.whole("ACTION"),
+            Column.whole("DATA"),
+            Column.text("REASON", 12))) {
+      plans.forEach(
+          (plan, data) -> {
+            for (Pruning.Fate base : plan.bases()) {
+              Map<String, @Nullable Object> fields = Json.fields(base);
+              fields.put("data", data);
+              table.row(
+                  fields,
+                  base.moment().toString(),
+                  SizeText.of(base.bytes()),
+                  base.kept() ? "keep" : "delete",
+                  data,
+                  base.why());
+            }
+          });
+    }
+    output.flush();
   }
 
   private static @Nullable String databaseId(NodeConfig node) throws IOException {

@@ -21,16 +21,20 @@ import dev.pinfold.documents.Database;
 import dev.pinfold.node.Restore;
 import dev.pinfold.node.backup.Archives;
 import dev.pinfold.node.backup.BackupRestore;
+import dev.pinfold.node.backup.DocumentRestore;
 import dev.pinfold.node.backup.ExportRestore;
 import dev.pinfold.node.backup.ExportTrial;
 import dev.pinfold.node.backup.PastRequests;
 import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.documents.DocumentStore;
 import dev.pinfold.pins.state.StateImport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -41,12 +45,14 @@ import picocli.CommandLine.Parameters;
 /// `pinfold restore`.
 @Command(
     name = "restore",
-    description = "Restores a backup to a point in time, or a file from \"pinfold export --all\".",
+    description =
+        "Restores pins and documents to a point in time, or a file from \"pinfold export --all\".",
     footer = {
       "",
       "Examples:",
       "  pinfold restore --config /etc/pinfold/pinfold.yaml",
       "  pinfold restore --from /mnt/backup/pins --to 2026-12-18T10:15:00Z DIR",
+      "  pinfold restore --config /etc/pinfold/pinfold.yaml --at 2h --only documents",
       "  pinfold restore --from /mnt/backup/pins --to 2h --pins alice,CID",
       "  pinfold restore state.json.gz --data /var/lib/pinfold",
       "  pinfold restore state.json.gz --store cql --cql-hosts db1,db2",
@@ -77,6 +83,12 @@ public final class RestoreCommand implements Callable<Integer> {
   boolean check;
 
   @Option(
+      names = "--only",
+      paramLabel = "pins|documents",
+      description = "Restore only the pins or only the documents (default: both).")
+  @Nullable String only;
+
+  @Option(
       names = "--pins",
       paramLabel = "OWNER|CID",
       split = ",",
@@ -98,7 +110,11 @@ public final class RestoreCommand implements Callable<Integer> {
     if (yes && pins.isEmpty()) {
       throw common.usage("--yes requires --pins");
     }
+    if (only != null && (!Set.of("pins", "documents").contains(only) || !pins.isEmpty())) {
+      throw common.usage("--only must be pins or documents, and cannot be combined with --pins");
+    }
     if (place != null
+        && only == null
         && archive.from == null
         && archive.keyFile == null
         && !when.isGiven()
@@ -114,6 +130,14 @@ public final class RestoreCommand implements Callable<Integer> {
     }
     Moment moment = when.moment(common);
     NodeConfig config = archive.read(common, place);
+    if ("documents".equals(only)) {
+      Restoration.Restored restored = restoreDocuments(config, moment);
+      if (common.output().isJson()) {
+        common.output().json(with(restored, "data", config.data().toString()));
+      }
+      tellDocuments(config, restored);
+      return ExitCode.DONE.number();
+    }
     if (pins.isEmpty()) {
       return (ExportRestore.applies(config)
               ? restoreKeyspace(config, moment)
@@ -134,27 +158,77 @@ public final class RestoreCommand implements Callable<Integer> {
               config,
               opened -> ArchiveOptions.restoration(opened, common, progress),
               moment,
+              withDocuments(),
               this::check,
               this::warn);
     }
     Restoration.Restored database = restored.database();
     if (output.isJson()) {
       output.json(
-          Json.object(
-              "pins", restored.pins(),
-              "moment", database.time().toString(),
-              "commit", database.commit(),
-              "base", database.base().toString(),
-              "entries", database.entries(),
-              "before_gap", database.beforeGap(),
-              "data", config.data().toString()));
+          with(
+              restored.documents(),
+              "pins",
+              restored.pins(),
+              "moment",
+              database.time().toString(),
+              "commit",
+              database.commit(),
+              "base",
+              database.base().toString(),
+              "entries",
+              database.entries(),
+              "before_gap",
+              database.beforeGap(),
+              "data",
+              config.data().toString()));
     }
     output.note(
         String.format(
             "%,d pins restored to %s, with their owners", restored.pins(), config.data()));
     tell(database);
+    tellDocuments(config, restored.documents());
     output.note(NEXT);
     return ExitCode.DONE;
+  }
+
+  /// Returns whether the documents are restored with the pins. A timeline is that of one database.
+  private boolean withDocuments() {
+    if (only == null && when.branch != null) {
+      warn("--branch restores only the pins; restore any documents with --only documents");
+    }
+    return only == null && when.branch == null;
+  }
+
+  private Restoration.@Nullable Restored restoreDocuments(NodeConfig config, Moment moment)
+      throws IOException {
+    try (Archive opened = Archives.open(Objects.requireNonNull(config.backup()));
+        Progress progress = common.output().progress("MiB", 0)) {
+      Restoration from = ArchiveOptions.restoration(opened, common, progress);
+      return Restore.documents(
+          new DocumentRestore(config, from, this::check, this::warn), moment, only != null);
+    }
+  }
+
+  /// Returns a JSON result, with the field `documents` if any were restored.
+  private static Map<String, Object> with(
+      Restoration.@Nullable Restored documents, Object... namesAndValues) {
+    Map<String, Object> result = Json.object(namesAndValues);
+    if (documents != null) {
+      result.put(
+          "documents",
+          Json.object(
+              "moment", documents.time().toString(),
+              "commit", documents.commit(),
+              "before_gap", documents.beforeGap()));
+    }
+    return result;
+  }
+
+  private void tellDocuments(NodeConfig config, Restoration.@Nullable Restored documents) {
+    if (documents != null) {
+      common.output().note("documents restored to " + DocumentStore.localDirectory(config));
+      tell(documents);
+    }
   }
 
   private ExitCode restoreKeyspace(NodeConfig config, Moment moment) throws IOException {
@@ -168,9 +242,11 @@ public final class RestoreCommand implements Callable<Integer> {
               moment);
     }
     Export export = restored.export();
+    Restoration.Restored documents = withDocuments() ? restoreDocuments(config, moment) : null;
     if (output.isJson()) {
       output.json(
-          Json.object(
+          with(
+              documents,
               "pins",
               restored.pins(),
               "moment",
@@ -180,6 +256,7 @@ public final class RestoreCommand implements Callable<Integer> {
     }
     output.note(String.format("%,d pins restored, with their owners", restored.pins()));
     tell(export);
+    tellDocuments(config, documents);
     output.note("Set backup.to to a new location: this one stays with the original keyspace.");
     output.note(NEXT);
     return ExitCode.DONE;

@@ -39,7 +39,7 @@ final class StatusCommand implements Callable<Integer> {
     if (output.isJson()) {
       output.json(status);
     } else {
-      printBackup(backup, output);
+      printBackup(backup, status.path("documents"), output);
       status
           .path("not_covered")
           .properties()
@@ -58,19 +58,33 @@ final class StatusCommand implements Callable<Integer> {
         .number();
   }
 
-  private static void printBackup(JsonNode backup, Output output) {
+  private static void printBackup(JsonNode backup, JsonNode documents, Output output) {
     if (!backup.isObject()) {
       output.line(
           "Continuous backup is off; set backup.to in the server's configuration to enable it.");
       return;
     }
-    long commit = backup.path("commit").asLong();
     output.line(
         "to        "
             + backup.path("to").asText()
             + (backup.path("encrypted").asBoolean() ? ", encrypted" : ""));
+    printProgress(backup, "", output);
+    if (documents.isObject()) {
+      output.line("documents");
+      printProgress(documents, "  ", output);
+    }
+    backup
+        .path("alerts")
+        .properties()
+        .forEach(
+            alert -> output.line("ALERT     " + alert.getKey() + ": " + alert.getValue().asText()));
+  }
+
+  private static void printProgress(JsonNode backup, String indent, Output output) {
+    long commit = backup.path("commit").asLong();
     output.line(
-        "archived  "
+        indent
+            + "archived  "
             + (commit == 0
                 ? "nothing by this server"
                 : String.format(
@@ -78,13 +92,8 @@ final class StatusCommand implements Callable<Integer> {
                     "up to commit %d, lag %.1f s",
                     commit,
                     backup.path("lag_ms").asLong() / 1e3)));
-    output.line("base      " + output.time(backup.path("base").asText("none")));
-    output.line("verified  " + output.time(backup.at("/verified/at").asText("not yet")));
-    backup
-        .path("alerts")
-        .properties()
-        .forEach(
-            alert -> output.line("ALERT     " + alert.getKey() + ": " + alert.getValue().asText()));
+    output.line(indent + "base      " + output.time(backup.path("base").asText("none")));
+    output.line(indent + "verified  " + output.time(backup.at("/verified/at").asText("not yet")));
   }
 
   private static void printRestore(JsonNode restored, Output output) {

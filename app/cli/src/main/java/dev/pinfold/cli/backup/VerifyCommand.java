@@ -3,6 +3,7 @@ package dev.pinfold.cli.backup;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.Export;
+import dev.pinfold.backup.Moment;
 import dev.pinfold.backup.Verification;
 import dev.pinfold.base.Disk;
 import dev.pinfold.base.Problem;
@@ -14,6 +15,7 @@ import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
 import dev.pinfold.cli.command.Progress;
 import dev.pinfold.node.backup.Archives;
+import dev.pinfold.node.backup.DocumentArchive;
 import dev.pinfold.node.backup.ExportTrial;
 import dev.pinfold.node.config.BackupConfig;
 import dev.pinfold.node.config.NodeConfig;
@@ -21,8 +23,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -64,41 +68,55 @@ final class VerifyCommand implements Callable<Integer> {
     return ExitCode.DONE.number();
   }
 
+  /// The result for the pins or the documents.
+  ///
+  /// @param documents for a keyspace, the number of pins
+  private record Checked(long commit, long documents) {
+    static Checked of(Verification.Passed passed) {
+      return new Checked(passed.commit(), passed.documents());
+    }
+
+    static Checked of(JsonNode status) {
+      return new Checked(
+          status.at("/verified/commit").asLong(), status.at("/verified/documents").asLong());
+    }
+  }
+
   private void here() throws IOException {
     NodeConfig node = archive.read(common, null);
     BackupConfig config = Objects.requireNonNull(node.backup());
+    Moment moment = when.moment(common);
     Path scratch =
         Files.isWritable(config.verifyIn())
             ? Files.createTempDirectory(config.verifyIn(), "backup-trial-")
             : Files.createTempDirectory("backup-trial-");
+    Path copy = scratch.resolve("copy");
     try (Archive opened = Archives.open(config)) {
-      if (Export.list(opened).isEmpty()) {
-        database(opened, scratch.resolve("copy"));
-      } else {
-        keyspace(new ExportTrial(node, opened), scratch.resolve("copy"));
-      }
+      boolean isKeyspace = !Export.list(opened).isEmpty();
+      Checked pins =
+          isKeyspace ? keyspace(new ExportTrial(node, opened), copy) : database(opened, copy);
+      DocumentArchive kind = DocumentArchive.at(opened, moment);
+      tell(pins, kind == null ? null : database(kind.in(opened), copy), false, isKeyspace);
     } finally {
       Disk.deleteTree(scratch);
     }
   }
 
-  private void database(Archive opened, Path scratch) throws IOException {
-    Verification.Passed passed;
+  private Checked database(Archive opened, Path scratch) throws IOException {
     try (Progress progress = common.output().progress("MiB", 0)) {
-      passed =
+      return Checked.of(
           new Verification(ArchiveOptions.restoration(opened, common, progress), scratch)
-              .run(when.moment(common));
+              .run(when.moment(common)));
     }
-    tell(passed.commit(), passed.documents(), false, false);
   }
 
-  private void keyspace(ExportTrial trial, Path scratch) throws IOException {
+  private Checked keyspace(ExportTrial trial, Path scratch) throws IOException {
     Export export = Export.upTo(trial.archive(), when.moment(common)).getFirst();
-    long pins;
     try (Progress progress = common.output().progress("lines", 0)) {
-      pins = trial.run(export, scratch, null, ArchiveOptions.counting(common, progress));
+      return new Checked(
+          export.change(),
+          trial.run(export, scratch, null, ArchiveOptions.counting(common, progress)));
     }
-    tell(export.change(), pins, false, true);
   }
 
   private void byServer(ApiClient admin) throws InterruptedException {
@@ -106,36 +124,47 @@ final class VerifyCommand implements Callable<Integer> {
         Objects.requireNonNull(admin.ask("POST", "/v1/backup/verify", null))
             .path("verification")
             .asLong();
-    JsonNode backup;
+    JsonNode status;
     do {
       Thread.sleep(LOOK);
-      backup = StatusCommand.ask(admin).path("backup");
-    } while (backup.path("verifications").asLong() < number);
-    JsonNode failure = backup.at("/alerts/verification");
+      status = StatusCommand.ask(admin);
+    } while (status.at("/backup/verifications").asLong() < number);
+    JsonNode failure = status.at("/backup/alerts/verification");
     if (!failure.isMissingNode()) {
       throw new ProblemException(
           Problem.of(Problem.Kind.CORRUPT, "verification_failed", failure.asText()));
     }
     tell(
-        backup.at("/verified/commit").asLong(),
-        backup.at("/verified/documents").asLong(),
+        Checked.of(status.path("backup")),
+        status.has("documents") ? Checked.of(status.path("documents")) : null,
         true,
         ArchiveOwner.isKeyspace(ArchiveOwner.idOf(admin)));
   }
 
-  /// @param documents for a keyspace, the number of pins
-  private void tell(long commit, long documents, boolean compared, boolean isKeyspace) {
+  private void tell(
+      Checked pins, @Nullable Checked documents, boolean compared, boolean isKeyspace) {
     String comparison =
         isKeyspace
             ? "; every unchanged pin matches the keyspace"
             : "; every record matches the database";
-    common
-        .output()
-        .thing(
-            Json.object("commit", commit, "documents", documents, "compared", compared),
-            Long.toString(commit),
-            String.format(
-                "restored up to commit %d; %,d %s checked%s",
-                commit, documents, isKeyspace ? "pins" : "documents", compared ? comparison : ""));
+    String text =
+        String.format(
+            "restored up to commit %d; %,d %s checked%s",
+            pins.commit,
+            pins.documents,
+            isKeyspace ? "pins" : "documents",
+            compared ? comparison : "");
+    Map<String, Object> result =
+        Json.object("commit", pins.commit, "documents", pins.documents, "compared", compared);
+    if (documents != null) {
+      result.put(
+          "document_database",
+          Json.object("commit", documents.commit, "documents", documents.documents));
+      text +=
+          String.format(
+              "%ndocument database: restored up to commit %d; %,d documents checked%s",
+              documents.commit, documents.documents, compared ? " and compared" : "");
+    }
+    common.output().thing(result, Long.toString(pins.commit), text);
   }
 }

@@ -10,19 +10,33 @@ final class AlertLog {
 
   private static final Logger LOG = LoggerFactory.getLogger(AlertLog.class);
 
+  private final String location;
   private Set<String> told = Set.of();
+
+  /// @param location the archive that the alerts are about
+  AlertLog(String location) {
+    this.location = location;
+  }
 
   /// @param alerts the messages of all firing alerts, by name
   void update(Map<String, String> alerts) {
     alerts.forEach(
         (name, text) -> {
           if (!told.contains(name)) {
-            LOG.atWarn().addKeyValue("alert", name).log("backup: {}", text);
+            LOG.atWarn()
+                .addKeyValue("alert", name)
+                .addKeyValue("to", location)
+                .log("backup: {}", text);
           }
         });
     told.stream()
         .filter(name -> !alerts.containsKey(name))
-        .forEach(name -> LOG.atInfo().addKeyValue("alert", name).log("backup: alert resolved"));
+        .forEach(
+            name ->
+                LOG.atInfo()
+                    .addKeyValue("alert", name)
+                    .addKeyValue("to", location)
+                    .log("backup: alert resolved"));
     told = alerts.keySet();
   }
 }

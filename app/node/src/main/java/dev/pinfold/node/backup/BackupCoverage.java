@@ -17,10 +17,8 @@ final class BackupCoverage {
     }
     if (config.shards() != null) {
       missing.put("documents", "schedule `pinfold cluster backup`");
-    } else if (config.mongodb().enabled()) {
-      missing.put(
-          "documents",
-          "copy " + config.data().resolve("documents") + " while the server is stopped");
+    } else if (config.backup() == null && config.mongodb().enabled()) {
+      missing.put("documents", "set backup.to");
     }
     return missing;
   }

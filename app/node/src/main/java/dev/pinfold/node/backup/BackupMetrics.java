@@ -5,16 +5,30 @@ import dev.pinfold.http.admin.Backups;
 import dev.pinfold.node.metrics.ScrapeBuilder;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.time.Instant;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Backup metrics from the server's in-memory state. A scrape does not contact the archive.
+/// Each gauge reports the worse value of pins and documents.
 record BackupMetrics(StartingBackups backups) implements MultiCollector {
 
   @Override
   public MetricSnapshots collect() {
     Backups.Status status = backups.status();
-    Backups.Verified verified = status.verified();
+    Backups.Status documents = backups.documents();
+    // A server that leaves the documents to another writer has no times to report for them.
+    List<Backups.Status> all =
+        documents == null
+                || (documents.commit() == 0
+                    && documents.alerts().isEmpty()
+                    && documents.base() == null)
+            ? List.of(status)
+            : List.of(status, documents);
     RunningBackup work = backups.work().get();
     Archive.Traffic traffic = work == null ? new Archive.Traffic(0, 0, 0, 0, 0) : work.traffic();
     ScrapeBuilder scrape = new ScrapeBuilder();
@@ -28,16 +42,16 @@ record BackupMetrics(StartingBackups backups) implements MultiCollector {
     scrape.gauge(
         "pinfold_backup_lag_seconds",
         "Upper bound on the age of the oldest change that is not yet archived, in seconds.",
-        status.lag().toMillis() / 1e3);
+        all.stream().mapToLong(one -> one.lag().toMillis()).max().orElseThrow() / 1e3);
     scrape.gauge(
         "pinfold_backup_base_timestamp_seconds",
         "Unix time of the base backup needed to restore the latest change; 0 if no such base"
             + " backup exists.",
-        status.base() == null ? 0 : status.base().getEpochSecond());
+        earliest(all, Backups.Status::base));
     scrape.gauge(
         "pinfold_backup_verified_timestamp_seconds",
         "Unix time of the last successful test restore; 0 if none has succeeded.",
-        verified == null ? 0 : verified.at().getEpochSecond());
+        earliest(all, one -> one.verified() == null ? null : one.verified().at()));
     scrape.counters(
         "pinfold_backup_requests",
         "Requests to the backup storage, by kind.",
@@ -56,5 +70,14 @@ record BackupMetrics(StartingBackups backups) implements MultiCollector {
         "Bytes written to the backup archive.",
         traffic.bytesWritten());
     return scrape.build();
+  }
+
+  private static long earliest(
+      List<Backups.Status> all, Function<Backups.Status, @Nullable Instant> time) {
+    return all.stream()
+        .mapToLong(
+            one -> Objects.requireNonNullElse(time.apply(one), Instant.EPOCH).getEpochSecond())
+        .min()
+        .orElseThrow();
   }
 }

@@ -2,6 +2,7 @@ package dev.pinfold.node.backup;
 
 import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.Export;
+import dev.pinfold.backup.Moment;
 import dev.pinfold.backup.Timeline;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -13,9 +14,10 @@ import dev.pinfold.http.admin.Backups;
 import dev.pinfold.http.json.JsonValue;
 import dev.pinfold.node.config.BackupConfig;
 import dev.pinfold.node.config.NodeConfig;
-import dev.pinfold.node.config.StoreKind;
 import dev.pinfold.node.doctor.Finding;
 import dev.pinfold.node.doctor.RunningServer;
+import dev.pinfold.node.documents.DocumentStore;
+import dev.pinfold.node.documents.UnfinishedDocuments;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.metrics.ScrapeBuilder;
 import dev.pinfold.node.part.Part;
@@ -30,13 +32,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The backup of the pin store, and the suspension of unpinning after a restore.
+/// The backup of pins and documents, and the suspension of unpinning after a restore.
 public final class BackupPart implements Part {
 
   private static final Logger LOG = LoggerFactory.getLogger(BackupPart.class);
@@ -56,7 +56,7 @@ public final class BackupPart implements Part {
     if (backup == null) {
       return context -> running(context, null, new RestoreMetrics(mark(context)));
     }
-    if (backup.restoreIfEmpty() && !Database.isIn(config.databaseDirectory())) {
+    if (backup.restoreIfEmpty() && lacksDatabase(config)) {
       Backends.requireNoBulkLoad(config);
       try (Archive archive = Archives.open(backup)) {
         BackupRestore.ifEmpty(config, archive);
@@ -66,42 +66,19 @@ public final class BackupPart implements Part {
       StartingBackups backups =
           new StartingBackups(
               backup,
-              context.optional(SUBJECT, "", started -> start(config, backup, context, started)),
+              context.optional(
+                  SUBJECT, "", started -> BackupStartup.start(backup, context, started)),
               System.nanoTime());
       return running(
           context, backups, new RestoreMetrics(mark(context)), new BackupMetrics(backups));
     };
   }
 
-  private static RunningBackup start(
-      NodeConfig config, BackupConfig backup, Context context, Closing closing) {
-    Archive archive = Archives.open(backup);
-    closing.add("archive", archive::close);
-    Store store = context.store();
-    if (config.store() == StoreKind.CQL) {
-      KeyspaceBackup exports =
-          new KeyspaceBackup(
-              config,
-              Backends.host() + "/" + UUID.randomUUID(),
-              store.mover().serving()::now,
-              archive,
-              store.services().clock());
-      exports.start();
-      closing.add("backup", exports::close);
-      return exports;
-    }
-    BackupWork work =
-        new BackupWork(
-            backup,
-            context.scratch().apply("backup-base"),
-            config.member() == null ? Backends.host() : "member " + config.member(),
-            Objects.requireNonNull(store.backends().database()),
-            archive,
-            () -> store.mover().serving().name().equals(StoreKind.EMBEDDED.word()),
-            store.services().clock());
-    work.start();
-    closing.add("backup", work::close);
-    return work;
+  private static boolean lacksDatabase(NodeConfig config) {
+    return !Database.isIn(config.databaseDirectory())
+        || (config.mongodb().enabled()
+            && config.shards() == null
+            && !Database.isIn(DocumentStore.localDirectory(config)));
   }
 
   @Override
@@ -145,13 +122,10 @@ public final class BackupPart implements Part {
   private static Running running(
       Context context, @Nullable Backups work, MultiCollector... metrics) {
     Store store = context.store();
-    Database database = store.backends().database();
     BackupResource resource =
         new BackupResource(
             work,
-            store.config().store() == StoreKind.CQL || database == null
-                ? store.mover().serving().now().pins().history()
-                : database.identity(),
+            BackupStartup.identity(store),
             BackupCoverage.missing(store.config()),
             mark(context),
             store.pins(),
@@ -187,7 +161,7 @@ public final class BackupPart implements Part {
         new ArrayList<>(
             server.ask("/v1/backup", SUBJECT, "pinfold backup status", BackupPart::judge));
     if (config.backup() != null) {
-      findings.add(examineArchive(config.backup()));
+      findings.addAll(examineArchive(config.backup()));
     }
     BackupCoverage.missing(config)
         .forEach(
@@ -197,6 +171,7 @@ public final class BackupPart implements Part {
     try {
       Backends.requireNoBulkLoad(config);
       UnfinishedRestore.requireNone(config);
+      UnfinishedDocuments.requireNone(config);
     } catch (ProblemException e) {
       findings.add(
           Finding.failed(SUBJECT, e.problem().message(), "see docs/operations/restore.md"));
@@ -205,7 +180,7 @@ public final class BackupPart implements Part {
   }
 
   /// Checks that the archive is readable. Writes nothing.
-  private static Finding examineArchive(BackupConfig config) {
+  private static List<Finding> examineArchive(BackupConfig config) {
     try (Archive archive = Archives.open(config)) {
       List<Timeline.Stretch> times =
           archive.database() == null ? List.of() : archive.timeline().stretches();
@@ -213,14 +188,22 @@ public final class BackupPart implements Part {
           times.isEmpty()
               ? Export.list(archive).stream().map(Export::ended).toList()
               : times.stream().map(Timeline.Stretch::to).toList();
-      return Finding.ok(
-          SUBJECT,
-          archive.location()
-              + (ends.isEmpty()
-                  ? " is readable and contains no backup yet"
-                  : " can be restored up to " + ends.getLast()));
+      List<Finding> findings = new ArrayList<>();
+      findings.add(
+          Finding.ok(
+              SUBJECT,
+              archive.location()
+                  + (ends.isEmpty()
+                      ? " is readable and contains no backup yet"
+                      : " can be restored up to " + ends.getLast())));
+      DocumentArchive kind = DocumentArchive.at(archive, Moment.NEWEST);
+      if (kind != null) {
+        Instant end = kind.in(archive).timeline().stretches().getLast().to();
+        findings.add(Finding.ok(SUBJECT, "the documents can be restored up to " + end));
+      }
+      return findings;
     } catch (ProblemException e) {
-      return Finding.failed(SUBJECT, e.problem().message(), MANUAL);
+      return List.of(Finding.failed(SUBJECT, e.problem().message(), MANUAL));
     }
   }
 

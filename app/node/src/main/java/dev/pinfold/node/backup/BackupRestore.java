@@ -14,7 +14,9 @@ import dev.pinfold.pins.documents.DocumentRegistry;
 import dev.pinfold.pins.service.RestoreMark;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,18 +28,26 @@ public final class BackupRestore {
   private BackupRestore() {}
 
   /// The result of restoring a backup.
-  public record Restored(Restoration.Restored database, long pins) {}
+  ///
+  /// @param documents null if no documents were restored
+  public record Restored(
+      Restoration.Restored database, long pins, Restoration.@Nullable Restored documents) {}
 
   /// Restores a point in time and suspends unpinning. The data directory must be mounted and
   /// marked by [UnfinishedRestore#begin].
+  ///
+  /// @param withDocuments whether to restore the documents too. The pins then appear only after
+  ///     them, so that a failed restore can be repeated
   public static Restored restore(
       NodeConfig config,
       Restoration from,
       Moment moment,
+      boolean withDocuments,
       Consumer<Database> check,
       Consumer<String> warnings)
       throws IOException {
     AtomicLong pins = new AtomicLong();
+    AtomicReference<Restoration.@Nullable Restored> documents = new AtomicReference<>();
     Restoration.Restored restored =
         from.run(
             moment,
@@ -46,48 +56,70 @@ public final class BackupRestore {
               check.accept(database);
               pins.set(new PastRequests(database, config).pins());
               RestoreMark.set(new DocumentRegistry(database), found.time());
+              if (withDocuments) {
+                try {
+                  documents.set(
+                      new DocumentRestore(config, from, check, warnings).withPins(moment));
+                } catch (IOException e) {
+                  throw failed(e);
+                }
+              }
             },
             warnings);
     UnfinishedRestore.end(config);
-    return new Restored(restored, pins.get());
+    return new Restored(restored, pins.get(), documents.get());
   }
 
-  /// Restores the latest backup if the server has no database and the archive has one. Fails if the
-  /// archive cannot be read, because an empty server would report that nothing is pinned.
+  /// Restores the latest pins and documents, each if the server has no such database and the
+  /// archive
+  /// has one. Fails if the archive cannot be read, because an empty server would report that
+  /// nothing is pinned.
   static void ifEmpty(NodeConfig config, Archive archive) {
-    if (Database.isIn(config.databaseDirectory()) || !UnfinishedRestore.allowsAutomatic(config)) {
-      return;
+    try {
+      if (!Database.isIn(config.databaseDirectory())) {
+        if (!UnfinishedRestore.allowsAutomatic(config)) {
+          return;
+        }
+        restorePins(config, archive);
+      }
+      new DocumentRestore(config, new Restoration(archive), _ -> {}, LOG::warn).ifEmpty();
+    } catch (IOException e) {
+      throw failed(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ProblemException(
+          Problem.of(Problem.Kind.CANCELLED, "interrupted", "the restore was interrupted"), e);
     }
+  }
+
+  private static void restorePins(NodeConfig config, Archive archive)
+      throws IOException, InterruptedException {
     if (archive.database() == null && archive.timeline().isEmpty()) {
       LOG.warn(
           "no database found and no backup at {}; starting with an empty store",
           archive.location());
       return;
     }
-    try {
-      LOG.info(
-          "no database found; restoring from {} after the previous writer's lease ends",
-          archive.location());
-      Lease.awaitEnd(archive);
-      UnfinishedRestore.begin(config, UnfinishedRestore.Source.AUTOMATIC);
-      Restored restored =
-          restore(config, new Restoration(archive), Moment.NEWEST, _ -> {}, LOG::warn);
-      LOG.atInfo()
-          .addKeyValue("moment", restored.database.time())
-          .addKeyValue("commit", restored.database.commit())
-          .addKeyValue("pins", restored.pins)
-          .log("backup restored");
-    } catch (IOException e) {
-      throw new ProblemException(
-          Problem.of(
-              Problem.Kind.UNAVAILABLE,
-              "storage_failed",
-              "cannot restore the backup: " + Disk.reason(e)),
-          e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new ProblemException(
-          Problem.of(Problem.Kind.CANCELLED, "interrupted", "the restore was interrupted"), e);
-    }
+    LOG.info(
+        "no database found; restoring from {} after the previous writer's lease ends",
+        archive.location());
+    Lease.awaitEnd(archive);
+    UnfinishedRestore.begin(config, UnfinishedRestore.Source.AUTOMATIC);
+    Restored restored =
+        restore(config, new Restoration(archive), Moment.NEWEST, false, _ -> {}, LOG::warn);
+    LOG.atInfo()
+        .addKeyValue("moment", restored.database.time())
+        .addKeyValue("commit", restored.database.commit())
+        .addKeyValue("pins", restored.pins)
+        .log("backup restored");
+  }
+
+  private static ProblemException failed(IOException e) {
+    return new ProblemException(
+        Problem.of(
+            Problem.Kind.UNAVAILABLE,
+            "storage_failed",
+            "cannot restore the backup: " + Disk.reason(e)),
+        e);
   }
 }

@@ -2,22 +2,17 @@ package dev.pinfold.node.backup;
 
 import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.Archiver;
-import dev.pinfold.backup.Restoration;
 import dev.pinfold.backup.Verification;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.documents.Database;
-import dev.pinfold.documents.storage.Fingerprint;
 import dev.pinfold.http.admin.Backups;
 import dev.pinfold.node.config.BackupConfig;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,12 +25,9 @@ final class BackupVerifier {
   private static final Logger LOG = LoggerFactory.getLogger(BackupVerifier.class);
 
   private static final Duration RETRY = Duration.ofHours(1);
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
-  private static final Duration LOOK = Duration.ofMillis(50);
 
-  private final Database database;
   private final Archive archive;
-  private final Archiver archiver;
+  private final Archiving archiver;
   private final BackupConfig config;
   private final Clock clock;
   private final Instant started;
@@ -51,9 +43,7 @@ final class BackupVerifier {
   private final AtomicLong wanted = new AtomicLong();
   private volatile long ended;
 
-  BackupVerifier(
-      Database database, Archive archive, Archiver archiver, BackupConfig config, Clock clock) {
-    this.database = database;
+  BackupVerifier(Archive archive, Archiving archiver, BackupConfig config, Clock clock) {
     this.archive = archive;
     this.archiver = archiver;
     this.config = config;
@@ -100,14 +90,11 @@ final class BackupVerifier {
   }
 
   private void verify() throws IOException, InterruptedException {
-    Fingerprint original = database.fingerprint();
-    awaitArchived(Objects.requireNonNull(original.last()).number());
-    Path scratch = config.verifyIn().resolve("backup-trial-" + database.identity());
     try {
-      Verification.Passed now =
-          new Verification(new Restoration(archive, clock, (_, _) -> {}), scratch).run(original);
+      Verification.Passed now = archiver.verify(config.verifyIn());
       passed = now;
       LOG.atInfo()
+          .addKeyValue("from", archive.location())
           .addKeyValue("commit", now.commit())
           .addKeyValue("documents", now.documents())
           .log("test restore succeeded and matches the database");
@@ -119,17 +106,6 @@ final class BackupVerifier {
       }
       throw e;
     }
-  }
-
-  private void awaitArchived(long entry) throws InterruptedException {
-    for (long looks = PATIENCE.plus(config.every()).dividedBy(LOOK); looks > 0; looks--) {
-      Archiver.Progress progress = archiver.progress();
-      if (progress != null && progress.base() != null && progress.entry() >= entry) {
-        return;
-      }
-      Thread.sleep(LOOK);
-    }
-    throw notReady("the archive is not catching up with the database");
   }
 
   static ProblemException notReady(String why) {

@@ -3,11 +3,9 @@ package dev.pinfold.node.backup;
 import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.Archiver;
 import dev.pinfold.backup.Pruning;
-import dev.pinfold.documents.Database;
 import dev.pinfold.node.config.BackupConfig;
 import dev.pinfold.node.doctor.Finding.Status;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -18,14 +16,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs a server's backup on four background threads. One archives the journal, one creates base
+/// Runs the backup of pins or of documents on four background threads. One archives the journal,
+/// one creates base
 /// backups and prunes, one verifies, and one monitors the others without ever waiting for the
 /// archive. An archive failure raises an alert and never affects requests.
 /// Thread-safe.
-public final class BackupWork implements RunningBackup {
+final class BackupWork implements RunningBackup {
 
   /// The names of alerts.
-  public static final List<String> ALERTS =
+  static final List<String> ALERTS =
       List.of(
           "archiving", "behind", "gap", "base", "pruning", "verification", "unverified", "store");
 
@@ -38,11 +37,10 @@ public final class BackupWork implements RunningBackup {
   private static final Duration PATIENCE = Duration.ofSeconds(10);
 
   private final BackupConfig config;
-  private final Database database;
   private final Archive archive;
   private final BooleanSupplier serves;
   private final Clock clock;
-  private final Archiver archiver;
+  private final Archiving archiver;
   private final BackupVerifier verifying;
   private final BackupTask journal;
   private final BackupTask bases;
@@ -53,34 +51,26 @@ public final class BackupWork implements RunningBackup {
 
   private volatile @Nullable String pruningFailure;
   private long nextUpkeep = System.nanoTime();
-  private final AlertLog log = new AlertLog();
+  private final AlertLog log;
 
-  /// @param scratch a dedicated directory on the database's file system
   /// @param archive the archive, which the caller closes
-  /// @param serves whether this database is still the active pin store
-  public BackupWork(
+  /// @param serves false once the pins were migrated from this database to another store
+  BackupWork(
       BackupConfig config,
-      Path scratch,
-      String host,
-      Database database,
+      Archiving archiver,
       Archive archive,
       BooleanSupplier serves,
       Clock clock) {
     this.config = config;
-    this.database = database;
     this.archive = archive;
     this.serves = serves;
     this.clock = clock;
-    this.archiver =
-        new Archiver(
-            database,
-            archive,
-            new Archiver.Options(host, scratch, config.baseEvery(), config.lease()),
-            clock);
-    this.verifying = new BackupVerifier(database, archive, archiver, config, clock);
+    this.archiver = archiver;
+    this.log = new AlertLog(archive.location());
+    this.verifying = new BackupVerifier(archive, archiver, config, clock);
     this.journal =
         new BackupTask(
-            "journal", config.every(), config.every(), this::archiveJournal, this::archiveRest);
+            "journal", config.every(), config.every(), this::archiveJournal, archiver::finish);
     this.bases = new BackupTask("bases", LOOK, RETRY_MAX, this::keepBases, () -> {});
     this.beside =
         List.of(
@@ -89,20 +79,15 @@ public final class BackupWork implements RunningBackup {
             new BackupTask("watch", SECOND, SECOND, this::watch, () -> {}));
   }
 
-  public void start() {
+  void start() {
     journal.start();
     beside.forEach(BackupTask::start);
   }
 
   private void archiveJournal() {
     long begun = System.nanoTime();
-    archiver.step();
-    complete = begun;
-  }
-
-  private void archiveRest() {
-    try (archiver) {
-      archiver.step();
+    if (archiver.step()) {
+      complete = begun;
     }
   }
 
@@ -142,7 +127,7 @@ public final class BackupWork implements RunningBackup {
   /// Trims the journal, and logs each alert when it fires and when it resolves.
   private void watch() throws InterruptedException {
     Map<String, String> alerts = new LinkedHashMap<>(status().alerts());
-    put(alerts, "journal", BackupTask.attempt(database::trimJournal));
+    put(alerts, "journal", BackupTask.attempt(archiver::trim));
     log.update(alerts);
   }
 
@@ -200,8 +185,7 @@ public final class BackupWork implements RunningBackup {
   }
 
   /// Archives the remaining changes and cancels all other work. The database must still be open.
-  @Override
-  public void close() {
+  void close() {
     beside.forEach(BackupTask::cancel);
     journal.finish();
     String failure = journal.await(PATIENCE) ? journal.failure() : "the archive is not responding";

@@ -97,7 +97,7 @@ final class KeyspaceBackup implements RunningBackup {
     this.trial = new ExportTrial(node, archive);
     this.clock = clock;
     this.started = clock.instant();
-    AlertLog log = new AlertLog();
+    AlertLog log = new AlertLog(archive.location());
     this.tasks =
         List.of(
             new BackupTask("exports", TICK, TICK.multipliedBy(2), this::step, () -> {}),
@@ -281,8 +281,7 @@ final class KeyspaceBackup implements RunningBackup {
   }
 
   /// Cancels the work in progress; the next server to get the lease starts it again.
-  @Override
-  public void close() {
+  void close() {
     tasks.forEach(BackupTask::cancel);
     tasks.forEach(task -> task.await(PATIENCE));
   }

@@ -6,6 +6,7 @@ import dev.pinfold.node.part.Components.Component;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// The backup as the admin API sees it, also while it has not started yet.
 /// @param sinceNanos the monotonic time of the first attempt to start it
@@ -28,6 +29,12 @@ record StartingBackups(BackupConfig config, Component<RunningBackup> work, long 
         null,
         0,
         failure == null ? Map.of() : Map.of("archiving", failure));
+  }
+
+  @Override
+  public @Nullable Status documents() {
+    RunningBackup running = work.get();
+    return running == null ? null : running.documents();
   }
 
   @Override

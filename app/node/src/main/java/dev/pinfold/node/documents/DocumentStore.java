@@ -2,6 +2,7 @@ package dev.pinfold.node.documents;
 
 import dev.pinfold.base.Disk;
 import dev.pinfold.documents.Database;
+import dev.pinfold.node.config.BackupConfig;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.ShardsConfig;
 import dev.pinfold.node.lifecycle.Closing;
@@ -33,7 +34,11 @@ public record DocumentStore(Database database, @Nullable ShardNode node) {
     if (!config.mongodb().enabled()) {
       return null;
     }
-    Database database = Database.open(localDirectory(config), config.database());
+    UnfinishedDocuments.requireNone(config);
+    BackupConfig backup = config.backup();
+    Database database =
+        Database.open(
+            localDirectory(config), config.database(), backup == null ? 0 : backup.journalBytes());
     closing.add("documents", database::close);
     return new DocumentStore(database, null);
   }

@@ -31,10 +31,9 @@ public final class DocumentsListener implements AutoCloseable {
   /// Starts the listener. Closing it leaves the documents open.
   public DocumentsListener(
       NodeConfig config, DocumentStore documents, PinReader pins, Clock clock) {
-    if (documents.node() == null && (config.backup() != null || config.store() == StoreKind.CQL)) {
+    if (documents.node() == null && config.store() == StoreKind.CQL) {
       LOG.warn(
-          "documents are stored only in {}; they are not included in the backup or the CQL"
-              + " keyspace",
+          "documents are stored only in {}; they are not included in the CQL keyspace",
           DocumentStore.localDirectory(config));
     }
     this.database = documents.database();

@@ -52,8 +52,10 @@ public final class DirectoryTarget implements Target {
     Path folder = Objects.requireNonNull(file.getParent());
     Path incoming = root.resolve(INCOMING).resolve(UUID.randomUUID().toString());
     requireParent();
-    for (Path directory : List.of(root, root.resolve(INCOMING), folder)) {
-      Disk.makeDirectory(directory);
+    Disk.makeDirectory(root);
+    Disk.makeDirectory(root.resolve(INCOMING));
+    for (int depth = root.getNameCount() + 1; depth <= folder.getNameCount(); depth++) {
+      Disk.makeDirectory(root.resolve(folder.subpath(root.getNameCount(), depth)));
     }
     try {
       try (FileOutputStream out = new FileOutputStream(incoming.toFile())) {

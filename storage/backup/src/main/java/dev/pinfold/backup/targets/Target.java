@@ -6,7 +6,7 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /// An object store for an archive. Each object fits in memory and has a name of the form
-/// `FOLDER/NAME`.
+/// `FOLDER/NAME`. A folder may be nested in another.
 ///
 /// An object becomes visible only when it is complete, and is durable when the call that stores it
 /// returns. A failed call may still have taken effect.

@@ -1,0 +1,112 @@
+package dev.pinfold.node.backup;
+
+import dev.pinfold.backup.Archive;
+import dev.pinfold.backup.Archiver;
+import dev.pinfold.backup.Restoration;
+import dev.pinfold.backup.Verification;
+import dev.pinfold.documents.Database;
+import dev.pinfold.documents.storage.Fingerprint;
+import dev.pinfold.node.config.BackupConfig;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/// Archives the files and the journal of a database on this server.
+final class DatabaseArchiving implements Archiving {
+
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration LOOK = Duration.ofMillis(50);
+
+  private final BackupConfig config;
+  private final Database database;
+  private final Archive archive;
+  private final Archiver archiver;
+  private final Runnable beforeWriting;
+  private final Clock clock;
+
+  /// @param scratch a dedicated directory on the database's file system
+  /// @param beforeWriting throws if this server must not become the archive's writer
+  DatabaseArchiving(
+      BackupConfig config,
+      Database database,
+      Archive archive,
+      String writer,
+      Path scratch,
+      Runnable beforeWriting,
+      Clock clock) {
+    this.config = config;
+    this.database = database;
+    this.archive = archive;
+    this.beforeWriting = beforeWriting;
+    this.clock = clock;
+    this.archiver =
+        new Archiver(
+            database,
+            archive,
+            new Archiver.Options(writer, scratch, config.baseEvery(), config.lease()),
+            clock);
+  }
+
+  @Override
+  public boolean step() {
+    if (archiver.progress() == null) {
+      beforeWriting.run();
+    }
+    archiver.step();
+    return true;
+  }
+
+  @Override
+  public void finish() {
+    try (archiver) {
+      step();
+    }
+  }
+
+  @Override
+  public boolean base() throws IOException {
+    return archiver.base();
+  }
+
+  @Override
+  public void survey() {
+    archiver.survey();
+  }
+
+  @Override
+  public Verification.Passed verify(Path parent) throws IOException, InterruptedException {
+    Fingerprint original = database.fingerprint();
+    awaitArchived(Objects.requireNonNull(original.last()).number());
+    Path scratch = parent.resolve("backup-trial-" + database.identity());
+    return new Verification(new Restoration(archive, clock, (_, _) -> {}), scratch).run(original);
+  }
+
+  private void awaitArchived(long entry) throws InterruptedException {
+    for (long looks = PATIENCE.plus(config.every()).dividedBy(LOOK); looks > 0; looks--) {
+      Archiver.Progress progress = archiver.progress();
+      if (progress != null && progress.base() != null && progress.entry() >= entry) {
+        return;
+      }
+      Thread.sleep(LOOK);
+    }
+    throw BackupVerifier.notReady("the archive is not catching up with the database");
+  }
+
+  @Override
+  public void distrust() {
+    archiver.distrust();
+  }
+
+  @Override
+  public void trim() {
+    database.trimJournal();
+  }
+
+  @Override
+  public Archiver.@Nullable Progress progress() {
+    return archiver.progress();
+  }
+}

@@ -1,0 +1,93 @@
+package dev.pinfold.node.backup;
+
+import dev.pinfold.backup.Lease;
+import dev.pinfold.backup.Moment;
+import dev.pinfold.backup.Restoration;
+import dev.pinfold.documents.Database;
+import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.documents.DocumentStore;
+import dev.pinfold.node.documents.UnfinishedDocuments;
+import java.io.IOException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/// Restores the documents of a backup into the data directory, which must be mounted.
+///
+/// @param from reads the archive of the pins
+/// @param check may reject the restored database before it is moved into place
+/// @param warnings receives a message for everything that is skipped
+public record DocumentRestore(
+    NodeConfig config, Restoration from, Consumer<Database> check, Consumer<String> warnings) {
+
+  /// Restores the documents that accompany restored pins. An existing database is never replaced.
+  ///
+  /// @return null if no documents were restored
+  public Restoration.@Nullable Restored withPins(Moment moment) throws IOException {
+    if (DocumentArchive.usedIn(from.archive()).isEmpty()) {
+      return null;
+    }
+    DocumentArchive kind = DocumentArchive.at(from.archive(), moment);
+    if (kind == null) {
+      warnings.accept(
+          "no documents are restored, because their backup starts later; see \"pinfold backup ls\"");
+    } else if (Database.isIn(DocumentStore.localDirectory(config))) {
+      warnings.accept(
+          "the documents in "
+              + DocumentStore.localDirectory(config)
+              + " are kept as they are; to restore them, move that directory aside and run the"
+              + " command with --only documents");
+    } else {
+      return restore(kind, moment, false);
+    }
+    return null;
+  }
+
+  /// Restores only the documents.
+  ///
+  /// @throws ProblemException `backup_missing`, `directory_not_empty`, and the errors of a restore
+  public Restoration.Restored alone(Moment moment) throws IOException {
+    DocumentArchive kind = DocumentArchive.at(from.archive(), moment);
+    if (kind == null) {
+      // The restore then explains what the backup covers.
+      kind =
+          DocumentArchive.usedIn(from.archive()).stream().findFirst().orElse(DocumentArchive.LOCAL);
+    }
+    return restore(kind, moment, false);
+  }
+
+  /// Restores the latest documents if the server keeps them in its data directory and has none.
+  void ifEmpty() throws IOException, InterruptedException {
+    if (!config.mongodb().enabled()
+        || config.shards() != null
+        || Database.isIn(DocumentStore.localDirectory(config))
+        || !UnfinishedDocuments.allowsAutomatic(config)) {
+      return;
+    }
+    DocumentArchive kind = DocumentArchive.at(from.archive(), Moment.NEWEST);
+    if (kind != null) {
+      Lease.awaitEnd(kind.in(from.archive()));
+      Restoration.Restored restored = restore(kind, Moment.NEWEST, true);
+      LoggerFactory.getLogger(DocumentRestore.class)
+          .atInfo()
+          .addKeyValue("moment", restored.time())
+          .log("documents restored");
+    }
+  }
+
+  private Restoration.Restored restore(DocumentArchive kind, Moment moment, boolean automatic)
+      throws IOException {
+    if (!Database.isIn(DocumentStore.localDirectory(config))) {
+      UnfinishedDocuments.begin(config, automatic);
+    }
+    Restoration.Restored restored =
+        new Restoration(kind.in(from.archive()), from.clock(), from.progress())
+            .run(
+                moment,
+                DocumentStore.localDirectory(config),
+                (database, _) -> check.accept(database),
+                warnings);
+    UnfinishedDocuments.end(config);
+    return restored;
+  }
+}
