@@ -84,6 +84,20 @@ final class Installed {
         .resolve("target/dependency");
   }
 
+  /// Returns the directory with the unpacked zip file of a Maven artifact.
+  static Path mavenZip(String group, String artifact, String version) throws IOException {
+    Path prefix = CACHE.resolve(artifact + "-" + version);
+    return once(
+        prefix,
+        "mvn",
+        "-B",
+        "-q",
+        "org.apache.maven.plugins:maven-dependency-plugin:3.9.0:unpack",
+        "-Dartifact=" + String.join(":", group, artifact, version, "zip"),
+        "-DoutputDirectory=" + prefix,
+        "-DmarkersDirectory=" + prefix);
+  }
+
   private static synchronized Path once(Path prefix, String... command) throws IOException {
     if (Files.notExists(prefix.resolve(".installed"))) {
       run(List.of(command));

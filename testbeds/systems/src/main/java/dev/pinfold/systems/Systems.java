@@ -67,6 +67,66 @@ public final class Systems {
             "-Ecluster.routing.allocation.disk.threshold_enabled=false"));
   }
 
+  /// Starts Elastic's distribution for integration tests. It lacks the module `analysis-common`, so
+  /// a plugin registers Lucene's `ngram` tokenizer instead.
+  public static SystemProcess elasticsearch(boolean fillable) throws IOException {
+    String version = "8.19.4";
+    Path installed =
+        Installed.mavenZip(
+            "org.elasticsearch.distribution.integ-test-zip", "elasticsearch", version);
+    SystemProcess system = new SystemProcess(fillable);
+    Path home = system.home().resolve("elasticsearch");
+    Installed.run(words("cp", "-r", installed.resolve("elasticsearch-" + version), home));
+
+    Path plugin = Files.createDirectory(home.resolve("plugins/ngram"));
+    Path classes = system.home().resolve("classes");
+    Path source =
+        Files.move(resource(system, "NGramPlugin"), system.home().resolve("NGramPlugin.java"));
+    Installed.run(
+        words(
+            JAVA_HOME + "/bin/javac",
+            "--release",
+            21,
+            "-cp",
+            home + "/lib/*",
+            "-d",
+            classes,
+            source));
+    Installed.run(
+        words(JAVA_HOME + "/bin/jar", "-cf", plugin.resolve("ngram.jar"), "-C", classes, "."));
+    Files.writeString(
+        plugin.resolve("plugin-descriptor.properties"),
+        """
+        name=ngram
+        description=The ngram tokenizer
+        version=1
+        classname=ngram.NGramPlugin
+        java.version=21
+        elasticsearch.version=%s
+        """
+            .formatted(version));
+
+    // The temporary directory must not contain the installation.
+    Path temporary = Files.createDirectory(system.home().resolve("tmp"));
+    return system.run(
+        "indices into cluster_state",
+        unprivileged(
+            system,
+            "env",
+            "ES_JAVA_HOME=" + JAVA_HOME,
+            "ES_JAVA_OPTS=-Xms1g -Xmx1g -XX:-AlwaysPreTouch -XX:TieredStopAtLevel=1",
+            "ES_TMPDIR=" + temporary,
+            home.resolve("bin/elasticsearch"),
+            "-Ediscovery.type=single-node",
+            "-Enetwork.host=127.0.0.1",
+            "-Ehttp.port=" + system.port(),
+            "-Etransport.port=" + Ports.free(),
+            "-Epath.data=" + system.data(),
+            "-Expack.security.enabled=false",
+            "-Eaction.destructive_requires_name=false",
+            "-Ecluster.routing.allocation.disk.threshold_enabled=false"));
+  }
+
   /// The engine of ClickHouse behind an HTTP front of the tests.
   public static SystemProcess clickHouse(boolean fillable) throws IOException {
     Path modules = Installed.npm("chdb@3.4.0");

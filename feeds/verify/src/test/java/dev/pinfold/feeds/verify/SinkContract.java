@@ -59,8 +59,13 @@ abstract class SinkContract extends WithPins {
 
   abstract Sink sink(Row.Kind kind);
 
-  /// As [Pins#lines].
+  /// Returns the sink's content in the form of [#wanted].
   abstract List<String> lines() throws Exception;
+
+  /// Returns the part of [Pins#lines] that the sink stores.
+  List<String> wanted() {
+    return pins.lines();
+  }
 
   /// Deletes all rows behind the feed's back.
   abstract void empty() throws Exception;
@@ -101,7 +106,7 @@ abstract class SinkContract extends WithPins {
   }
 
   void assertEqual() throws Exception {
-    assertSameLines(pins.lines(), lines());
+    assertSameLines(wanted(), lines());
   }
 
   @Test
@@ -139,7 +144,7 @@ abstract class SinkContract extends WithPins {
     Feed feed = feed();
     if (this instanceof AlgoliaTest) {
       assertEquals(1, carry(feed).refused());
-      assertSameLines(withoutPin(1, pins.lines()), lines());
+      assertSameLines(withoutPin(1, wanted()), lines());
     } else {
       assertEquals(0, carry(feed).refused());
       assertEqual();
@@ -166,7 +171,7 @@ abstract class SinkContract extends WithPins {
     assertEquals(
         List.of(Pins.cid(1) + ": internal error"),
         feed.refused().map(refused -> refused.key() + ": " + refused.reason()).toList());
-    assertSameLines(withoutPin(1, pins.lines()), lines());
+    assertSameLines(withoutPin(1, wanted()), lines());
     sink.crashes = _ -> false;
     await(feed, status -> status.refused() == 0);
     feed.close();
@@ -189,7 +194,7 @@ abstract class SinkContract extends WithPins {
     Flaky sink = new Flaky(sink(Row.Kind.PINS));
     Feed before = feed(pins.source, sink, Clock.systemUTC());
     carry(before);
-    List<String> old = pins.lines();
+    List<String> old = wanted();
     Feed feed = feed(pins.source, sink, Clock.systemUTC());
     try (AutoCloseable _ = rejectAllRows(sink)) {
       IntStream.range(0, changed).forEach(number -> pins.want(number, 1, "new"));
@@ -216,7 +221,8 @@ abstract class SinkContract extends WithPins {
             new PinRow("no CID", row.pin(), List.of(), List.of(), row.owners()));
     write(wrong, Map.of(Pins.cid(1).toString(), pins.now), 1);
     Feed feed = feed();
-    assertEquals(3, check(feed));
+    // The search index stores neither sizes nor pins without requests.
+    assertEquals(this instanceof LuceneTest ? 1 : 3, check(feed));
     assertEqual();
     assertEquals(0, check(feed));
   }
@@ -235,6 +241,7 @@ abstract class SinkContract extends WithPins {
   @Test
   void aWriteThatComesLateChangesNothing() throws Exception {
     assumeFalse(this instanceof AlgoliaTest, "it has no versions");
+    assumeFalse(this instanceof LuceneTest, "only one process writes to it");
     pins.want(1, 1, "old");
     List<Row> old = pins.source.page(null, 1).items();
     pins.want(1, 1, "new");
@@ -320,6 +327,7 @@ abstract class SinkContract extends WithPins {
   @Test
   void carriesDocumentsAndSetsAsideWhatIsRefused() throws Exception {
     assumeFalse(this instanceof Neo4jTest, "documents make no graph");
+    assumeFalse(this instanceof LuceneTest, "it indexes only pin requests");
     Map<String, JsonNode> wanted = new HashMap<>();
     dev.pinfold.documents.Collection books = pins.database().collection("books");
     for (String word : Pins.WORDS) {
