@@ -189,6 +189,18 @@ class RedisTest {
   }
 
   @Test
+  void anAlertFiresWhileRedisIsUnavailable() throws Exception {
+    try (AutoCloseable _ = begin(Trouble.KILLED)) {
+      Await.until("the alert fires", this::alertsOnRedis);
+    }
+    Await.until("the alert ends", () -> !alertsOnRedis());
+  }
+
+  private boolean alertsOnRedis() throws Exception {
+    return one.admin().get("/v1/alerts").expect(200).body().contains("\"redis\"");
+  }
+
+  @Test
   void aLimitHoldsOverBoth() throws Exception {
     String token = one.newOwner("limited");
     one.admin()

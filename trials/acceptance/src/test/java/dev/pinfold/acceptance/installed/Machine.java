@@ -25,6 +25,7 @@ final class Machine implements AutoCloseable {
       mount -t tmpfs tmpfs tmp
       mkdir srv/packages
       mount --bind "$1" srv/packages
+      for shared in "${@:2}"; do mkdir -p ".$shared" && mount --bind "$shared" ".$shared"; done
       echo begun
       exec chroot . sleep infinity
       """;
@@ -36,21 +37,24 @@ final class Machine implements AutoCloseable {
   }
 
   /// @param packages a folder that is `/srv/packages` there
-  static Machine begin(Path packages) throws IOException {
-    Process process =
+  /// @param shared absolute paths of directories that both machines can write
+  static Machine begin(Path packages, Path... shared) throws IOException {
+    ProcessBuilder builder =
         new ProcessBuilder(
-                "unshare",
-                "--mount",
-                "--pid",
-                "--fork",
-                "--kill-child",
-                "bash",
-                "-ec",
-                BEGIN,
-                "machine",
-                packages.toString())
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
+            "unshare",
+            "--mount",
+            "--pid",
+            "--fork",
+            "--kill-child",
+            "bash",
+            "-ec",
+            BEGIN,
+            "machine",
+            packages.toString());
+    for (Path directory : shared) {
+      builder.command().add(directory.toString());
+    }
+    Process process = builder.redirectError(ProcessBuilder.Redirect.INHERIT).start();
     assertEquals("begun", process.inputReader().readLine());
     return new Machine(process);
   }
