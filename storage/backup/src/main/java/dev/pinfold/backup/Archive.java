@@ -123,6 +123,15 @@ public final class Archive implements AutoCloseable {
     return new Timeline(location(), bases.keySet(), pieces);
   }
 
+  /// Returns whether the latest restore point includes an entry, and all of its objects exist.
+  boolean canRestore(Position archived) {
+    Timeline timeline = timeline();
+    Timeline.Route route = timeline.find(Moment.NEWEST);
+    return route != null
+        && timeline.parts().getLast().end().entry() >= archived.entry()
+        && route.base().isWhole(this);
+  }
+
   void put(String name, byte[] content) {
     byte[] object = seal.close(prefix + name, content);
     call(

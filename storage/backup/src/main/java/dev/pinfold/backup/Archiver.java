@@ -1,6 +1,5 @@
 package dev.pinfold.backup;
 
-import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.storage.Envelope;
@@ -31,10 +30,6 @@ public final class Archiver implements AutoCloseable {
 
   /// A journal segment receives no more entries once it has reached this size.
   private static final long PIECE_BYTES_MAX = 16 << 20;
-
-  /// A base backup is due when the journal since the last one exceeds both this size and a quarter
-  /// of that backup. Replaying entries is much slower than copying SST files.
-  private static final long JOURNAL_BYTES_LEAST = 64 << 20;
 
   /// The configuration of an archiver.
   ///
@@ -148,7 +143,7 @@ public final class Archiver implements AutoCloseable {
       return anew(number);
     }
     Term resumed = new Term(number, last.end());
-    resumed.base = isWhole(route.base()) ? route.base() : null;
+    resumed.base = route.base().isWhole(archive) ? route.base() : null;
     resumed.bytesSinceBase.set(route.pieces().stream().mapToLong(JournalSegment::bytes).sum());
     return resumed;
   }
@@ -245,35 +240,16 @@ public final class Archiver implements AutoCloseable {
     BaseBackup last = now.base;
     return last == null
         || distrusted.get()
-        || now.bytesSinceBase.get() > Math.max(JOURNAL_BYTES_LEAST, last.bytes() / 4)
-        || (now.archived.entry() > last.end().entry()
-            && !clock.instant().isBefore(last.end().moment().plus(baseEvery)));
+        || last.isOutdated(
+            now.archived, now.bytesSinceBase.get(), clock.instant().minus(baseEvery));
   }
 
   /// Checks that all objects for the latest restore point exist, and schedules a base backup if
   /// they do not. Call this from the thread that calls [#base].
   public void survey() {
     Term now = term;
-    if (now != null) {
-      long entry = now.archived.entry();
-      Timeline timeline = archive.timeline();
-      Timeline.Route route = timeline.find(Moment.NEWEST);
-      if (route == null
-          || timeline.parts().getLast().end().entry() < entry
-          || !isWhole(route.base())) {
-        now.base = null;
-      }
-    }
-  }
-
-  private boolean isWhole(BaseBackup base) {
-    try {
-      return bases.areThere(base.chunks(archive));
-    } catch (ProblemException e) {
-      if (e.problem().kind() != Problem.Kind.CORRUPT) {
-        throw e;
-      }
-      return false;
+    if (now != null && !archive.canRestore(now.archived)) {
+      now.base = null;
     }
   }
 

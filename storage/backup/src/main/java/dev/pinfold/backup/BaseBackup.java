@@ -2,6 +2,9 @@ package dev.pinfold.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -12,6 +15,10 @@ import java.util.Optional;
 record BaseBackup(long term, Position end, long bytes) implements Part {
 
   static final String FOLDER = "bases";
+
+  /// A base backup is due when the journal since the last one exceeds both this size and a quarter
+  /// of that backup. Replaying entries is much slower than copying SST files.
+  private static final long JOURNAL_BYTES_LEAST = 64 << 20;
 
   static Optional<BaseBackup> parse(String name) {
     return Names.numbers(name, 7)
@@ -27,6 +34,29 @@ record BaseBackup(long term, Position end, long bytes) implements Part {
   @Override
   public long from() {
     return end.time();
+  }
+
+  /// Returns whether the next base backup is due.
+  ///
+  /// @param archived the end of the journal
+  /// @param journalBytes the size of the journal since this backup
+  /// @param oldest a backup of this time or earlier is replaced if the database has changed
+  boolean isOutdated(Position archived, long journalBytes, Instant oldest) {
+    return journalBytes > Math.max(JOURNAL_BYTES_LEAST, bytes / 4)
+        || (archived.entry() > end.entry() && !oldest.isBefore(end.moment()));
+  }
+
+  /// Returns whether the list of chunks is readable and all of them exist.
+  boolean isWhole(Archive archive) {
+    try {
+      List<String> names = chunks(archive).stream().map(Chunk::name).toList();
+      return archive.list(Chunk.FOLDER).keySet().containsAll(names);
+    } catch (ProblemException e) {
+      if (e.problem().kind() != Problem.Kind.CORRUPT) {
+        throw e;
+      }
+      return false;
+    }
   }
 
   /// Reads the list of chunks.

@@ -66,7 +66,7 @@ record BaseBackupWriter(Database database, Archive archive, Path scratch, Instan
   }
 
   /// Returns whether the archive has all the given chunks.
-  boolean areThere(List<Chunk> chunks) {
+  private boolean areThere(List<Chunk> chunks) {
     return archive
         .list(Chunk.FOLDER)
         .keySet()

@@ -9,15 +9,18 @@ import dev.pinfold.documents.ReadView;
 import dev.pinfold.documents.query.IndexDefinition;
 import dev.pinfold.documents.query.IndexRule;
 import dev.pinfold.documents.value.Path;
+import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /// The metadata in a document backup: collections, indexes and counters.
 ///
@@ -31,16 +34,27 @@ record Contents(List<Described> collections, Map<String, Long> counters) {
   record Described(String name, int number, Map<IndexDefinition, IndexRule> indexes) {}
 
   static Contents of(Database database, ReadView view) {
-    List<Described> collections = new ArrayList<>();
     Map<String, Long> counters = new LinkedHashMap<>();
+    List<Described> collections = describe(database);
+    view.counters("", counters::put);
+    return new Contents(collections, counters);
+  }
+
+  /// Returns a database's current collections.
+  static List<Described> describe(Database database) {
+    List<Described> collections = new ArrayList<>();
     for (String name : database.collections()) {
       Collection collection = database.collection(name);
       Map<IndexDefinition, IndexRule> indexes = new LinkedHashMap<>();
       collection.indexes().forEach(index -> indexes.put(index, collection.rule(index)));
       collections.add(new Described(name, database.collectionNumber(name), indexes));
     }
-    view.counters("", counters::put);
-    return new Contents(collections, counters);
+    return collections;
+  }
+
+  /// Returns the names of the collections, by number.
+  Map<Integer, String> names() {
+    return collections.stream().collect(Collectors.toMap(Described::number, Described::name));
   }
 
   /// Creates the collections, without their indexes.
@@ -80,6 +94,16 @@ record Contents(List<Described> collections, Map<String, Long> counters) {
         });
   }
 
+  byte[] bytes() {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try {
+      write(new DataOutputStream(bytes));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return bytes.toByteArray();
+  }
+
   void write(DataOutputStream out) throws IOException {
     out.writeInt(FORMAT);
     out.writeInt(collections.size());
@@ -106,15 +130,19 @@ record Contents(List<Described> collections, Map<String, Long> counters) {
     }
   }
 
+  static ProblemException newer() {
+    return new ProblemException(
+        Problem.of(
+            Problem.Kind.INVALID,
+            "backup_newer",
+            "a newer version of Pinfold wrote this backup: upgrade Pinfold to read it"));
+  }
+
   static Contents read(DataInputStream in) throws IOException {
     List<Described> collections = new ArrayList<>();
     Map<String, Long> counters = new LinkedHashMap<>();
     if (in.readInt() != FORMAT) {
-      throw new ProblemException(
-          Problem.of(
-              Problem.Kind.INVALID,
-              "backup_newer",
-              "a newer version of Pinfold wrote this backup: upgrade Pinfold to read it"));
+      throw newer();
     }
     for (int left = in.readInt(); left > 0; left--) {
       Described each = new Described(in.readUTF(), in.readInt(), new LinkedHashMap<>());

@@ -142,7 +142,9 @@ public record DocumentBackup(LongConsumer progress) {
   }
 
   /// Checks that a new backup would not hide the backups of another database.
-  private static void requireOwn(Database database, Archive archive) {
+  ///
+  /// @throws ProblemException `backup_of_another_database`
+  public static void requireOwn(Database database, Archive archive) {
     List<String> moments = moments(archive);
     Saved newest = newestIdentified(archive, moments);
     if (newest != null && !database.identity().equals(newest.database())) {

@@ -2,17 +2,14 @@ package dev.pinfold.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.github.luben.zstd.Zstd;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Comparator;
-import java.util.Iterator;
 import java.util.List;
 
 /// A full logical backup in an archive: one stream of bytes, stored as chunks. It serves stores
@@ -80,46 +77,13 @@ public record Export(
   /// Opens the content, and protects it from pruning until the stream is closed. Reads throw the
   /// problems of an [Archive].
   public InputStream open(Archive archive) {
-    return new Content(archive, chunks(archive).iterator());
-  }
-
-  private static final class Content extends InputStream {
-    private final Archive archive;
-    private final Iterator<Chunk> chunks;
-    private final Hold hold;
-    private InputStream current = InputStream.nullInputStream();
-
-    Content(Archive archive, Iterator<Chunk> chunks) {
-      this.archive = archive;
-      this.chunks = chunks;
-      this.hold = new Hold(archive, InstantSource.system());
-    }
-
-    private InputStream current() throws IOException {
-      // A slow reader can spend longer on one chunk than a hold lasts.
-      hold.keep();
-      while (current.available() == 0 && chunks.hasNext()) {
-        Chunk chunk = chunks.next();
-        current =
-            new ByteArrayInputStream(
-                Zstd.decompress(archive.require(chunk.name()), chunk.length()));
+    List<Chunk> chunks = chunks(archive);
+    Hold hold = new Hold(archive, InstantSource.system());
+    return new ChunkStream(archive, chunks, hold) {
+      @Override
+      public void close() {
+        hold.close();
       }
-      return current;
-    }
-
-    @Override
-    public int read() throws IOException {
-      return current().read();
-    }
-
-    @Override
-    public int read(byte[] into, int offset, int length) throws IOException {
-      return current().read(into, offset, length);
-    }
-
-    @Override
-    public void close() {
-      hold.close();
-    }
+    };
   }
 }

@@ -1,20 +1,14 @@
 package dev.pinfold.backup;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import com.github.luben.zstd.Zstd;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
-import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Writes [exports][Export] to an archive that several servers share. They take turns with its
@@ -109,66 +103,29 @@ public final class ExportWriter {
     public Export write(long change, long pins, Consumer<Consumer<byte[]>> content) {
       Instant began = now();
       try (Hold hold = new Hold(archive, clock)) {
-        Upload upload = new Upload(hold);
-        content.accept(upload::add);
+        ChunkWriter upload = new ChunkWriter(archive, hold, FILE);
+        content.accept(
+            piece -> {
+              ProblemException loss = lost;
+              if (loss != null) {
+                throw loss;
+              }
+              upload.add(piece);
+            });
         upload.flush();
         Instant ended = now();
         renew();
-        if (!archive
-            .list(Chunk.FOLDER)
-            .keySet()
-            .containsAll(upload.chunks.stream().map(Chunk::name).toList())) {
-          throw Archive.damaged("chunks were deleted while a backup was in progress");
-        }
+        byte[] chunks = upload.list();
         List<Export> earlier = Export.list(archive);
         long number = earlier.isEmpty() ? 1 : earlier.getLast().number() + 1;
-        Export export = new Export(number, began, ended, change, pins, upload.offset);
-        archive.put(
-            export.name(),
-            upload.chunks.stream().map(Chunk::line).collect(Collectors.joining()).getBytes(UTF_8));
+        Export export = new Export(number, began, ended, change, pins, upload.bytes());
+        archive.put(export.name(), chunks);
         return export;
       }
     }
 
     private Instant now() {
       return Instant.ofEpochMilli(clock.millis());
-    }
-
-    /// Cuts the content into chunks. Existing chunks are replaced, because they may be damaged.
-    private final class Upload {
-      private final Hold hold;
-      private final List<Chunk> chunks = new ArrayList<>();
-      private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
-      private long offset;
-
-      Upload(Hold hold) {
-        this.hold = hold;
-      }
-
-      void add(byte[] piece) {
-        ProblemException loss = lost;
-        if (loss != null) {
-          throw loss;
-        }
-        hold.keep();
-        for (int at = 0; at < piece.length; ) {
-          int count = Math.min(piece.length - at, Chunk.BYTES - buffer.size());
-          buffer.write(piece, at, count);
-          at += count;
-          if (buffer.size() == Chunk.BYTES) {
-            flush();
-          }
-        }
-      }
-
-      void flush() {
-        byte[] bytes = buffer.toByteArray();
-        Chunk chunk = Chunk.of(FILE, offset, bytes);
-        archive.put(chunk.name(), Zstd.compress(bytes));
-        chunks.add(chunk);
-        offset += bytes.length;
-        buffer.reset();
-      }
     }
 
     /// Releases the lease.

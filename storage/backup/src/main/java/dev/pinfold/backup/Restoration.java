@@ -76,16 +76,31 @@ public record Restoration(Archive archive, InstantSource clock, BiConsumer<Long,
       BiConsumer<Database, Restored> finish,
       Consumer<String> warnings)
       throws IOException {
+    return atomically(
+        directory,
+        work -> {
+          Restored restored = copy(moment, work, _ -> {}, warnings);
+          Database.beginBranch(work, archive.timeline().greatestCommit());
+          try (Database database =
+              Database.open(work, DatabaseOptions.DEFAULT.existingOnly(), JOURNAL_BYTES)) {
+            finish.accept(database, restored);
+          }
+          return restored;
+        });
+  }
+
+  /// Restores a database into a work directory, and closes it.
+  interface Work {
+    Restored restore(Path work) throws IOException;
+  }
+
+  /// Makes a database appear in a missing or empty directory once it is complete.
+  static Restored atomically(Path directory, Work body) throws IOException {
     requireEmpty(directory);
     Path target = Files.exists(directory) ? directory.toRealPath() : directory.toAbsolutePath();
     Path work = target.resolveSibling(target.getFileName() + ".restoring");
     try {
-      Restored restored = copy(moment, work, _ -> {}, warnings);
-      Database.beginBranch(work, archive.timeline().greatestCommit());
-      try (Database database =
-          Database.open(work, DatabaseOptions.DEFAULT.existingOnly(), JOURNAL_BYTES)) {
-        finish.accept(database, restored);
-      }
+      Restored restored = body.restore(work);
       Disk.sync(work);
       Files.deleteIfExists(target);
       Files.move(work, target, StandardCopyOption.ATOMIC_MOVE);
@@ -158,7 +173,7 @@ public record Restoration(Archive archive, InstantSource clock, BiConsumer<Long,
 
   /// Checks the key before a hold is written with it. Damage is reported when the base backup is
   /// used.
-  private void requireReadable(BaseBackup base) {
+  void requireReadable(BaseBackup base) {
     try {
       base.chunks(archive);
     } catch (ProblemException e) {
@@ -196,7 +211,7 @@ public record Restoration(Archive archive, InstantSource clock, BiConsumer<Long,
 
   /// Adds the latest restore point before a damaged part to an error, so that the operator gives up
   /// no more than necessary.
-  private static ProblemException withAdvice(ProblemException e, Part damaged, Timeline timeline) {
+  static ProblemException withAdvice(ProblemException e, Part damaged, Timeline timeline) {
     Problem problem = e.problem();
     Instant before = Instant.ofEpochMilli(damaged.from() - 1);
     if (problem.kind() != Problem.Kind.CORRUPT || timeline.find(Moment.at(before)) == null) {
@@ -276,7 +291,7 @@ public record Restoration(Archive archive, InstantSource clock, BiConsumer<Long,
   }
 
   /// Reads a segment, or the segment that it has been merged into since the listing.
-  private PackedSegment read(JournalSegment segment) {
+  PackedSegment read(JournalSegment segment) {
     byte[] content = archive.get(segment.name());
     return content != null
         ? new PackedSegment(segment, content)

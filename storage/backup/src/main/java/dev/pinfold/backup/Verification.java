@@ -30,12 +30,12 @@ public record Verification(Restoration restoration, Path scratch) {
 
   /// The disk space for a restore, as a multiple of the downloaded size. It allows for
   /// decompression and compaction.
-  private static final int GROWTH = 2;
+  static final int GROWTH = 2;
 
   /// The disk space that a test restore leaves free for a database on the same disk.
   private static final long RESERVE = 512L << 20;
 
-  private static final StoreOptions SMALL = new StoreOptions(64 << 20, 16 << 20);
+  static final StoreOptions SMALL = new StoreOptions(64 << 20, 16 << 20);
 
   /// A successful verification.
   ///

@@ -1,10 +1,12 @@
 package dev.pinfold.acceptance;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.documents.Database;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -149,7 +151,12 @@ class KeyspaceBackupTest {
               "to: 's3://pins/keyspace', base-every: 4s, verify-every: 0s, keep-moments: 1s,"
                   + " keep-bases: 1x1w, s3: {endpoint: '%s', credentials-file: %s}"
                       .formatted(store.endpoint(), store.credentials()));
-      try (ServerProcess server = serve("s3", "c", 2, config)) {
+      Path data = Files.createDirectory(directory.resolve("s3"));
+      try (Database documents = Database.open(data.resolve("documents"))) {
+        documents.collection("shop.orders").put("one", "{}".getBytes(UTF_8));
+      }
+      String[] options = {config, "--set=mongodb.enabled=true", "--set=mongodb.listen=127.0.0.1:0"};
+      try (ServerProcess server = serve("s3", "c", 2, options)) {
         Backup backup = new Backup(server);
         backup.awaitComplete();
         store.kill();
@@ -169,6 +176,9 @@ class KeyspaceBackupTest {
       PinfoldCommand.run("restore", config, "--data=" + embedded).orFail();
       try (ServerProcess server = ServerProcess.start("keyspace-embedded", embedded)) {
         assertEquals(pinned, Pinset.of(server).cids());
+      }
+      try (Database documents = Database.open(embedded.resolve("documents"))) {
+        assertEquals(1, documents.collection("shop.orders").count());
       }
     }
   }

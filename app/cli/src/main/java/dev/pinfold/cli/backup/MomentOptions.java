@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /// A mixin with the options that select a restore point.
-final class MomentOptions {
+public final class MomentOptions {
 
   @Option(
       names = {"--to", "--at"},
@@ -27,11 +27,11 @@ final class MomentOptions {
           "Timeline to use, if \"pinfold backup ls\" shows several branches at that time.")
   @Nullable String branch;
 
-  boolean isGiven() {
+  public boolean isGiven() {
     return to != null || branch != null;
   }
 
-  Moment moment(CommonOptions common) {
+  public Moment moment(CommonOptions common) {
     Moment moment = to == null ? Moment.NEWEST : Moment.at(time(to, common));
     return branch == null ? moment : moment.in(branch);
   }

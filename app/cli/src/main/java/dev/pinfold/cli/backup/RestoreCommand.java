@@ -228,6 +228,11 @@ public final class RestoreCommand implements Callable<Integer> {
     if (documents != null) {
       common.output().note("documents restored to " + DocumentStore.localDirectory(config));
       tell(documents);
+      if (config.shards() != null) {
+        common
+            .output()
+            .note("Shards do not serve this directory; copy it with: pinfold cluster load");
+      }
     }
   }
 

@@ -3,6 +3,7 @@ package dev.pinfold.cli.backup;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.Export;
+import dev.pinfold.backup.LogicalVerification;
 import dev.pinfold.backup.Moment;
 import dev.pinfold.backup.Verification;
 import dev.pinfold.base.Disk;
@@ -96,7 +97,7 @@ final class VerifyCommand implements Callable<Integer> {
       Checked pins =
           isKeyspace ? keyspace(new ExportTrial(node, opened), copy) : database(opened, copy);
       DocumentArchive kind = DocumentArchive.at(opened, moment);
-      tell(pins, kind == null ? null : database(kind.in(opened), copy), false, isKeyspace);
+      tell(pins, kind == null ? null : documents(kind, opened, copy), false, isKeyspace);
     } finally {
       Disk.deleteTree(scratch);
     }
@@ -106,6 +107,18 @@ final class VerifyCommand implements Callable<Integer> {
     try (Progress progress = common.output().progress("MiB", 0)) {
       return Checked.of(
           new Verification(ArchiveOptions.restoration(opened, common, progress), scratch)
+              .run(when.moment(common)));
+    }
+  }
+
+  private Checked documents(DocumentArchive kind, Archive pins, Path scratch) throws IOException {
+    if (kind == DocumentArchive.LOCAL) {
+      return database(kind.in(pins), scratch);
+    }
+    try (Progress progress = common.output().progress("MiB", 0)) {
+      return Checked.of(
+          new LogicalVerification(
+                  ArchiveOptions.restoration(kind.in(pins), common, progress), scratch)
               .run(when.moment(common)));
     }
   }

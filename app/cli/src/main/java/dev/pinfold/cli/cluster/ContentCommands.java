@@ -4,6 +4,8 @@ import dev.pinfold.backup.Archive;
 import dev.pinfold.backup.DocumentBackup;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.cli.backup.ClusterRestore;
+import dev.pinfold.cli.backup.MomentOptions;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
 import dev.pinfold.cli.command.Json;
@@ -171,11 +173,14 @@ final class ContentCommands {
 
   @Command(
       name = "restore",
-      description = "Restores a document backup into an empty sharded cluster.",
+      description =
+          "Restores documents into an empty cluster, to a point in time or from a full backup.",
       footer = {
         "",
-        "Example:",
+        "Examples:",
+        "  pinfold cluster restore --config pinfold.yaml --at 2026-12-18T10:15:00Z",
         "  pinfold cluster restore --config pinfold.yaml --from s3://backups/docs",
+        "By default it restores the end of the continuous backup, or else the latest full backup.",
         "The cluster's nodes and shards may differ from those of the original.",
         "Until a restore has succeeded, the cluster serves no documents; run it again to start over."
       })
@@ -186,10 +191,12 @@ final class ContentCommands {
         description = "Backup location: a directory or s3://BUCKET/PREFIX (default: backup.to).")
     @Nullable String from;
 
+    @Mixin MomentOptions when = new MomentOptions();
+
     @Option(
         names = "--moment",
         paramLabel = "MOMENT",
-        description = "Backup name, as listed by \"pinfold backup ls\" (default: the latest).")
+        description = "Name of a full backup, as listed by \"pinfold backup ls\".")
     @Nullable String moment;
 
     @Option(
@@ -211,7 +218,15 @@ final class ContentCommands {
             ? "the cluster now serves the partly restored documents; indexes may be missing"
             : "no restore or load is unfinished";
       }
+      if (moment != null && when.isGiven()) {
+        throw common.usage(
+            "--moment names a full backup, and cannot be combined with --at or --branch");
+      }
       try (Archive archive = archive(config, "--from")) {
+        ClusterRestore continuous = new ClusterRestore(common, archive, cluster);
+        if (moment == null && (when.isGiven() || continuous.hasOtherCluster())) {
+          return continuous.run(when.moment(common), again);
+        }
         // Reading the backups' metadata rejects a wrong key before the cluster stops serving.
         List<String> moments =
             DocumentBackup.list(archive).stream().map(DocumentBackup.Saved::name).toList();

@@ -138,6 +138,8 @@ class DocumentBackupCommandsTest {
   void otherDocumentsAreNotWrittenToTheBackup() throws Exception {
     try (RunningServer running = start("data", false, false)) {
       assertSays(0, "every record matches", running.run("backup", "verify"));
+      assertSays(0, "pins restored", restore("test-copy"));
+      awaitAlert("test-copy", "another server is writing");
     }
     awaitAlert("stranger", "belongs to another pin store");
     assertFalse(Files.exists(directory.resolve("archive/local-documents")));

@@ -35,6 +35,11 @@ interface Archiving {
   /// Frees local disk space that the backup no longer needs. Never waits for the archive.
   void trim();
 
+  /// Returns whether another server writes the archive as intended, and reports its problems.
+  default boolean isStandby() {
+    return false;
+  }
+
   /// Returns the state of the archive, or null while this server is not its writer.
   Archiver.@Nullable Progress progress();
 }

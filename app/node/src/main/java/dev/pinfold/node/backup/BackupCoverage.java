@@ -14,11 +14,9 @@ final class BackupCoverage {
     Map<String, String> missing = new LinkedHashMap<>();
     if (config.backup() == null) {
       missing.put("pins", "set backup.to");
-    }
-    if (config.shards() != null) {
-      missing.put("documents", "schedule `pinfold cluster backup`");
-    } else if (config.backup() == null && config.mongodb().enabled()) {
-      missing.put("documents", "set backup.to");
+      if (config.shards() != null || config.mongodb().enabled()) {
+        missing.put("documents", "set backup.to");
+      }
     }
     return missing;
   }

@@ -1,16 +1,19 @@
 package dev.pinfold.node.backup;
 
 import dev.pinfold.backup.Archive;
+import dev.pinfold.backup.DocumentBackup;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
 import dev.pinfold.node.config.BackupConfig;
+import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.StoreKind;
 import dev.pinfold.node.documents.DocumentStore;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.part.Part;
 import dev.pinfold.node.store.Backends;
 import dev.pinfold.node.store.Store;
+import dev.pinfold.shards.ShardNode;
 import java.time.Clock;
 import java.util.Objects;
 import java.util.UUID;
@@ -26,9 +29,12 @@ record BackupStartup(BackupConfig backup, Part.Context context, Archive archive,
     BackupStartup startup = new BackupStartup(backup, context, archive, closing);
     RunningBackup pins = startup.pins();
     DocumentStore documents = context.documents();
-    return documents == null || documents.node() != null
-        ? pins
-        : new CombinedBackup(pins, startup.documents(documents));
+    if (documents == null) {
+      return pins;
+    }
+    ShardNode node = documents.node();
+    return new CombinedBackup(
+        pins, node == null ? startup.documents(documents, pins) : startup.shards(node, pins));
   }
 
   /// Returns the id of a store's database or keyspace, which its archive shares.
@@ -60,13 +66,13 @@ record BackupStartup(BackupConfig backup, Part.Context context, Archive archive,
             archive,
             writer(),
             context.scratch().apply("backup-base"),
-            () -> {},
+            () -> true,
             clock()),
         archive,
         () -> store.mover().serving().name().equals(StoreKind.EMBEDDED.word()));
   }
 
-  private RunningBackup documents(DocumentStore documents) {
+  private RunningBackup documents(DocumentStore documents, RunningBackup pins) {
     Archive own = DocumentArchive.LOCAL.in(archive);
     return run(
         new DatabaseArchiving(
@@ -75,17 +81,58 @@ record BackupStartup(BackupConfig backup, Part.Context context, Archive archive,
             own,
             writer(),
             context.store().config().data().resolve("backup-base-documents"),
-            () -> requireOwnPins(own),
+            () -> mayWrite(own, pins),
             clock()),
         own,
         () -> true);
   }
 
-  /// Keeps a server from adding its documents to the backup of another server's pins, or with
-  /// another key. Once the documents' archive exists, its own identity protects it.
-  private void requireOwnPins(Archive documents) {
+  private RunningBackup shards(ShardNode node, RunningBackup pins) {
+    NodeConfig config = context.store().config();
+    Archive own = DocumentArchive.SHARDED.in(archive);
+    return run(
+        new ClusterArchiving(
+            backup,
+            node,
+            own,
+            "node " + Objects.requireNonNull(config.shards()).self().name(),
+            config.member() == null,
+            () -> {
+              requireOwnFullBackups(own, node.cluster().database());
+              return mayWrite(own, pins);
+            },
+            clock()),
+        own,
+        () -> true);
+  }
+
+  /// Keeps an empty cluster from starting an archive next to the full backups of a lost one.
+  private void requireOwnFullBackups(Archive documents, Database cluster) {
+    try {
+      if (documents.database() == null) {
+        DocumentBackup.requireOwn(cluster, archive);
+      }
+    } catch (ProblemException e) {
+      if (!e.problem().code().equals("backup_of_another_database")) {
+        throw e;
+      }
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.CONFLICT,
+              "backup_of_another_database",
+              e.problem().message()
+                  + ": restore them if this cluster replaces a lost one, and then run `pinfold"
+                  + " cluster backup --take-over` once; otherwise choose another backup.to"),
+          e);
+    }
+  }
+
+  /// Returns whether this server may write an archive of documents. Only a writer of the pins may
+  /// create it, so that neither another server nor a test copy adds its documents to a backup. From
+  /// then on, the archive's own identity protects it.
+  private boolean mayWrite(Archive documents, RunningBackup pins) {
     if (documents.database() != null) {
-      return;
+      return true;
     }
     String owner = archive.database();
     if (owner != null && !owner.equals(identity(context.store()))) {
@@ -95,6 +142,7 @@ record BackupStartup(BackupConfig backup, Part.Context context, Archive archive,
               "backup_of_another_database",
               archive.location() + " belongs to another pin store"));
     }
+    return owner != null && pins.isWriter();
   }
 
   private RunningBackup run(Archiving archiving, Archive into, BooleanSupplier serves) {

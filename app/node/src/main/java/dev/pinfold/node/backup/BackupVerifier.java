@@ -132,7 +132,9 @@ final class BackupVerifier {
   @Nullable String overdue() {
     Verification.Passed last = passed;
     Instant since = last == null ? started : last.at();
-    return !config.verifyEvery().isZero() && isOver(since, config.verifyEvery().multipliedBy(2))
+    return !config.verifyEvery().isZero()
+            && !archiver.isStandby()
+            && isOver(since, config.verifyEvery().multipliedBy(2))
         ? "no test restore has succeeded since " + since
         : null;
   }

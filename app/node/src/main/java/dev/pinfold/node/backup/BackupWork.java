@@ -169,6 +169,11 @@ final class BackupWork implements RunningBackup {
     return archive.traffic();
   }
 
+  @Override
+  public boolean isWriter() {
+    return archiver.progress() != null;
+  }
+
   static void put(Map<String, String> alerts, String name, @Nullable String text) {
     if (text != null) {
       alerts.put(name, text);

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Archives the files and the journal of a database on this server.
@@ -24,23 +25,23 @@ final class DatabaseArchiving implements Archiving {
   private final Database database;
   private final Archive archive;
   private final Archiver archiver;
-  private final Runnable beforeWriting;
+  private final BooleanSupplier mayWrite;
   private final Clock clock;
 
   /// @param scratch a dedicated directory on the database's file system
-  /// @param beforeWriting throws if this server must not become the archive's writer
+  /// @param mayWrite whether this server may become the archive's writer now; throws if it must not
   DatabaseArchiving(
       BackupConfig config,
       Database database,
       Archive archive,
       String writer,
       Path scratch,
-      Runnable beforeWriting,
+      BooleanSupplier mayWrite,
       Clock clock) {
     this.config = config;
     this.database = database;
     this.archive = archive;
-    this.beforeWriting = beforeWriting;
+    this.mayWrite = mayWrite;
     this.clock = clock;
     this.archiver =
         new Archiver(
@@ -52,8 +53,8 @@ final class DatabaseArchiving implements Archiving {
 
   @Override
   public boolean step() {
-    if (archiver.progress() == null) {
-      beforeWriting.run();
+    if (archiver.progress() == null && !mayWrite.getAsBoolean()) {
+      return false;
     }
     archiver.step();
     return true;

@@ -11,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 /// The archives of documents. Each is a folder in the archive of the pins.
 public enum DocumentArchive {
   /// The files and the journal of a single server's document database.
-  LOCAL("local-documents");
+  LOCAL("local-documents"),
+  /// The logical archive of a sharded cluster.
+  SHARDED("sharded-documents");
 
   private final String folder;
 

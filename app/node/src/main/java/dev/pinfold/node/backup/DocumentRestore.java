@@ -1,13 +1,16 @@
 package dev.pinfold.node.backup;
 
 import dev.pinfold.backup.Lease;
+import dev.pinfold.backup.LogicalRestoration;
 import dev.pinfold.backup.Moment;
 import dev.pinfold.backup.Restoration;
 import dev.pinfold.documents.Database;
+import dev.pinfold.mongo.store.Catalog;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.documents.DocumentStore;
 import dev.pinfold.node.documents.UnfinishedDocuments;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -31,6 +34,10 @@ public record DocumentRestore(
     if (kind == null) {
       warnings.accept(
           "no documents are restored, because their backup starts later; see \"pinfold backup ls\"");
+    } else if (kind == DocumentArchive.SHARDED && config.shards() != null) {
+      warnings.accept(
+          "the documents are not restored yet: start all nodes, and run \"pinfold cluster restore\""
+              + " with the same --config and --at before clients connect");
     } else if (Database.isIn(DocumentStore.localDirectory(config))) {
       warnings.accept(
           "the documents in "
@@ -80,13 +87,16 @@ public record DocumentRestore(
     if (!Database.isIn(DocumentStore.localDirectory(config))) {
       UnfinishedDocuments.begin(config, automatic);
     }
+    Restoration own = new Restoration(kind.in(from.archive()), from.clock(), from.progress());
+    Path directory = DocumentStore.localDirectory(config);
     Restoration.Restored restored =
-        new Restoration(kind.in(from.archive()), from.clock(), from.progress())
-            .run(
-                moment,
-                DocumentStore.localDirectory(config),
-                (database, _) -> check.accept(database),
-                warnings);
+        switch (kind) {
+          case LOCAL ->
+              own.run(moment, directory, (database, _) -> check.accept(database), warnings);
+          case SHARDED ->
+              new LogicalRestoration(own, Catalog::idInCopy, warnings)
+                  .run(moment, directory, check);
+        };
     UnfinishedDocuments.end(config);
     return restored;
   }

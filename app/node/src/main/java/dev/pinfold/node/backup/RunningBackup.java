@@ -7,4 +7,9 @@ import dev.pinfold.http.admin.Backups;
 interface RunningBackup extends Backups {
 
   Archive.Traffic traffic();
+
+  /// Returns whether this server has the archive's lease, or takes turns with other servers.
+  default boolean isWriter() {
+    return true;
+  }
 }

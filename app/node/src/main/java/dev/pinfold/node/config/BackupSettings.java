@@ -45,7 +45,7 @@ final class BackupSettings {
                   "a directory, s3://BUCKET/PREFIX",
                   BackupSettings::place)),
           "null",
-          "Backup destination: a directory on another disk, or a location in an S3-compatible"
+          "Backup destination for pins and documents: a directory on another disk, or a location in an S3-compatible"
               + " object store. Only the servers of one cluster or keyspace may share it. null"
               + " disables backups.");
   static final Setting<@Nullable Path> KEY_FILE =

@@ -1,0 +1,62 @@
+package dev.pinfold.cli.backup;
+
+import dev.pinfold.backup.Archive;
+import dev.pinfold.backup.LogicalArchiver;
+import dev.pinfold.backup.LogicalRestoration;
+import dev.pinfold.backup.Moment;
+import dev.pinfold.backup.Restoration;
+import dev.pinfold.backup.Timeline;
+import dev.pinfold.cli.command.CommonOptions;
+import dev.pinfold.cli.command.Json;
+import dev.pinfold.cli.command.Progress;
+import dev.pinfold.mongo.store.Catalog;
+import dev.pinfold.node.backup.DocumentArchive;
+import dev.pinfold.shards.Cluster;
+import java.util.List;
+
+/// Restores the continuous backup of sharded documents into a running cluster.
+///
+/// @param root the archive at `backup.to`
+public record ClusterRestore(CommonOptions common, Archive root, Cluster cluster) {
+
+  /// Returns whether the archive has a continuous backup of another cluster. The latest state in a
+  /// cluster's own backup is the one that it already has.
+  public boolean hasOtherCluster() {
+    List<Timeline.Stretch> windows = DocumentArchive.SHARDED.in(root).timeline().stretches();
+    return !windows.isEmpty() && !windows.getLast().branch().equals(cluster.database().identity());
+  }
+
+  /// Restores a point in time, and lets the cluster continue the archive.
+  ///
+  /// @param merge whether the cluster may already have documents
+  /// @return the result message
+  public String run(Moment moment, boolean merge) {
+    Archive archive = DocumentArchive.SHARDED.in(root);
+    if (DocumentArchive.at(root, moment) == DocumentArchive.LOCAL) {
+      throw common.usage(
+          "at that time the documents were on a single server: restore them with \"pinfold restore"
+              + " --only documents\", and copy them with \"pinfold cluster load\"");
+    }
+    try (Progress progress = common.output().progress("MiB", 0)) {
+      LogicalRestoration restoration =
+          new LogicalRestoration(
+              ArchiveOptions.restoration(archive, common, progress),
+              Catalog::idInCopy,
+              message ->
+                  common.output().note(Json.object("warning", message), "warning: " + message));
+      // A wrong time or key is rejected before the cluster stops serving.
+      restoration.require(moment);
+      Restoration.Restored restored =
+          cluster.fill(
+              merge,
+              shards -> {
+                Restoration.Restored done = restoration.run(moment, shards);
+                LogicalArchiver.inherit(shards, archive);
+                return done;
+              });
+      return "documents restored as of "
+          + restored.time()
+          + (restored.beforeGap() ? "; the backup has a gap after this point" : "");
+    }
+  }
+}

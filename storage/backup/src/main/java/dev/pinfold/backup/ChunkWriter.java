@@ -1,0 +1,75 @@
+package dev.pinfold.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.github.luben.zstd.Zstd;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/// Uploads a stream of bytes as chunks. Existing chunks are replaced, because they may be damaged.
+///
+/// Not thread-safe.
+final class ChunkWriter {
+
+  private final Archive archive;
+  private final Hold hold;
+  private final List<Chunk> chunks = new ArrayList<>();
+  private final ByteArrayOutputStream buffer = new ByteArrayOutputStream();
+  private long offset;
+  private String file;
+
+  /// @param hold protects the chunks until their list is stored
+  /// @param file the name of the first stream
+  ChunkWriter(Archive archive, Hold hold, String file) {
+    this.archive = archive;
+    this.hold = hold;
+    this.file = file;
+  }
+
+  void add(byte[] piece) {
+    hold.keep();
+    for (int at = 0; at < piece.length; ) {
+      int count = Math.min(piece.length - at, Chunk.BYTES - buffer.size());
+      buffer.write(piece, at, count);
+      at += count;
+      if (buffer.size() == Chunk.BYTES) {
+        flush();
+      }
+    }
+  }
+
+  /// Ends the current stream and starts another.
+  void next(String name) {
+    flush();
+    file = name;
+    offset = 0;
+  }
+
+  /// Uploads the buffered bytes.
+  void flush() {
+    byte[] bytes = buffer.toByteArray();
+    Chunk chunk = Chunk.of(file, offset, bytes);
+    archive.put(chunk.name(), Zstd.compress(bytes));
+    chunks.add(chunk);
+    offset += bytes.length;
+    buffer.reset();
+  }
+
+  /// Returns the uncompressed size of the uploaded chunks.
+  long bytes() {
+    return chunks.stream().mapToLong(Chunk::length).sum();
+  }
+
+  /// Checks that all uploaded chunks still exist, and returns their list.
+  byte[] list() {
+    if (!archive
+        .list(Chunk.FOLDER)
+        .keySet()
+        .containsAll(chunks.stream().map(Chunk::name).toList())) {
+      throw Archive.damaged("chunks were deleted while a backup was in progress");
+    }
+    return chunks.stream().map(Chunk::line).collect(Collectors.joining()).getBytes(UTF_8);
+  }
+}
