@@ -141,14 +141,18 @@ class DoctorTest {
   @Test
   void warnsOfDataThatNoBackupCovers() {
     assertFound(Status.WARNING, "backup", "covers the pins", examine(Map.of()));
+    assertFound(
+        Status.WARNING,
+        "backup",
+        "covers the documents",
+        examine(Map.of("mongodb.enabled", "true", "mongodb.listen", "127.0.0.1:0")));
     List<Finding> findings =
         examine(
             Map.of(
                 "backup.to", directory.resolve("archive").toString(),
                 "mongodb.enabled", "true",
                 "mongodb.listen", "127.0.0.1:0"));
-    assertFound(Status.WARNING, "backup", "covers the documents", findings);
-    assertTrue(findings.stream().noneMatch(f -> f.found().contains("covers the pins")));
+    assertTrue(findings.stream().noneMatch(f -> f.found().contains("no continuous backup")));
   }
 
   @Test
