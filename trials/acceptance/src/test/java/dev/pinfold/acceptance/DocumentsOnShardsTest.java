@@ -288,7 +288,6 @@ class DocumentsOnShardsTest {
             .find(new Document("_id", Pattern.compile("^\\{u7\\}")))
             .into(new ArrayList<>())
             .size());
-    assertCode(238, () -> notes.watch().cursor().close());
   }
 
   private static int pay(MongoClient client, AtomicBoolean ended) {

@@ -71,8 +71,8 @@ final class FeedSettings {
             "what",
             text("pins|documents/.+", "pins, or documents/COLLECTION"),
             "pins",
-            "Data to deliver. The server delivers feeds of pins; `pinfold db feed` delivers"
-                + " feeds of documents.");
+            "Data to deliver: the pins, or one collection of documents. The collection items of"
+                + " the MongoDB database shop is documents/shop.items.");
     where =
         unset(
             "where",

@@ -48,7 +48,7 @@ public final class FeedsPart implements Part {
   @Override
   public void check(NodeConfig config) {
     for (FeedConfig feed : config.feeds().all()) {
-      if (feed.collection() == null) {
+      if (feed.collection() == null || config.mongodb().enabled() || config.shards() != null) {
         Path scratch = config.data().resolve("feeds").resolve(feed.name());
         try {
           Sinks.of(feed, scratch, Clock.systemUTC()).close();

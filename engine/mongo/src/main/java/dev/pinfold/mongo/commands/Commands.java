@@ -5,6 +5,7 @@ import dev.pinfold.documents.Database;
 import dev.pinfold.mongo.access.Account;
 import dev.pinfold.mongo.access.Login;
 import dev.pinfold.mongo.access.Users;
+import dev.pinfold.mongo.store.ChangeStream;
 import dev.pinfold.mongo.store.Namespace;
 import dev.pinfold.mongo.store.Store;
 import dev.pinfold.mongo.values.Code;
@@ -139,6 +140,8 @@ public final class Commands implements AutoCloseable {
         answer.put(
             "errorLabels",
             Values.of(List.of(within ? "TransientTransactionError" : "RetryableWriteError")));
+      } else if (failure.code() == Code.HOST_UNREACHABLE && command.containsKey("getMore")) {
+        answer.put("errorLabels", Values.of(List.of("ResumableChangeStreamError")));
       } else if (Set.of(Code.CHANGE_STREAM_FATAL_ERROR, Code.CHANGE_STREAM_HISTORY_LOST)
           .contains(failure.code())) {
         answer.put("errorLabels", Values.of(List.of("NonResumableChangeStreamError")));
@@ -146,7 +149,9 @@ public final class Commands implements AutoCloseable {
     }
     return answer.append(
         "operationTime",
-        new BsonTimestamp(database.isSharded() ? 1 : Math.max(1, database.sequence())));
+        database.isSharded()
+            ? ChangeStream.clusterTime(clock.instant())
+            : new BsonTimestamp(Math.max(1, database.sequence())));
   }
 
   /// Counts the bytes of a message and its response for `serverStatus`.

@@ -1,9 +1,9 @@
 package dev.pinfold.mongo.store;
 
+import dev.pinfold.documents.ChangeReader;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseTransaction;
 import dev.pinfold.documents.transaction.CommittedChanges;
-import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Values;
 import java.time.Clock;
 import java.time.Duration;
@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.types.ObjectId;
@@ -25,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 /// Safe for use by many threads.
 public final class ChangeLog {
   private static final Duration KEPT = Duration.ofDays(1);
-  private static final String WATCHED = "watched";
 
   /// The maximum event size that fits in a record.
   private static final int EVENT_BYTES_MAX = 3 << 20;
@@ -33,37 +31,35 @@ public final class ChangeLog {
   private final Database database;
   private final Clock clock;
   private final Records events;
-  private volatile long recordsUntil;
+  private final WatchPeriod period;
 
   ChangeLog(Database database, Clock clock) {
     this.database = database;
     this.clock = clock;
     this.events = new Records(database, "changes");
-    BsonDocument watched = database.isSharded() ? null : events.get(WATCHED);
-    this.recordsUntil = watched == null ? 0 : watched.getInt64("until").getValue();
+    this.period = new WatchPeriod(database, events, clock);
   }
 
   /// Records that a change stream is active.
-  synchronized void watch() {
-    Code.NOT_IMPLEMENTED.unless(
-        !database.isSharded(), "change streams are not supported on a sharded cluster");
-    if (recordsUntil < clock.millis() + KEPT.toMillis()) {
-      long until = clock.millis() + KEPT.plusHours(1).toMillis();
-      events.letEnd();
-      events.put(WATCHED, Values.document("until", until));
-      recordsUntil = until;
-    }
+  void watch() {
+    period.keepFor(KEPT);
+  }
+
+  /// Must be called before a transaction that records events, because it may read from a shard.
+  void refresh() {
+    period.refresh();
   }
 
   void record(DatabaseTransaction transaction, List<Supplier<BsonDocument>> made) {
-    if (clock.millis() < recordsUntil) {
+    if (period.isRunning()) {
       made.forEach(event -> put(transaction, event.get()));
     }
   }
 
   /// Records an operation on a whole collection or database.
   void record(String operation, Namespace namespace, @Nullable Namespace to) {
-    if (clock.millis() < recordsUntil) {
+    period.refresh();
+    if (period.isRunning()) {
       database.transact(
           transaction -> {
             put(
@@ -87,11 +83,27 @@ public final class ChangeLog {
         event.put("operationType", Values.of("replace"));
       }
     }
-    events.put(transaction, new ObjectId().toHexString(), event, clock.instant().plus(KEPT));
+    events.put(transaction, id(transaction, event), event, clock.instant().plus(KEPT));
+  }
+
+  /// On shards, an event is stored with its document, so that the same commit has both.
+  private String id(DatabaseTransaction transaction, BsonDocument event) {
+    if (!database.isSharded()) {
+      return new ObjectId().toHexString();
+    }
+    String unique = RecordedEvents.sizedId(Values.size(event));
+    return event.containsKey("documentKey")
+        ? transaction.colocatedId(Ids.key(Ids.of(event.getDocument("documentKey"))), unique)
+        : unique;
+  }
+
+  /// Returns the source of the recorded events for one stream.
+  RecordedEvents recorded(ChangeReader reader) {
+    return new RecordedEvents(events, reader);
   }
 
   /// Returns the events of a commit. Each is read on demand.
-  List<Supplier<BsonDocument>> of(CommittedChanges commit) {
+  List<Supplier<BsonDocument>> of(CommittedChanges commit, RecordedEvents source) {
     List<Supplier<BsonDocument>> recorded = new ArrayList<>();
     Map<List<String>, String> operations = new LinkedHashMap<>();
     commit
@@ -104,16 +116,8 @@ public final class ChangeLog {
                     case DELETED -> "delete";
                     case REPLACED, UPDATED -> "replace";
                   };
-              if (change.collection().equals(events.name())
-                  && operation.equals("insert")
-                  && !change.id().equals(WATCHED)) {
-                recorded.add(
-                    () ->
-                        Optional.ofNullable(events.get(change.id()))
-                            .orElseThrow(
-                                () ->
-                                    Code.CHANGE_STREAM_HISTORY_LOST.of(
-                                        "the change event has expired: events are kept for one day")));
+              if (source.isEvent(change)) {
+                recorded.add(() -> source.get(change.id()));
               } else if (!change.collection().contains("$")
                   && database.collectionNumber(change.collection()) >= 0) {
                 operations.merge(

@@ -1,10 +1,12 @@
 package dev.pinfold.mongo.store;
 
 import dev.pinfold.base.Operation;
+import dev.pinfold.documents.ChangeReader;
 import dev.pinfold.documents.transaction.CommittedChanges;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Fields;
 import dev.pinfold.mongo.values.Values;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
@@ -20,26 +22,38 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /// A change stream on a collection, a database or all databases. A resume token consists of the
-/// database identity, the last fully delivered commit, and the number of events delivered from the
-/// next commit.
+/// database identity, the position after the last fully delivered commit, and the number of events
+/// delivered from the next commit.
 ///
 /// For use by one thread at a time.
 public final class ChangeStream {
   private static final Pattern TOKEN =
-      Pattern.compile("(\\p{XDigit}{16})([0-7]\\p{XDigit}{15})([0-7]\\p{XDigit}{7})(01)?");
+      Pattern.compile("(\\p{XDigit}{16})(\\p{XDigit}+)([0-7]\\p{XDigit}{7})");
+
+  /// The suffix of the token of an `invalidate` event. Other tokens have a multiple of four digits.
+  private static final String INVALIDATED = "01";
 
   /// A timestamp with at least this many seconds (September 2001) cannot be a commit number.
   private static final long CLOCK_SECONDS_MIN = 1_000_000_000;
 
   private static final long CHANGE_BYTES = 400;
 
+  /// The memory for the changes and events that a stream on shards reads ahead.
+  private static final long READ_AHEAD_BYTES = 3L * RecordedEvents.BYTES_MAX;
+
+  /// The longest interval at which an idle stream asks the shards for changes.
+  private static final Duration POLL_MAX = Duration.ofMillis(200);
+
   private final Operation operation = Operation.current();
   private final Store store;
   private final Namespace watched;
   private final String before;
   private final String after;
+  private final ChangeReader reader;
+  private final RecordedEvents recorded;
   private Instant notBefore = Instant.MIN;
-  private long position;
+  private long activeNanos = System.nanoTime();
+  private long pollNanos = activeNanos;
   private int told;
   private long reserved;
   private @Nullable CommittedChanges commit;
@@ -57,58 +71,49 @@ public final class ChangeStream {
     this.after =
         options.choice("fullDocument", "default", "updateLookup", "whenAvailable", "required");
     store.changes().watch();
-    this.position =
-        options.has("startAtOperationTime")
-            ? positionBefore(options.value("startAtOperationTime").asTimestamp())
-            : store.database.sequence();
-    for (String name : List.of("resumeAfter", "startAfter")) {
-      if (options.has(name)) {
-        Matcher token = TOKEN.matcher(new Fields(name, options.document(name)).text("_data"));
-        Code.CHANGE_STREAM_FATAL_ERROR.unless(
-            token.matches() && token.group(1).equals(store.database.identity()),
-            "the resume token is invalid or from another database");
-        Code.INVALID_RESUME_TOKEN.unless(
-            token.group(4) == null || name.equals("startAfter"),
-            "cannot use resumeAfter after an invalidate event: use startAfter");
-        position = Long.parseLong(token.group(2), 16);
-        told = Integer.parseInt(token.group(3), 16);
-      }
+    String resumption = options.has("startAfter") ? "startAfter" : "resumeAfter";
+    if (options.has("startAtOperationTime") && !options.has(resumption)) {
+      this.reader = startAt(options.value("startAtOperationTime").asTimestamp());
+    } else {
+      this.reader =
+          options.has(resumption) ? resume(options, resumption) : store.database.changeReader();
+    }
+    this.recorded = store.changes().recorded(reader);
+    if (store.database.isSharded()) {
+      operation.reserve(READ_AHEAD_BYTES);
     }
     load();
   }
 
-  /// Returns the last commit before a cluster time, which is a commit number, or before a time of
-  /// the clock.
-  private long positionBefore(BsonTimestamp start) {
-    long seconds = Integer.toUnsignedLong(start.getTime());
-    if (seconds < CLOCK_SECONDS_MIN) {
-      return Math.max(0, start.getValue() - 1);
-    }
-    notBefore = Instant.ofEpochSecond(seconds);
-    CommittedChanges oldest = commitAfter(0);
-    if (oldest == null) {
-      return store.database.sequence();
-    }
-    if (!oldest.time().isBefore(notBefore)) {
-      Code.CHANGE_STREAM_HISTORY_LOST.unless(
-          oldest.sequence() <= 1, "the changes since startAtOperationTime are no longer retained");
-      return 0;
-    }
-    long early = oldest.sequence();
-    for (long late = store.database.sequence(); early < late; ) {
-      long middle = (early + late) >>> 1;
-      CommittedChanges next = commitAfter(middle);
-      if (next != null && next.time().isBefore(notBefore)) {
-        early = next.sequence();
-      } else {
-        late = middle;
-      }
-    }
-    return early;
+  private ChangeReader resume(Fields options, String name) {
+    String text = new Fields(name, options.document(name)).text("_data");
+    boolean invalidated = text.length() % 4 == INVALIDATED.length() && text.endsWith(INVALIDATED);
+    Matcher token =
+        TOKEN.matcher(text).region(0, text.length() - (invalidated ? INVALIDATED.length() : 0));
+    Code.CHANGE_STREAM_FATAL_ERROR.unless(
+        token.matches() && token.group(1).equals(store.database.identity()),
+        "the resume token is invalid or from another database");
+    Code.INVALID_RESUME_TOKEN.unless(
+        !invalidated || name.equals("startAfter"),
+        "cannot use resumeAfter after an invalidate event: use startAfter");
+    told = Integer.parseInt(token.group(3), 16);
+    return store.database.changeReader(token.group(2));
   }
 
-  private @Nullable CommittedChanges commitAfter(long sequence) {
-    return store.database.changes(sequence, 1).stream().findFirst().orElse(null);
+  /// Starts at a time of the clock. On a single server, a small timestamp is a commit number.
+  private ChangeReader startAt(BsonTimestamp start) {
+    long seconds = Integer.toUnsignedLong(start.getTime());
+    if (seconds < CLOCK_SECONDS_MIN && !store.database.isSharded()) {
+      return store.database.changeReader(
+          HexFormat.of().toHexDigits(Math.max(0, start.getValue() - 1)));
+    }
+    notBefore = Instant.ofEpochSecond(seconds);
+    return store.database.changeReader(notBefore);
+  }
+
+  /// Returns the cluster time of a sharded cluster, whose shards share no commit numbers.
+  public static BsonTimestamp clusterTime(Instant time) {
+    return new BsonTimestamp((int) time.getEpochSecond(), 1 + time.getNano() / 1_000_000);
   }
 
   /// Returns the resume token for the current position.
@@ -116,9 +121,9 @@ public final class ChangeStream {
     return Values.document(
         "_data",
         store.database.identity()
-            + HexFormat.of().toHexDigits(position)
+            + reader.position()
             + HexFormat.of().toHexDigits(told)
-            + (ended ? "01" : ""));
+            + (ended ? INVALIDATED : ""));
   }
 
   /// Returns whether the stream has delivered its `invalidate` event.
@@ -127,14 +132,18 @@ public final class ChangeStream {
   }
 
   private void load() {
-    if (commit == null && position != store.database.sequence()) {
-      Operation.check();
-      commit = commitAfter(position);
-      retain(commit == null ? 0 : commit.changes().size());
-      events =
-          commit == null || commit.time().isBefore(notBefore)
-              ? List.of()
-              : store.changes().of(commit);
+    if (commit != null || System.nanoTime() - pollNanos < 0) {
+      return;
+    }
+    Operation.check();
+    commit = reader.peek();
+    long now = System.nanoTime();
+    if (commit != null) {
+      activeNanos = now;
+      retain(commit.changes().size());
+      events = commit.time().isBefore(notBefore) ? List.of() : store.changes().of(commit, recorded);
+    } else if (store.database.isSharded()) {
+      pollNanos = now + Math.min(POLL_MAX.toNanos(), (now - activeNanos) / 4);
     }
   }
 
@@ -168,7 +177,7 @@ public final class ChangeStream {
           return complete(event, of, commit);
         }
       }
-      position = commit.sequence();
+      reader.advance();
       told = 0;
       commit = null;
       events = List.of();
@@ -185,7 +194,7 @@ public final class ChangeStream {
             "operationType",
             "invalidate",
             "clusterTime",
-            new BsonTimestamp(in.sequence()),
+            store.database.isSharded() ? clusterTime(in.time()) : new BsonTimestamp(in.sequence()),
             "wallTime",
             in.time());
     if (!event.containsKey("documentKey") && watched.equals(of)) {

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.bson.BsonDocument;
@@ -51,7 +52,14 @@ public final class Records {
     return json == null ? null : parse(json);
   }
 
-  private static BsonDocument parse(byte[] json) {
+  /// Returns records in their stored form, with null for those that do not exist.
+  List<byte @Nullable []> stored(List<String> ids) {
+    try (ReadView view = database.queryView()) {
+      return view.get(name, ids);
+    }
+  }
+
+  static BsonDocument parse(byte[] json) {
     if (json.length > UNCOUNTED_BYTES_MAX) {
       Operation.current().reserveDocument((long) DECODED_FACTOR * json.length);
     }

@@ -135,6 +135,7 @@ public final class Store {
       receipts.letEnd();
       access.writes(receipts.name(), receipt.session());
     }
+    changes.refresh();
     return database.transact(
         "command",
         access,

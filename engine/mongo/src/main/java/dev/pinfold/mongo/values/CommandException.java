@@ -52,7 +52,9 @@ public final class CommandException extends RuntimeException {
               .findFirst()
               .orElse(Code.CANNOT_CREATE_INDEX);
       case "changes_gone" -> Code.CHANGE_STREAM_HISTORY_LOST;
-      case "shard_unavailable", "outcome_unknown", "view_lost" -> Code.HOST_UNREACHABLE;
+      case "invalid_change_position" -> Code.CHANGE_STREAM_FATAL_ERROR;
+      case "shard_unavailable", "outcome_unknown", "view_lost", "upgrade_incomplete" ->
+          Code.HOST_UNREACHABLE;
       case "schema_memory_exceeded", "memory_in_use" -> Code.EXCEEDED_MEMORY_LIMIT;
       case "disk_full" -> Code.OUT_OF_DISK_SPACE;
       case "document_too_large" -> Code.B_S_O_N_OBJECT_TOO_LARGE;

@@ -38,8 +38,8 @@ public final class RetiredLogs {
           && (position < reached || (position == reached && handsOver));
     }
 
-    private String id(int shard) {
-      return indexId(shard) + after + "-" + reached;
+    private String id(String indexId) {
+      return indexId + "/" + after + "-" + reached;
     }
   }
 
@@ -76,7 +76,7 @@ public final class RetiredLogs {
   /// Stores a page that starts after the given commit.
   public Segment write(int shard, Slots slots, long after, ChangePage page) {
     Segment segment = new Segment(slots, after, page.reached(), page.handover() != null);
-    put(segment.id(shard), page);
+    put(segment.id(indexId(shard)), page);
     return segment;
   }
 
@@ -96,7 +96,7 @@ public final class RetiredLogs {
             : Arrays.stream(all)
                 .filter(segment -> segment.has(slots, after))
                 .findFirst()
-                .map(segment -> get(segment.id(shard), ChangePage.class))
+                .map(segment -> get(segment.id(indexId(shard)), ChangePage.class))
                 .orElse(null);
     if (page == null) {
       throw ChangePage.gone(shard, "it was merged, and its log is kept for only one day");
@@ -108,9 +108,10 @@ public final class RetiredLogs {
         page.handover());
   }
 
-  /// The hash tag keeps a log on one shard.
-  private static String indexId(int shard) {
-    return "{" + shard + "}";
+  /// The hash tag keeps a log on one shard. The cluster id excludes logs from a backup that an
+  /// earlier release made.
+  private String indexId(int shard) {
+    return "{" + shard + "}" + catalog.map().header().cluster();
   }
 
   /// Writes the first part last, so that a record is complete once it is visible.

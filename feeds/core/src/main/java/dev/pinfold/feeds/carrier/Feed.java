@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -41,6 +42,7 @@ public final class Feed implements AutoCloseable {
   private volatile FeedCommands orders = FeedCommands.NONE;
   private volatile boolean closed;
   private volatile @Nullable Thread thread;
+  private volatile @Nullable Thread leaseKeeper;
   private long ordersNanos = System.nanoTime();
 
   /// A feed that does nothing yet. Closing it closes the sink.
@@ -62,6 +64,12 @@ public final class Feed implements AutoCloseable {
     thread = Thread.ofPlatform().name("feed-" + plan.name()).daemon().start(() -> run(isShared));
   }
 
+  /// Makes the feed take its lease at once, without waiting for the holder to time out. Call it
+  /// before [#start], on a server that has just won an election.
+  public void preempt() {
+    lease.preempt();
+  }
+
   /// Keeps the lease during a step that takes longer than it lasts.
   private void keepLease(BooleanSupplier isShared) {
     while (!closed) {
@@ -78,6 +86,7 @@ public final class Feed implements AutoCloseable {
 
   private void run(BooleanSupplier isShared) {
     Thread keeper = Thread.startVirtualThread(() -> keepLease(isShared));
+    leaseKeeper = keeper;
     try {
       while (!closed) {
         long wait = Math.min(LOOK_AGAIN.toNanos(), step(isShared.getAsBoolean()));
@@ -258,6 +267,8 @@ public final class Feed implements AutoCloseable {
       Thread.currentThread().interrupt();
     }
     running.interrupt();
+    // The keeper may be waiting for an unavailable store, and the feed's thread for the keeper.
+    Optional.ofNullable(leaseKeeper).ifPresent(Thread::interrupt);
     Threads.join(running);
   }
 }

@@ -166,7 +166,8 @@ final class FeedCopies {
     SinkSynchronizer carrier = live.carrier();
     Exception failure = live.failure() != null || next == null ? live.failure() : next.failure();
     Progress progress =
-        Objects.requireNonNullElse(carrier.progress(), new Progress("", 0, 0, 0, null, 0, 0, 0));
+        Objects.requireNonNullElse(
+            carrier.progress(), new Progress("", 0, null, 0, 0, null, 0, 0, 0));
     Progress walking = next == null ? progress : next.carrier().progress();
     Progress.Walk walk = walking == null ? null : walking.walk();
     long now = clock.millis();

@@ -25,9 +25,15 @@ final class Lease {
   private @Nullable Stored seen;
   private long seenNanos;
   private long askedNanos;
+  private boolean preempts;
 
   Lease(Notes notes) {
     this.notes = notes;
+  }
+
+  /// Treats the lease as free until this server has acquired it once.
+  synchronized void preempt() {
+    preempts = true;
   }
 
   /// Acquires or renews the lease.
@@ -38,9 +44,10 @@ final class Lease {
     Stored last = seen;
     if (last == null || now - askedNanos >= RENEW.toNanos()) {
       last = parse(notes.get(KIND));
-      if (last == null || isFree(last, now)) {
+      if (last == null || preempts || isFree(last, now)) {
         last = replace(last, self, status);
       }
+      preempts &= !last.holder().equals(self);
       seenNanos = last.equals(seen) ? seenNanos : now;
       askedNanos = now;
       seen = last;

@@ -1,6 +1,8 @@
 package dev.pinfold.feeds.carrier;
 
 import dev.pinfold.base.Disk;
+import dev.pinfold.documents.Database;
+import dev.pinfold.feeds.RowJson;
 import dev.pinfold.pins.Registry;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,6 +34,36 @@ public interface Notes {
     @Override
     public byte[] update(String kind, Function<byte @Nullable [], byte[]> change) {
       return Objects.requireNonNull(registry.update("feed-" + kind, feed, change::apply));
+    }
+  }
+
+  /// Notes that all nodes of a sharded database have, as documents of a collection.
+  record InCollection(Database database, String collection, String feed) implements Notes {
+    private record Stored(byte[] json) {}
+
+    /// The hash tag keeps a feed's notes on one shard.
+    private String id(String kind) {
+      return "{" + feed + "}" + kind;
+    }
+
+    private static byte @Nullable [] unwrap(byte @Nullable [] document) {
+      return document == null ? null : RowJson.read(document, Stored.class).json();
+    }
+
+    @Override
+    public byte @Nullable [] get(String kind) {
+      return unwrap(database.collection(collection).get(id(kind)));
+    }
+
+    @Override
+    public byte[] update(String kind, Function<byte @Nullable [], byte[]> change) {
+      return database.transact(
+          database.access().writes(collection, id(kind)),
+          transaction -> {
+            byte[] changed = change.apply(unwrap(transaction.get(collection, id(kind))));
+            transaction.put(collection, id(kind), RowJson.write(new Stored(changed)));
+            return changed;
+          });
     }
   }
 

@@ -2,8 +2,10 @@ package dev.pinfold.feeds.carrier;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.pinfold.feeds.Page;
 import dev.pinfold.feeds.RowJson;
+import dev.pinfold.feeds.Source;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param history the source's history
 /// @param position all changes up to this one are in the copy, or will be covered by the scan
+/// @param token see [Source.Position]
 /// @param stamp the fencing token with which the progress was saved
 /// @param build the id of the rebuild that created this copy, or 0
 /// @param walk the running full scan, or null
@@ -20,6 +23,7 @@ import org.jspecify.annotations.Nullable;
 record Progress(
     String history,
     long position,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String token,
     long stamp,
     long build,
     @Nullable Walk walk,
@@ -66,16 +70,31 @@ record Progress(
     return walk == null || walk.purpose() == Purpose.CHECK;
   }
 
-  Progress at(long reached) {
-    return new Progress(history, reached, stamp, build, walk, checked, answered, differences);
+  Source.Position reached() {
+    return new Source.Position(position, token);
+  }
+
+  Progress at(Source.Position reached) {
+    return new Progress(
+        history,
+        reached.number(),
+        reached.token(),
+        stamp,
+        build,
+        walk,
+        checked,
+        answered,
+        differences);
   }
 
   Progress stamped(long next) {
-    return new Progress(history, position, next, build, walk, checked, answered, differences);
+    return new Progress(
+        history, position, token, next, build, walk, checked, answered, differences);
   }
 
   Progress with(Walk next) {
-    return new Progress(history, position, stamp, build, next, checked, answered, differences);
+    return new Progress(
+        history, position, token, stamp, build, next, checked, answered, differences);
   }
 
   /// Returns the progress after one page of the scan.
@@ -84,7 +103,7 @@ record Progress(
     long rows = was.rows() + (was.sweeps() ? 0 : page.items().size());
     long all = was.differences() + (was.purpose() == Purpose.CHECK ? found : 0);
     if (page.next() == null && (was.sweeps() || was.purpose() == Purpose.FILL)) {
-      return new Progress(history, position, stamp, build, null, now, was.order(), all);
+      return new Progress(history, position, token, stamp, build, null, now, was.order(), all);
     }
     return with(
         new Walk(

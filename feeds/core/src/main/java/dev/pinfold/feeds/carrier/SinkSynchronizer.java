@@ -8,6 +8,7 @@ import dev.pinfold.feeds.Source;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,7 +37,6 @@ final class SinkSynchronizer {
 
   private final FeedPlan plan;
   private final Source source;
-  private final Differences differences;
   private final Delivery delivery;
   private final DeadLetters aside;
   private final Clock clock;
@@ -58,7 +58,6 @@ final class SinkSynchronizer {
       FeedPlan plan, Source source, DeadLetters aside, LongAdder carried, Clock clock, long build) {
     this.plan = plan;
     this.source = source;
-    this.differences = new Differences(source);
     this.delivery = new Delivery(source, plan.pace(), aside, carried);
     this.aside = aside;
     this.clock = clock;
@@ -178,10 +177,10 @@ final class SinkSynchronizer {
   private void begin(Copy copy, FeedCommands orders) throws IOException {
     progress = null;
     String history = source.history();
-    long position = source.last();
+    Source.Position end = source.end();
     List<String> sample = copy.keys(null, SAMPLE).items();
     boolean asks = build == 0 && !plan.disposable() && !orders.mayEmpty();
-    held = asks && 10L * differences.absent(sample).size() > 9L * sample.size();
+    held = asks && 10L * absent(sample).size() > 9L * sample.size();
     if (held) {
       return;
     }
@@ -191,8 +190,30 @@ final class SinkSynchronizer {
     save(
         copy,
         new Progress(
-            history, position, 0, build, Progress.Walk.of(purpose, orders.check()), 0, 0, 0));
+            history,
+            end.number(),
+            end.token(),
+            0,
+            build,
+            Progress.Walk.of(purpose, orders.check()),
+            0,
+            0,
+            0));
     delivery.carry(copy, asOfNow(aside.recount()));
+  }
+
+  /// Returns the given keys that have no row in the source.
+  private List<String> absent(List<String> keys) {
+    List<String> absent = new ArrayList<>();
+    for (int at = 0; at < keys.size(); ) {
+      for (Row row : source.read(keys.subList(at, keys.size()))) {
+        if (row == null) {
+          absent.add(keys.get(at));
+        }
+        at++;
+      }
+    }
+    return absent;
   }
 
   private void beginCheck(Copy copy, FeedCommands orders) throws IOException {
@@ -209,24 +230,15 @@ final class SinkSynchronizer {
   }
 
   private void follow(Copy copy) throws IOException {
-    long end = source.last();
-    long position = known().position();
-    Map<String, Instant> keys = new LinkedHashMap<>();
-    boolean more;
-    do {
-      Source.Changes changes = source.changes(position, delivery.size());
-      keys.putAll(changes.keys());
-      more = changes.last() > position && changes.last() < end;
-      position = changes.last();
-    } while (more && keys.size() < delivery.size());
-    delivery.carry(copy, keys);
-    behind = more;
+    Source.Delta changes = source.since(known().reached(), delivery.size());
+    delivery.carry(copy, changes.keys());
+    behind = changes.more();
     followNanos = System.nanoTime() + plan.pace().pause().toNanos();
     // Numbers of a store that has begun to serve meanwhile mean something else.
     if (known().history().equals(source.history())) {
-      progress = known().at(position);
+      progress = known().at(changes.last());
       if (isCurrent()) {
-        copy.reached(known().history(), position);
+        copy.reached(known().history(), known().position());
       }
     }
   }
@@ -237,7 +249,7 @@ final class SinkSynchronizer {
     List<String> surplus = List.of();
     if (walk.sweeps()) {
       Page<String> keys = copy.keys(walk.after(), delivery.size());
-      surplus = differences.absent(keys.items());
+      surplus = absent(keys.items());
       page = keys;
     } else {
       Page<Row> read = source.page(walk.after(), delivery.size());
@@ -250,8 +262,8 @@ final class SinkSynchronizer {
     Set<String> wrong = new HashSet<>();
     if (walk.purpose() == Progress.Purpose.CHECK) {
       wrong =
-          differences.unexplained(
-              walk.sweeps() ? surplus : rows.stream().map(Row::key).toList(), known().position());
+          source.unchanged(
+              walk.sweeps() ? surplus : rows.stream().map(Row::key).toList(), known().reached());
     }
     wrong.removeAll(delivery.write(copy, rows, asOfNow(surplus)));
     Progress next = known().behind(page, wrong.size(), clock.millis());
@@ -282,7 +294,7 @@ final class SinkSynchronizer {
       List<Row> rows = some.items().stream().filter(row -> !aside.mayHave(row.key())).toList();
       List<String> keys =
           rows.isEmpty() ? List.of() : copy.differing(rows).stream().map(Row::key).toList();
-      if (!differences.unexplained(keys, known().position()).isEmpty()) {
+      if (!source.unchanged(keys, known().reached()).isEmpty()) {
         beginCheck(copy, orders);
       }
       spot = some.next();

@@ -79,7 +79,7 @@ public record CollectionRows(Database database, String collection) implements So
   @Override
   public Page<Row> page(@Nullable String after, int max) {
     List<Row> rows = new ArrayList<>();
-    try (ReadView view = database.readView();
+    try (ReadView view = database.queryView();
         DocumentCursor cursor = view.scan(collection, after)) {
       for (long bytes = 0; cursor.next(); ) {
         Row row = new DocumentRow(cursor.id(), new String(cursor.json(), UTF_8));
