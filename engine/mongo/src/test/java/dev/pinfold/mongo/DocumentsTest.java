@@ -301,6 +301,11 @@ final class DocumentsTest {
       BsonDocument first = events.next();
       assertEquals(json("{_id: 1, n: 1}"), first.get("fullDocument"));
       token = first.getDocument("_id");
+      // Clients have stored tokens in this format: identity, commit and number of events.
+      long commit = first.getTimestamp("clusterTime").getValue();
+      assertEquals(
+          "%s%016x%08x".formatted(served.database.identity(), commit - 1, 1),
+          token.getString("_data").getValue());
     }
     try (MongoCursor<BsonDocument> events =
         things.watch().resumeAfter(token).withDocumentClass(BsonDocument.class).cursor()) {

@@ -6,10 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.pinfold.base.ProblemException;
+import dev.pinfold.documents.ChangeReader;
 import dev.pinfold.documents.Collection;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DocumentCursor;
 import dev.pinfold.documents.ReadView;
+import dev.pinfold.documents.transaction.Change;
 import dev.pinfold.documents.transaction.UniqueValues;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,6 +60,12 @@ class StoredClusterTest {
                   ProblemException.class,
                   () -> people.put("other", "{\"mail\":\"m7\"}".getBytes(UTF_8)))));
       assertEquals(List.of(), database.check(true, _ -> {}).findings());
+
+      // The shards of the fixture have no history of their slots.
+      ChangeReader reader = database.changeReader();
+      people.delete("p0");
+      assertEquals(
+          List.of(new Change("people", "p0", Change.Kind.DELETED, "")), reader.peek().changes());
     }
   }
 
