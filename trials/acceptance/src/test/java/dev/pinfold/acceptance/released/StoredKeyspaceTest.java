@@ -3,11 +3,14 @@ package dev.pinfold.acceptance.released;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.datastax.oss.driver.api.core.CqlSession;
+import com.datastax.oss.driver.api.core.cql.Row;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,7 +33,12 @@ class StoredKeyspaceTest {
       Keyspace.restore(session, NAME, statements.lines().toList());
     }
     assertClean();
+    cql("apply");
+    assertClean();
     String[] options = SharedNode.options(NAME, "--set", "heartbeat=1s");
+    // The stored changes are older than the feed's retention, which does not apply to a new feed.
+    long now = TimeUnit.MILLISECONDS.toMicros(System.currentTimeMillis());
+    long stored = replaceFeedStart(now);
     try (Served server = Served.start(directory, options)) {
       List<String> differences =
           Answers.differences(
@@ -39,6 +47,7 @@ class StoredKeyspaceTest {
       assertEquals("", String.join("\n", differences), "differences");
       GoingOn.check(server);
     }
+    assertEquals(now, replaceFeedStart(stored));
     assertClean();
     assertClean("--repair");
     try (Served server = Served.start(directory, options)) {
@@ -46,10 +55,24 @@ class StoredKeyspaceTest {
     }
   }
 
+  /// Sets the change number at which the feed starts, and returns the previous one.
+  private static long replaceFeedStart(long number) {
+    try (CqlSession session = SharedNode.session()) {
+      String fact = " WHERE name = 'born'";
+      Row row = session.execute("SELECT blobAsBigint(value) FROM " + NAME + ".facts" + fact).one();
+      session.execute("UPDATE " + NAME + ".facts SET value = bigintAsBlob(" + number + ")" + fact);
+      return Objects.requireNonNull(row).getLong(0);
+    }
+  }
+
   private static void assertClean(String... options) throws Exception {
-    List<String> check = new ArrayList<>(List.of("cql", "check"));
-    check.addAll(List.of(options));
-    check.addAll(List.of(SharedNode.options(NAME)));
-    Program.run(check.toArray(String[]::new));
+    cql("check", options);
+  }
+
+  private static void cql(String command, String... options) throws Exception {
+    List<String> words = new ArrayList<>(List.of("cql", command));
+    words.addAll(List.of(options));
+    words.addAll(List.of(SharedNode.options(NAME)));
+    Program.run(words.toArray(String[]::new));
   }
 }
