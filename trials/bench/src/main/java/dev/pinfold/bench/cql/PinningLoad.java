@@ -1,5 +1,7 @@
 package dev.pinfold.bench.cql;
 
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.bench.Crew;
 import dev.pinfold.bench.PinLines;
 import dev.pinfold.model.Pin;
@@ -33,6 +35,7 @@ import java.util.stream.IntStream;
 final class PinningLoad {
 
   private static final int CLIENTS = 32;
+  private static final int ATTEMPTS = 20;
   private static final int PEERS = 4;
   private static final int WORK_MAX = 1_000;
   private static final Duration WORK_WAIT = Duration.ofSeconds(1);
@@ -88,10 +91,28 @@ final class PinningLoad {
             work(server, peers.get(member), reports.isEmpty() ? 0 : 2 * pins / PEERS, crew);
           } else {
             while (!crew.hasFailed() && left.getAndDecrement() > 0) {
-              server.pins().want(owner, wish(NEXT_PIN.getAndIncrement()));
+              Wish wish = wish(NEXT_PIN.getAndIncrement());
+              retrying(() -> server.pins().want(owner, wish));
             }
           }
         });
+  }
+
+  /// Repeats a request while the store is unavailable, as clients and agents do. On an overloaded
+  /// machine, a server can miss the renewal of its lease.
+  private static void retrying(Runnable request) throws InterruptedException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        request.run();
+        return;
+      } catch (ProblemException e) {
+        if (e.problem().kind() != Problem.Kind.UNAVAILABLE || attempt == ATTEMPTS) {
+          throw e;
+        }
+        System.err.println("  ... retrying after " + e.problem().code());
+        Thread.sleep(WORK_WAIT);
+      }
+    }
   }
 
   private Wish wish(long number) {
@@ -106,7 +127,9 @@ final class PinningLoad {
       throws InterruptedException {
     for (int done = 0; done < assignments && !crew.hasFailed(); ) {
       List<Pin> work = server.work().work(peer, WORK_MAX, WORK_MAX, WORK_WAIT);
-      reports.forEach(state -> acknowledge(server, peer, work, state));
+      for (Observation state : reports) {
+        retrying(() -> acknowledge(server, peer, work, state));
+      }
       done += work.size();
     }
   }

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
-/// Measures the server's processor time when every peer verifies its pins, with the same pinset on
-/// 20 and on 200 peers.
+/// Measures the server's processor time when every peer verifies its pins, with equal pinsets on
+/// 20 and on 200 peers. One server has both, so that compiled code and heartbeats are the same.
 final class VerificationPart {
 
   private static final JsonMapper JSON = new JsonMapper();
@@ -23,7 +23,7 @@ final class VerificationPart {
   private static final int ROUNDS = 3;
 
   /// The operating system counts processor time in steps of 10 ms, and a digest takes far less.
-  private static final int DIGEST_REPEATS = 20;
+  private static final int DIGEST_REPEATS = 5;
 
   private final Plan plan;
   private final PinSets sets;
@@ -38,11 +38,10 @@ final class VerificationPart {
   }
 
   void run() throws Exception {
-    try (ServerProcess few = ServerProcess.start(plan, load(FEW));
-        PretendPeers _ = PretendPeers.start(few, ids(FEW));
-        ServerProcess many = ServerProcess.start(plan, load(MANY));
-        PretendPeers _ = PretendPeers.start(many, ids(MANY))) {
-      List<InTurn.Way> listings = List.of(() -> listAll(few, FEW), () -> listAll(many, MANY));
+    try (ServerProcess server = ServerProcess.start(plan, load());
+        PretendPeers _ = PretendPeers.start(server, ids(FEW));
+        PretendPeers _ = PretendPeers.start(server, ids(MANY))) {
+      List<InTurn.Way> listings = List.of(() -> listAll(server, FEW), () -> listAll(server, MANY));
       InTurn.warmUp(plan.quick() ? 1 : ROUNDS, listings);
       List<Double> millis = InTurn.medians(ROUNDS, listings);
       figure("all placements, " + FEW + " peers", millis.getFirst(), "ms");
@@ -55,7 +54,7 @@ final class VerificationPart {
           "x",
           Report.Goal.atMost(2),
           "processor time of the server");
-      List<InTurn.Way> digests = List.of(() -> digests(few, FEW), () -> digests(many, MANY));
+      List<InTurn.Way> digests = List.of(() -> digests(server, FEW), () -> digests(server, MANY));
       InTurn.warmUp(1, digests);
       millis = InTurn.medians(ROUNDS, digests);
       figure("digests only, " + FEW + " peers", millis.getFirst(), "ms");
@@ -68,15 +67,16 @@ final class VerificationPart {
   }
 
   private static List<String> ids(int peers) {
-    return IntStream.range(0, peers).mapToObj(peer -> "peer-" + peer).toList();
+    return IntStream.range(0, peers).mapToObj(peer -> "peer-" + peer + "-of-" + peers).toList();
   }
 
-  private Path load(int peers) throws IOException, InterruptedException {
-    Path data = sets.empty("verification-" + peers);
-    List<String> ids = ids(peers);
+  private Path load() throws IOException, InterruptedException {
+    Path data = sets.empty("verification");
+    List<String> few = ids(FEW);
+    List<String> many = ids(MANY);
     ServerProcess.run(
         plan,
-        LongStream.range(0, pins).mapToObj(number -> line(number, ids)),
+        LongStream.range(0, 2L * pins).mapToObj(number -> line(number, number < pins ? few : many)),
         "load",
         "-",
         "--pinned",
