@@ -6,6 +6,7 @@ import dev.pinfold.cli.command.Output;
 import dev.pinfold.cql.capacity.CapacityPlan;
 import dev.pinfold.cql.capacity.Cluster;
 import dev.pinfold.cql.capacity.Finding;
+import dev.pinfold.cql.capacity.Processors;
 import dev.pinfold.cql.capacity.Quantity;
 import dev.pinfold.cql.capacity.Sizes;
 import dev.pinfold.cql.capacity.TableLoad;
@@ -21,7 +22,8 @@ final class PlanPrinter {
           "Row sizes were measured on Cassandra, whose file format ScyllaDB reads. For ScyllaDB, sizes",
           "and warning thresholds (10 MB or 100,000 rows per partition) are based on its documentation.",
           "Node write and streaming rates, and 1,000 changes/s per server, are assumptions: measure",
-          "your own. Statements are counted from the code, and Paxos counts as three rows per replica.");
+          "your own. Statements are counted from the code, and Paxos counts as three rows per replica.",
+          "Cores are extrapolated from a benchmark of four servers on a slow machine.");
 
   private static final int DRIVERS = 6;
   private static final double PERCENT = 100;
@@ -46,6 +48,8 @@ final class PlanPrinter {
             plan.tables(),
             "workload",
             plan.workload(),
+            "processors",
+            plan.processors(),
             "drivers",
             plan.drivers(),
             "findings",
@@ -89,6 +93,15 @@ final class PlanPrinter {
     fact("data per node", Quantity.bytes(cluster.bytesOfNode()));
     fact("writes per node", Quantity.count(cluster.writesOfNode()) + " rows/s");
     fact("Pinfold servers", Quantity.count(plan.workload().servers()));
+    Processors processors = plan.processors();
+    fact("server cores", Quantity.count(Math.ceil(processors.serverCores())) + " in all");
+    fact(
+        "database cores",
+        String.format(
+            Locale.ROOT,
+            "%s per data centre (%s per node)",
+            Quantity.count(Math.ceil(processors.databaseCores())),
+            Quantity.count(Math.ceil(processors.nodeCores()))));
     fact("time to add a node", Quantity.time(cluster.addSeconds()));
     fact("full repair time", Quantity.time(cluster.repairSeconds()));
     output.line("");

@@ -20,6 +20,7 @@ class PlanCommandTest {
         new String[] {
           "disk, all replicas",
           "nodes                3 ",
+          "database cores       1 per data centre",
           "requests_by_owner.names",
           "acknowledge: pinned",
           "Disk usage by purpose:",
@@ -40,6 +41,7 @@ class PlanCommandTest {
     assertEquals("pins", plan.at("/tables/0/table").asText());
     assertEquals(1e9, plan.at("/tables/0/rows").asDouble());
     assertTrue(plan.at("/cluster/nodes").asDouble() >= 3);
+    assertTrue(plan.at("/processors/serverCores").asDouble() > 0, run.out());
     assertTrue(plan.at("/measured").asText().startsWith("20"));
   }
 

@@ -47,6 +47,11 @@ public record CapacityPlan(
         demand, tables, workload, cluster, drivers, Findings.of(demand, workload, tables, cluster));
   }
 
+  /// Returns the processor cores that the workload needs.
+  public Processors processors() {
+    return Processors.of(demand, workload, cluster);
+  }
+
   /// Returns whether a bound is broken.
   public boolean isBroken() {
     return findings.stream().anyMatch(one -> one.severity() == Finding.Severity.BROKEN);

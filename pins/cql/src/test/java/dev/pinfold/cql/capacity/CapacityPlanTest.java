@@ -214,6 +214,21 @@ class CapacityPlanTest {
     assertEquals(1_200 + 20 + 10 / 20.0 + 1, workload.conditional(), EXACT);
   }
 
+  @Test
+  void coresFollowTheChangesAndTheirReplicas() {
+    Demands demand = Demands.of(1e6).placed(10, 3).changing(200, 0, 0, 0);
+    Demand.Node node = new Demand.Node(8e12, 0.5, 1e6, 5e7);
+    Processors three = plan(demand.replicated(3, 1, node)).processors();
+    assertEquals(1_200 * Processors.SERVER_SECONDS, three.serverCores(), EXACT);
+    assertEquals(3_600 * Processors.REPLICA_SECONDS, three.databaseCores(), EXACT);
+    assertEquals(three.databaseCores() / 3, three.nodeCores(), EXACT);
+
+    Processors five = plan(demand.replicated(5, 2, node)).processors();
+    assertEquals(three.serverCores(), five.serverCores(), EXACT);
+    assertEquals(three.databaseCores() * 5 / 3, five.databaseCores(), EXACT);
+    assertEquals(three.nodeCores(), five.nodeCores(), EXACT);
+  }
+
   // ---- findings
 
   @Test
