@@ -34,8 +34,12 @@ record DocumentCut(Database database, ReadView view, Contents contents, String f
   ///
   /// @throws ProblemException `catalog_changed`, and the errors of the database
   static DocumentCut take(Database database) {
-    String feed = database.changeReader().position();
-    List<Contents.Described> before = Contents.describe(database);
+    return take(database, database.changeReader().position(), Contents.describe(database));
+  }
+
+  /// Like [#take(Database)], for a caller that has just read the end of the feed and the
+  /// collections.
+  static DocumentCut take(Database database, String feed, List<Contents.Described> before) {
     ReadView view = database.readView();
     try {
       Contents contents = Contents.of(database, view);

@@ -50,6 +50,11 @@ final class LogicalJournal {
   /// An entry whose upload has failed but may have taken effect, so it must be sent again as it is.
   private @Nullable PackedSegment pending;
 
+  /// The collections of the last view, or null unless its feed position is archived. While they and
+  /// the
+  /// feed stay the same, no view is needed.
+  private @Nullable List<Contents.Described> settled;
+
   private @Nullable LogicalEntry complete;
   private volatile @Nullable LogicalEntry point;
   private long contentsAt;
@@ -97,7 +102,13 @@ final class LogicalJournal {
   /// @throws ProblemException `changes_gone`, `catalog_changed`, `view_lost`
   void append(boolean always) {
     upload();
-    try (DocumentCut cut = DocumentCut.take(database)) {
+    String position = database.changeReader().position();
+    List<Contents.Described> collections = Contents.describe(database);
+    if (!always && position.equals(feed) && collections.equals(settled)) {
+      return;
+    }
+    settled = null;
+    try (DocumentCut cut = DocumentCut.take(database, position, collections)) {
       long time = Math.max(clock.millis(), last.time() + 1);
       DocumentRecords records = new DocumentRecords();
       if (feed != null) {
@@ -123,6 +134,7 @@ final class LogicalJournal {
         add(end, cut.feed(), contentsAt == number ? contents : new byte[0], records);
       }
       feed = cut.feed();
+      settled = Objects.requireNonNull(point).feed().equals(feed) ? collections : null;
     }
   }
 
