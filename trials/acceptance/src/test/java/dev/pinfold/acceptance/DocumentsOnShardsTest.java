@@ -243,9 +243,18 @@ class DocumentsOnShardsTest {
     of(client, "orders")
         .insertMany(
             IntStream.range(0, ORDERS)
-                .mapToObj(i -> new Document("_id", i).append("n", i).append("kind", i % 4))
+                .mapToObj(
+                    i ->
+                        new Document("_id", i)
+                            .append("n", i)
+                            .append("kind", i % 4)
+                            .append("note", i % 500 == 0 ? "green teas" : "cakes"))
                 .toList());
     of(client, "orders").createIndex(Document.parse("{n: 1}"), new IndexOptions().unique(true));
+    of(client, "orders").createIndex(Document.parse("{note: 'text'}"));
+    client
+        .getDatabase("shop")
+        .createView("first", "orders", List.of(Document.parse("{$match: {n: {$lt: 10}}}")));
     of(client, "accounts")
         .insertMany(
             IntStream.range(0, 20)
@@ -268,6 +277,20 @@ class DocumentsOnShardsTest {
             .into(new ArrayList<>()));
     assertCode(11_000, () -> orders.insertOne(new Document("n", 7)));
     assertCode(121, () -> orders.insertOne(new Document("n", -1)));
+    assertCode(
+        17_262, () -> orders.insertOne(Document.parse("{n: 1e9, language: 'none of them'}")));
+    assertEquals(4, orders.countDocuments(Document.parse("{$text: {$search: 'tea'}}")));
+    assertEquals(
+        List.of(1.5, 1.5, 1.5, 1.5, 1.0),
+        orders
+            .find(Document.parse("{$text: {$search: 'cake green tea'}}"))
+            .projection(Document.parse("{score: {$meta: 'textScore'}}"))
+            .sort(Document.parse("{score: {$meta: 'textScore'}}"))
+            .limit(5)
+            .map(order -> order.getDouble("score"))
+            .into(new ArrayList<>()));
+    assertEquals(10, of(client, "first").countDocuments());
+    assertCode(166, () -> of(client, "first").insertOne(new Document()));
     assertEquals(
         2_000,
         of(client, "accounts")

@@ -133,6 +133,7 @@ class DriversTest {
               MongoClients.create(serve() + "/?w=majority&serverSelectionTimeoutMS=2000");
           ExecutorService threads = Executors.newCachedThreadPool()) {
         MongoDatabase bank = client.getDatabase("bank");
+        bank.getCollection("rows").createIndex(new Document("note", "text"));
         List<Future<?>> writers = new ArrayList<>();
         for (int writer : IntStream.range(0, acknowledged.length()).toArray()) {
           int rows = (int) bank.getCollection("rows").countDocuments(new Document("by", writer));
@@ -140,6 +141,11 @@ class DriversTest {
               rows >= acknowledged.get(writer)
                   && counted(bank, "all", writer) >= acknowledged.get(writer));
           assertEquals(rows, counted(bank, writer, writer), "a transaction is torn");
+          assertEquals(
+              rows,
+              bank.getCollection("rows")
+                  .countDocuments(Document.parse("{$text: {$search: 'w" + writer + "'}}")),
+              "the text index differs from the documents");
           writers.add(threads.submit(() -> write(client, writer, acknowledged)));
         }
         int goal = acknowledged.get(0) + 30;
@@ -165,7 +171,8 @@ class DriversTest {
       while (true) {
         bank.getCollection("sums").updateOne(new Document("_id", "all"), count, upsert);
         session.startTransaction();
-        bank.getCollection("rows").insertOne(session, new Document("by", writer));
+        bank.getCollection("rows")
+            .insertOne(session, new Document("by", writer).append("note", "w" + writer));
         bank.getCollection("sums").updateOne(session, new Document("_id", writer), count, upsert);
         session.commitTransaction();
         acknowledged.incrementAndGet(writer);

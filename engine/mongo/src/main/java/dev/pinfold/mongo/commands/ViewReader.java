@@ -95,6 +95,7 @@ final class ViewReader {
     }
 
     private void stage(BsonValue stage, int depth) {
+      Operation.progress(Operation.STEP);
       String name = Values.onlyName(stage);
       BsonValue given = Values.at(stage, List.of(name));
       switch (name) {

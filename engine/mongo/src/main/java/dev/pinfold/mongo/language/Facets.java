@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param branches the compiled stages of each sub-pipeline
 record Facets(Map<String, List<Stage>> branches, Context context) implements Stage {
+  /// The estimated heap size of a running sub-pipeline without its documents.
+  static final int BRANCH_BYTES = 1 << 10;
+
   /// The stages that keep no state between documents.
   private static final Set<String> STATELESS =
       Set.of(
@@ -69,6 +72,7 @@ record Facets(Map<String, List<Stage>> branches, Context context) implements Sta
     BsonDocument rewritten = new BsonDocument();
     boolean readsAll = false;
     for (Map.Entry<String, BsonValue> facet : facets.entrySet()) {
+      Operation.progress(16L * Operation.STEP);
       List<BsonValue> stages = new ArrayList<>(facet.getValue().asArray());
       List<BsonValue> stateful =
           stages.stream().dropWhile(stage -> STATELESS.contains(Values.onlyName(stage))).toList();

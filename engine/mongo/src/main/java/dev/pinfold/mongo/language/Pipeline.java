@@ -288,6 +288,7 @@ public record Pipeline(
 
   private Stage facet(BsonDocument facets) {
     Code.FAILED_TO_PARSE.unless(!facets.isEmpty(), "$facet requires at least one sub-pipeline");
+    context.memory().reserve((long) facets.size() * Facets.BRANCH_BYTES);
     Map<String, List<Stage>> branches = new LinkedHashMap<>();
     facets.forEach((name, stages) -> branches.put(name, each(stages.asArray(), Facets::ofBranch)));
     return new Facets(branches, context);
