@@ -13,10 +13,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -29,8 +36,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Sends the same commands to a real MongoDB and to Pinfold. Both must fail or give the same
-/// result,
-/// unless Pinfold rejects a command as not implemented.
+/// result, unless Pinfold rejects a command as not implemented.
 @Tag("drivers")
 final class AgainstMongoTest {
   private static final int COMMANDS = Integer.getInteger("pinfold.mongo.commands", 15_000);
@@ -39,14 +45,18 @@ final class AgainstMongoTest {
   /// The number of differences that are shrunk, which takes some seconds each.
   private static final int SHRUNK = Integer.getInteger("pinfold.mongo.shrunk", 3);
 
+  /// The number of scenarios that run at the same time, each in its own database.
+  private static final int THREADS = 3;
+
   private static SystemProcess mongo;
   private static MongoClient real;
   private static Served ours;
 
-  private final List<String> differences = new ArrayList<>();
-  private int compared;
-  private int failed;
-  private int unsupported;
+  private final List<String> differences = new CopyOnWriteArrayList<>();
+  private final AtomicLong nextSeed = new AtomicLong(FIRST_SEED);
+  private final AtomicInteger compared = new AtomicInteger();
+  private final AtomicInteger failed = new AtomicInteger();
+  private final AtomicInteger unsupported = new AtomicInteger();
 
   @BeforeAll
   @Timeout(600)
@@ -76,19 +86,32 @@ final class AgainstMongoTest {
   }
 
   @Test
-  void randomCommandsGiveTheSameResults() {
-    for (long seed = FIRST_SEED; compared < COMMANDS; seed++) {
-      compare(seed);
-      if (seed % 50 == 0) {
-        System.out.println(compared + " commands up to seed " + seed);
+  void randomCommandsGiveTheSameResults() throws InterruptedException, ExecutionException {
+    try (ExecutorService threads = Executors.newFixedThreadPool(THREADS)) {
+      for (Future<?> thread :
+          threads.invokeAll(
+              Collections.nCopies(THREADS, Executors.callable(this::compareScenarios)))) {
+        thread.get();
       }
     }
     System.out.printf(
         "%d commands: %d differ, %d fail on both, %d are not implemented%n",
-        compared, differences.size(), failed, unsupported);
+        compared.get(), differences.size(), failed.get(), unsupported.get());
     assertEquals(0, differences.size(), () -> differences.getFirst());
     assertEquals(List.of(), ours.database.check(false, _ -> {}).findings());
-    assertTrue(failed < compared / 4 && unsupported < compared / 100, "too few commands succeed");
+    assertTrue(
+        failed.get() < compared.get() / 4 && unsupported.get() < compared.get() / 100,
+        "too few commands succeed");
+  }
+
+  private void compareScenarios() {
+    while (compared.get() < COMMANDS) {
+      long seed = nextSeed.getAndIncrement();
+      compare(seed);
+      if (seed % 25 == 0) {
+        System.out.println(compared + " commands up to seed " + seed);
+      }
+    }
   }
 
   private void compare(long seed) {
@@ -98,13 +121,13 @@ final class AgainstMongoTest {
       BsonDocument command = scenario.commands().get(at);
       String theirs = both.getFirst().get(at);
       String result = both.getLast().get(at);
-      compared++;
+      compared.incrementAndGet();
       if (result.equals(theirs)) {
-        failed += result.startsWith(Replay.FAILS) ? 1 : 0;
+        failed.addAndGet(result.startsWith(Replay.FAILS) ? 1 : 0);
         continue;
       }
       if (result.equals(Replay.UNSUPPORTED)) {
-        unsupported++;
+        unsupported.incrementAndGet();
       } else if (differences.size() < SHRUNK) {
         Scenario small = shrunk(scenario.upTo(at));
         report(seed, Replay.text(command) + "\nshrunk to:\n" + small + "\n" + difference(small));
@@ -119,15 +142,18 @@ final class AgainstMongoTest {
 
   /// Returns MongoDB's and Pinfold's results.
   private static List<List<String>> results(Scenario scenario) {
+    String database = "test" + Thread.currentThread().threadId();
     CompletableFuture<List<String>> theirs =
-        CompletableFuture.supplyAsync(() -> scenario.results(real, true));
-    List<String> result = scenario.results(ours.client, false);
+        CompletableFuture.supplyAsync(
+            () -> scenario.results(real, database, true), Thread::startVirtualThread);
+    List<String> result = scenario.results(ours.client, database, false);
     return List.of(theirs.join(), result);
   }
 
   private void report(long seed, String difference) {
-    differences.add("seed " + seed + ":\n" + difference);
-    System.out.println(differences.getLast());
+    String report = "seed " + seed + ":\n" + difference;
+    differences.add(report);
+    System.out.println(report);
   }
 
   /// Shrinks a scenario whose last command differs, without changing which servers reject it.
@@ -169,7 +195,7 @@ final class AgainstMongoTest {
   void recordedDigestsAreThoseOfMongoDb() throws IOException {
     String digests =
         IntStream.range(0, RecordedAnswersTest.SCENARIOS)
-            .mapToObj(seed -> Scenario.of(seed).results(real, true))
+            .mapToObj(seed -> Scenario.of(seed).results(real, "test", true))
             .map(
                 results ->
                     results.stream()

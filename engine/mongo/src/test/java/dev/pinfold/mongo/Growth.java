@@ -29,7 +29,7 @@ record Growth(String name, List<Integer> sizes, IntFunction<BsonValue> grown) {
   static List<Growth> of(BsonValue example) {
     List<Growth> all = new ArrayList<>();
     switch (example) {
-      case BsonString text when !text.getValue().equals("@") ->
+      case BsonString text when !text.getValue().startsWith("@") ->
           all.add(
               new Growth(
                   "length",

@@ -76,7 +76,7 @@ final class GrowthTest {
   private SmallServer server;
   private Future<Integer> bystander;
 
-  /// A valid request. `@` stands for the collection.
+  /// A valid request. `@` stands for the collection, and `@view` for a view on it.
   private record Example(String kind, BsonValue value) {
     BsonDocument command(BsonValue subject) {
       return switch (kind) {
@@ -217,15 +217,19 @@ final class GrowthTest {
     }
     return value instanceof BsonArray array
         ? Values.of(array.stream().map(each -> on(collection, each, depth + 1)).toList())
-        : value.equals(Values.of("@")) ? Values.of(collection) : value;
+        : value.isString() && Values.text(value).startsWith("@")
+            ? Values.of(collection + Values.text(value).substring(1))
+            : value;
   }
 
   private void reset(String collection, List<BsonDocument> documents) throws IOException {
     try (Wire wire = server.connect(USER)) {
-      for (String name : List.of(collection, "new", "out")) {
+      for (String name : List.of(collection, collection + "view", "new", "out")) {
         assertEquals(0, wire.code(Values.document("drop", name)));
       }
       assertEquals(0, wire.code(Values.document("insert", collection, "documents", documents)));
+      BsonDocument view = json("{create: '@view', viewOn: '@', pipeline: [{$set: {x: '$a'}}]}");
+      assertEquals(0, wire.code(on(collection, view, 0).asDocument()));
     }
   }
 

@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.IndexOptions;
+import com.mongodb.client.model.UpdateOptions;
 import dev.pinfold.base.Operation;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.query.IndexRule;
@@ -22,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
@@ -107,6 +110,23 @@ final class IndexesTest {
             .getDocument("winningPlan")
             .toJson();
     assertTrue(plan.contains("IXSCAN") && !plan.contains("SORT"), plan);
+  }
+
+  @Test
+  void anUpsertInATransactionFailsAtOnceIfItViolatesAnIndex() {
+    index("upserts", "key: {code: 1}, unique: true", "key: {'a.0': 1, b: 1}");
+    MongoCollection<BsonDocument> upserts = served.collection("upserts");
+    upserts.insertOne(json("{_id: 1, code: 1}"));
+    Map.of(11_000, "{$set: {code: 1}}", 171, "{$set: {a: [1], b: [1]}}")
+        .forEach(
+            (code, update) -> {
+              try (ClientSession session = served.client.startSession()) {
+                session.startTransaction();
+                UpdateOptions upsert = new UpdateOptions().upsert(true);
+                assertCode(
+                    code, () -> upserts.updateOne(session, json("{_id: 2}"), json(update), upsert));
+              }
+            });
   }
 
   @Test

@@ -55,7 +55,7 @@ final class RecordedAnswersTest {
     List<String> recorded = Grammar.text("digests.txt").lines().toList();
     for (int seed = 0; seed < SCENARIOS; seed++) {
       Scenario scenario = Scenario.of(seed);
-      List<String> results = scenario.results(served.client, false);
+      List<String> results = scenario.results(served.client, "test", false);
       String[] digests = recorded.get(seed).split(" ", -1);
       for (int at = 0; at < results.size(); at++) {
         if (results.get(at).equals(Replay.UNSUPPORTED)

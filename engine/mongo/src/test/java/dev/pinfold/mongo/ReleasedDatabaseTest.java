@@ -71,8 +71,8 @@ final class ReleasedDatabaseTest {
     for (int seed = 0; seed < 100; seed++) {
       queries.add(json(new Grammar(100L * round + seed).generate("query")));
     }
-    try (Replay expected = new Replay(fresh.client, false);
-        Replay actual = new Replay(old.client, false)) {
+    try (Replay expected = new Replay(fresh.client, "test", false);
+        Replay actual = new Replay(old.client, "test", false)) {
       queries.forEach(query -> assertEquals(expected.run(query), actual.run(query), query::toJson));
     }
   }

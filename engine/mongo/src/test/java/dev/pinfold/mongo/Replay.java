@@ -22,14 +22,14 @@ import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
+import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.bson.json.JsonMode;
 import org.bson.json.JsonWriterSettings;
 
 /// Runs the commands of a [Scenario] on one server, and describes each result as text that is equal
 /// on two servers if they agree in everything that MongoDB specifies. The result of a write
-/// includes
-/// the collection `c` after it, and its change events.
+/// includes the collection `c` after it, and its change events.
 ///
 /// The pseudo-command `{transaction: [commands], commit: boolean}` runs a transaction.
 final class Replay implements AutoCloseable {
@@ -56,9 +56,9 @@ final class Replay implements AutoCloseable {
   private String state = "";
 
   /// @param scans whether to forbid indexes, on which some of MongoDB's results depend by accident
-  Replay(MongoClient client, boolean scans) {
+  Replay(MongoClient client, String database, boolean scans) {
     this.scans = scans;
-    this.database = client.getDatabase("test");
+    this.database = client.getDatabase(database);
     this.session = client.startSession();
   }
 
@@ -77,7 +77,6 @@ final class Replay implements AutoCloseable {
   }
 
   String run(BsonDocument command) {
-
     hasPartialIndex |=
         command.containsKey("createIndexes") && text(command).contains("partialFilterExpression");
     String result = command.containsKey("transaction") ? transaction(command) : result(command);
@@ -130,14 +129,12 @@ final class Replay implements AutoCloseable {
       response =
           database.runCommand(session, scans ? scanning(command) : command, BsonDocument.class);
     } catch (MongoCommandException e) {
-
       return failure(e.getCode());
     }
     if (command.containsKey("create")) {
       collation = command.getDocument("collation", collation);
     }
     if (response.containsKey("writeErrors")) {
-
       return failure(Wire.codeOf(response));
     }
     if (response.containsKey("values")) {
@@ -175,11 +172,14 @@ final class Replay implements AutoCloseable {
     // The manual says that Pinfold rejects parallel arrays even outside the filter of an index.
     boolean outsideFilter =
         !scans && hasPartialIndex && code == Code.CANNOT_INDEX_PARALLEL_ARRAYS.number();
-    return code == Code.NOT_IMPLEMENTED.number() || outsideFilter
-        ? UNSUPPORTED
-        : code == Code.DUPLICATE_KEY.number() || code == Code.INTERNAL_ERROR.number()
-            ? FAILS + " with " + code
-            : FAILS;
+    if (code == Code.NOT_IMPLEMENTED.number() || outsideFilter) {
+      return UNSUPPORTED;
+    }
+    // If a document violates the rules of two indexes, either may be reported.
+    if (code == Code.DUPLICATE_KEY.number() || code == Code.CANNOT_INDEX_PARALLEL_ARRAYS.number()) {
+      return FAILS + " in an index";
+    }
+    return code == Code.INTERNAL_ERROR.number() ? FAILS + " internally" : FAILS;
   }
 
   private static BsonDocument scanning(BsonDocument command) {
@@ -192,7 +192,39 @@ final class Replay implements AutoCloseable {
           default -> Stream.empty();
         };
     statements.forEach(each -> each.asDocument().put("hint", Values.document("$natural", 1)));
+    // $lookup takes no hint. A hidden index enforces its rules, but serves no query.
+    copy.getArray("indexes", new BsonArray())
+        .forEach(index -> index.asDocument().put("hidden", Values.of(true)));
+    preventRewrite(copy);
+    // MongoDB may apply a later projection before a sort, which removes scalars from its arrays.
+    BsonArray stages = copy.getArray("pipeline", new BsonArray());
+    for (int at = stages.size() - 1; at > 0; at--) {
+      if (stages.get(at).asDocument().containsKey("$lookup")
+          && stages.get(at - 1).asDocument().get("$sort") instanceof BsonDocument sort
+          && sort.keySet().stream().anyMatch(path -> path.contains("."))) {
+        stages.add(at, Values.document("$_internalInhibitOptimization", new BsonDocument()));
+      }
+    }
     return copy;
+  }
+
+  /// Keeps MongoDB 8.3 from rewriting the expression `{$in: ['$field', constants]}` into an index
+  /// condition, which loses the collation.
+  private static void preventRewrite(BsonValue value) {
+    if (value instanceof BsonArray array) {
+      array.forEach(Replay::preventRewrite);
+    } else if (value instanceof BsonDocument document) {
+      document.values().forEach(Replay::preventRewrite);
+      if (document.get("$in") instanceof BsonArray operands
+          && !operands.isEmpty()
+          && operands.getFirst() instanceof BsonString field
+          && field.getValue().startsWith("$")) {
+        operands.set(
+            0,
+            Values.document(
+                "$let", Values.document("vars", Values.document("field", field), "in", "$$field")));
+      }
+    }
   }
 
   /// Describes values whose order is unspecified, as is the choice among values that compare equal.
@@ -220,6 +252,10 @@ final class Replay implements AutoCloseable {
       BsonValue after = event.get("fullDocument", BsonNull.VALUE);
       if (event.get("updateDescription") instanceof BsonDocument update) {
         after = updated(mirror.get(id), update);
+        // The manual says that only MongoDB reports some updates that change nothing.
+        if (scans && text(sorted(after)).equals(text(sorted(mirror.get(id))))) {
+          continue;
+        }
       }
       mirror.put(id, after);
       events.add(Values.document("id", id, "type", event.get("operationType"), "after", after));

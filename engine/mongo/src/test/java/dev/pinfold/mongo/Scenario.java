@@ -43,8 +43,8 @@ record Scenario(List<BsonDocument> commands, boolean watched) {
   /// Runs the commands on a server, and returns the result of each.
   ///
   /// @param scans whether to forbid indexes
-  List<String> results(MongoClient client, boolean scans) {
-    try (Replay replay = new Replay(client, scans)) {
+  List<String> results(MongoClient client, String database, boolean scans) {
+    try (Replay replay = new Replay(client, database, scans)) {
       replay.begin(this);
       return commands.stream().map(replay::run).toList();
     }

@@ -306,6 +306,11 @@ public final class Systems {
             options));
   }
 
+  /// Returns the path of one of MongoDB's database tools, such as `mongodump`.
+  public static String mongoTool(String name) throws IOException {
+    return Installed.conda("mongo-tools", "100").resolve("bin").resolve(name).toString();
+  }
+
   public static SystemProcess neo4j(boolean fillable) throws IOException {
     Path libraries = Installed.maven("org.neo4j", "neo4j", "2026.08.1");
     SystemProcess system = new SystemProcess(fillable);

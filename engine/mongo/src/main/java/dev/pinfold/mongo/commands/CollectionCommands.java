@@ -103,17 +103,17 @@ final class CollectionCommands {
     Code.NOT_IMPLEMENTED.unless(!command.flag("capped"), "capped collections are not supported");
     command.choice("validationLevel", "strict", "moderate", "off");
     command.choice("validationAction", "error", "warn");
+    BsonDocument collation = Collation.ofCollection(command.document("collation"));
     Predicate<BsonDocument> _ =
-        new Filters(request.context(command)).compile(command.document("validator"));
+        new Filters(request.context(new Fields("", Values.document("collation", collation))))
+            .compile(command.document("validator"));
     BsonDocument options = Values.copy(before);
-    Stream.of(
-            "validator",
-            "validationLevel",
-            "validationAction",
-            "collation",
-            "changeStreamPreAndPostImages")
+    Stream.of("validator", "validationLevel", "validationAction", "changeStreamPreAndPostImages")
         .filter(command::has)
         .forEach(name -> options.put(name, command.value(name)));
+    if (command.has("collation")) {
+      options.put("collation", collation);
+    }
     return options;
   }
 
@@ -147,7 +147,8 @@ final class CollectionCommands {
                 .server
                 .store
                 .indexes()
-                .collateIds(request.namespace(), request.command.document("collation"));
+                .collateIds(
+                    request.namespace(), options.getDocument("collation", new BsonDocument()));
           }
           if (!options.isEmpty()) {
             catalog.setOptions(request.namespace(), options);
@@ -158,6 +159,7 @@ final class CollectionCommands {
   private static BsonDocument withDefaults(BsonDocument options) {
     BsonDocument all = Values.document("validationLevel", "strict", "validationAction", "error");
     all.putAll(options);
+    all.put("collation", Collation.ofCollection(all.getDocument("collation", new BsonDocument())));
     return all;
   }
 

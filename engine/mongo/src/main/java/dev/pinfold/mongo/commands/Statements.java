@@ -152,8 +152,12 @@ final class Statements {
     try {
       return new Change(null, insert(List.of(update.inserted())).getFirst(), false);
     } catch (CommandException e) {
-      // Another client may have inserted the document in the meantime.
-      change = e.code() == Code.DUPLICATE_KEY ? edit(selection, edit) : null;
+      // Another client may have inserted the document in the meantime. A transaction cannot see
+      // such a document, and would find its own rejected one.
+      change =
+          e.code() == Code.DUPLICATE_KEY && !request.isInTransaction()
+              ? edit(selection, edit)
+              : null;
       if (change == null) {
         throw e;
       }
@@ -176,7 +180,7 @@ final class Statements {
           Change change = request.workspace().edit(namespace, each.next(), edit);
           if (change != null) {
             count++;
-            modified += change.isNone() ? 0 : 1;
+            modified += isModification(change, edit.update()) ? 1 : 0;
             last = change;
           }
         }
@@ -185,5 +189,10 @@ final class Statements {
       }
     } while (last == null && tried == selection.wanted());
     return last;
+  }
+
+  private static boolean isModification(Change change, @Nullable Update update) {
+    return !change.isNone()
+        || (update != null && update.rewrites(Objects.requireNonNull(change.before())));
   }
 }

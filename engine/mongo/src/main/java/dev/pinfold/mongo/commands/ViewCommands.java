@@ -29,7 +29,10 @@ final class ViewCommands {
             Values.document(
                 "viewOn", command.text("viewOn"),
                 "pipeline", command.array("pipeline"),
-                "collation", command.has("collation") ? command.document("collation") : null));
+                "collation",
+                    command.has("collation")
+                        ? Collation.ofCollection(command.document("collation"))
+                        : null));
     request
         .catalog()
         .defineView(

@@ -6,8 +6,8 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
@@ -23,18 +23,69 @@ public record Conjunct(String path, String operator, BsonValue operand) {
   /// Returns the distinct conjuncts of a valid filter, except for `$nor`, `$expr` and true
   /// alternatives.
   ///
-  /// @param absorbs whether `A or (A and B)` counts as `A`, which it does not for upserts
+  /// @param absorbs whether `A or (A and B)` counts as `A`, and `(A or B) and not A` as `B and not
+  ///     A`, which they do not for upserts
   public static List<Conjunct> of(BsonValue filter, Collation collation, boolean absorbs) {
+    return withDuplicates(filter, collation, absorbs).distinct().toList();
+  }
+
+  static Stream<Conjunct> withDuplicates(BsonValue filter, Collation collation, boolean absorbs) {
+    Set<Conjunct> required = absorbs ? literals(filter, collation) : Set.of();
     return Filters.conjuncts(filter)
         .flatMap(
             member ->
                 member.getKey().equals("$or")
-                    ? ofAlternatives(member.getValue().asArray(), collation, absorbs)
+                    ? ofAlternatives(
+                        absorbs
+                            ? possible(member.getValue().asArray(), required, collation)
+                            : member.getValue().asArray(),
+                        collation,
+                        absorbs)
+                    : member.getKey().startsWith("$")
+                        ? Stream.empty()
+                        : ofPath(member.getKey(), member.getValue(), collation));
+  }
+
+  /// Returns the conjuncts of a filter outside `$or`, with a `$nor` of one equality as `$ne`.
+  private static Set<Conjunct> literals(BsonValue filter, Collation collation) {
+    return Filters.conjuncts(filter)
+        .flatMap(
+            member ->
+                member.getKey().equals("$nor")
+                    ? member.getValue().asArray().stream()
+                        .filter(branch -> Filters.conjuncts(branch).count() == 1)
+                        .map(branch -> literals(branch, collation))
+                        .filter(branch -> branch.size() == 1)
+                        .flatMap(branch -> branch.iterator().next().negation())
                     : member.getKey().startsWith("$")
                         ? Stream.empty()
                         : ofPath(member.getKey(), member.getValue(), collation))
-        .distinct()
-        .toList();
+        .collect(Collectors.toSet());
+  }
+
+  private Stream<Conjunct> negation() {
+    return switch (operator) {
+      case "$eq" -> Stream.of(new Conjunct(path, "$ne", operand));
+      case "$ne" -> Stream.of(new Conjunct(path, "$eq", operand));
+      default -> Stream.empty();
+    };
+  }
+
+  /// Returns the branches of an `$or` that contradict neither themselves nor the other conjuncts,
+  /// or all of them if there is no such branch.
+  private static List<BsonValue> possible(
+      List<BsonValue> branches, Set<Conjunct> required, Collation collation) {
+    List<BsonValue> possible =
+        branches.stream()
+            .filter(
+                branch -> {
+                  Set<Conjunct> own = literals(branch, collation);
+                  return own.stream()
+                      .flatMap(Conjunct::negation)
+                      .noneMatch(other -> own.contains(other) || required.contains(other));
+                })
+            .toList();
+    return possible.isEmpty() ? branches : possible;
   }
 
   private static Stream<Conjunct> ofPath(String path, BsonValue given, Collation collation) {
@@ -70,7 +121,7 @@ public record Conjunct(String path, String operator, BsonValue operand) {
 
   /// Unwraps an `$or` of one branch, and turns equalities on one path into `$in`.
   private static Stream<Conjunct> ofAlternatives(
-      BsonArray branches, Collation collation, boolean absorbs) {
+      List<BsonValue> branches, Collation collation, boolean absorbs) {
     List<List<Conjunct>> all =
         branches.stream().map(branch -> of(branch, collation, absorbs)).toList();
     if (all.stream()

@@ -22,6 +22,7 @@ import java.time.temporal.TemporalAdjusters;
 import java.time.temporal.TemporalField;
 import java.time.temporal.TemporalUnit;
 import java.time.temporal.WeekFields;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -203,17 +204,23 @@ final class DateFunctions {
                 .mapToObj(a::get)
                 .allMatch(Values::isMissing),
         "$dateFromParts requires either calendar parts with year, or ISO parts with isoWeekYear");
-    if (a.all().stream().anyMatch(BsonValue::isNull)) {
-      return BsonNull.VALUE;
+    // In MongoDB's order, the first part that is null or invalid decides the result.
+    for (int part : List.of(4, 5, 6, 7, 1, 0, 2, 3, 8, 9, 10)) {
+      if (a.get(part).isNull()) {
+        return BsonNull.VALUE;
+      }
+      Code.BAD_VALUE.unless(
+          switch (part) {
+            case 1 -> true;
+            case 0, 8 -> a.whole(part, 1) >= 1 && a.whole(part, 1) <= 9_999;
+            default ->
+                (a.whole(part, 0) >= -PART_MAX - 1 && a.whole(part, 0) <= PART_MAX)
+                    || part == 6
+                    || part == 7;
+          },
+          "a part of the date is out of range");
     }
     long year = a.whole(iso ? 8 : 0, 0);
-    Code.BAD_VALUE.unless(
-        year >= 1
-            && year <= 9_999
-            && IntStream.of(2, 3, 4, 5, 9, 10)
-                .allMatch(
-                    part -> a.whole(part, 0) >= -PART_MAX - 1 && a.whole(part, 0) <= PART_MAX),
-        "a part of the date is out of range");
     LocalDate day =
         iso
             ? LocalDate.of((int) year, 1, 4)
@@ -301,8 +308,8 @@ final class DateFunctions {
   static ZonedDateTime zoned(BsonValue date, BsonValue zone) {
     Instant time =
         switch (date) {
-          case BsonObjectId id ->
-              Instant.ofEpochSecond(Integer.toUnsignedLong(id.getValue().getTimestamp()));
+          // MongoDB reads the seconds of an ObjectId as a signed number.
+          case BsonObjectId id -> Instant.ofEpochSecond(id.getValue().getTimestamp());
           case BsonTimestamp stamp ->
               Instant.ofEpochSecond(Integer.toUnsignedLong(stamp.getTime()));
           default -> Instant.ofEpochMilli(date.asDateTime().getValue());

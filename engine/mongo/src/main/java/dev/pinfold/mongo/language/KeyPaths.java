@@ -27,6 +27,22 @@ public record KeyPaths(List<List<String>> paths) {
       return !isFinal && value instanceof BsonArray;
     }
 
+    /// Returns whether two open places are at one array. One of them may have reached it by a
+    /// position, as `b.0.x` reaches the first of the arrays `b.x`.
+    @SuppressWarnings("ReferenceEquality") // Equal arrays in different elements are parallel.
+    boolean isAtSameArray(Place other) {
+      return followed().equals(other.followed())
+          || (value == other.value && fieldNames().equals(other.fieldNames()));
+    }
+
+    private List<String> followed() {
+      return path.subList(0, depth);
+    }
+
+    private List<String> fieldNames() {
+      return followed().stream().filter(name -> Values.position(name) < 0).toList();
+    }
+
     /// Follows the path to its end, or to an array.
     Place advanced() {
       if (depth == path.size() || value instanceof BsonArray) {
@@ -98,7 +114,7 @@ public record KeyPaths(List<List<String>> paths) {
     }
     BsonArray array = Objects.requireNonNull(open.getFirst().value()).asArray();
     parallel.unless(
-        open.stream().map(place -> place.path().subList(0, place.depth())).distinct().count() == 1,
+        open.stream().allMatch(open.getFirst()::isAtSameArray),
         "the paths of a sort or an index cannot lead to different arrays");
     List<Place> selecting = open.stream().filter(place -> place.selectsFrom(array)).toList();
     for (Place place : selecting) {

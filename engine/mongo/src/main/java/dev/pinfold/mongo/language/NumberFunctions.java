@@ -35,10 +35,8 @@ final class NumberFunctions {
     functions.total("$trunc", 1, 2, Functions.ofSomething(a -> round(a, RoundingMode.DOWN)));
     functions.strict("$pow", 2, 2, a -> pow(a.get(0), a.get(1)));
     functions.strict("$exp", 1, 1, a -> apply(a.get(0), Math::exp, Decimals::exp));
-    functions.strict(
-        "$ln", 1, 1, a -> apply(positive(a.get(0)), Math::log, x -> Decimals.log(x, false)));
-    functions.strict(
-        "$log10", 1, 1, a -> apply(positive(a.get(0)), Math::log10, x -> Decimals.log(x, true)));
+    functions.strict("$ln", 1, 1, a -> log(a.get(0), false));
+    functions.strict("$log10", 1, 1, a -> log(a.get(0), true));
     functions.strict(
         "$sqrt",
         1,
@@ -49,6 +47,13 @@ final class NumberFunctions {
               "$sqrt requires a non-negative number");
           return apply(a.get(0), Math::sqrt, Decimals::sqrt);
         });
+  }
+
+  /// Returns a logarithm. That of a decimal NaN is a double, as in MongoDB.
+  private static BsonValue log(BsonValue number, boolean baseTen) {
+    return Numbers.isNaN(number)
+        ? Values.of(Double.NaN)
+        : apply(positive(number), baseTen ? Math::log10 : Math::log, x -> Decimals.log(x, baseTen));
   }
 
   /// Combines operands in order. The result for ints is an int whenever it fits.

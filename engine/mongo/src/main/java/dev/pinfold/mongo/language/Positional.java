@@ -1,11 +1,10 @@
 package dev.pinfold.mongo.language;
 
 import dev.pinfold.base.Operation;
-import dev.pinfold.documents.value.CodePoints;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Values;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -14,9 +13,9 @@ import org.bson.BsonValue;
 /// Resolves the positional operator `$` as MongoDB does. Each condition of the filter records the
 /// first array element that satisfies it, and the condition that is evaluated last decides.
 final class Positional {
-  /// The operators that record a position, in MongoDB's order of evaluation.
-  private static final List<String> ORDER =
-      List.of(
+  /// The operators that record a position.
+  private static final Set<String> RECORDING =
+      Set.of(
           "$elemMatch",
           "$eq",
           "$lte",
@@ -41,18 +40,12 @@ final class Positional {
     // Conjunct requires a valid filter.
     Predicate<BsonDocument> _ = filters.compile(TextQuery.without(filter));
     this.lastFirst =
-        Conjunct.of(filter, context.collation(), true).stream()
+        EvaluationOrder.sorted(Conjunct.of(filter, context.collation(), true), context.collation())
+            .stream()
             .filter(
                 each ->
-                    ORDER.contains(each.operator())
+                    RECORDING.contains(each.operator())
                         && (!each.operator().equals("$exists") || Values.isTrue(each.operand())))
-            .sorted(
-                Comparator.<Conjunct>comparingInt(each -> ORDER.indexOf(each.operator()))
-                    .thenComparing(
-                        each ->
-                            each.operator().equals("$elemMatch")
-                                && Filters.isOnValue(each.operand()))
-                    .thenComparing(Conjunct::path, CodePoints.ORDER))
             .map(
                 each ->
                     each.operator().equals("$elemMatch")

@@ -32,6 +32,9 @@ public final class Projection implements UnaryOperator<BsonDocument> {
   /// Computes the retained part of a field from its value.
   private record Kept(UnaryOperator<BsonValue> part) implements Rule {}
 
+  /// The `$slice` of a `find`.
+  private record Sliced(List<BsonValue> bounds) implements Rule {}
+
   private record Computed(Expression value) implements Rule {}
 
   private static final Rule KEEP = new Kept(value -> value);
@@ -98,10 +101,7 @@ public final class Projection implements UnaryOperator<BsonDocument> {
     BsonValue slice = Values.at(given, List.of("$slice"));
     List<BsonValue> bounds = slice.isArray() ? slice.asArray() : List.of(slice);
     if (filter != null && !bounds.isEmpty() && bounds.stream().allMatch(BsonValue::isNumber)) {
-      add(
-          path,
-          new Kept(
-              value -> value.isArray() ? ArrayFunctions.slice(value.asArray(), bounds) : value));
+      add(path, new Sliced(bounds));
     } else if (filter != null && path.endsWith(".$")) {
       includes = true;
       addMatched(path.substring(0, path.length() - 2), new Positional(filter, context));
@@ -184,7 +184,7 @@ public final class Projection implements UnaryOperator<BsonDocument> {
 
   @Override
   public BsonDocument apply(BsonDocument document) {
-    BsonValue kept = keep(top, narrowing == null ? document : narrowing.apply(document));
+    BsonValue kept = keep(top, narrowing == null ? document : narrowing.apply(document), true);
     if (top.computes) {
       BsonValue computed = context.memory().scoped(() -> compute(top, kept, document));
       Values.size(computed);
@@ -193,21 +193,27 @@ public final class Projection implements UnaryOperator<BsonDocument> {
     return kept.asDocument();
   }
 
-  private BsonValue keep(@Nullable Rule rule, BsonValue value) {
+  /// @param slices false inside an array that is an element of an array, where `$slice` keeps all
+  private BsonValue keep(@Nullable Rule rule, BsonValue value, boolean slices) {
     Operation.progress(Operation.STEP);
+    if (rule instanceof Sliced sliced) {
+      return slices && value.isArray()
+          ? ArrayFunctions.slice(value.asArray(), sliced.bounds())
+          : value;
+    }
     if (rule instanceof Kept kept) {
       return kept.part().apply(value);
     }
     if (rule instanceof Below below && value instanceof BsonDocument document) {
       BsonDocument left = new BsonDocument();
       document.forEach(
-          (name, member) -> Values.put(left, name, keep(below.rules.get(name), member)));
+          (name, member) -> Values.put(left, name, keep(below.rules.get(name), member, slices)));
       return left;
     }
     if (rule instanceof Below && value instanceof BsonArray array) {
       return new BsonArray(
           array.stream()
-              .map(each -> keep(rule, each))
+              .map(each -> keep(rule, each, slices && !each.isArray()))
               .filter(each -> !Values.isMissing(each))
               .toList());
     }

@@ -117,6 +117,13 @@ final class StringFunctions {
     String text = arguments.text(0);
     String wanted = arguments.text(1);
     String replacement = arguments.text(2);
+    // MongoDB would insert the replacement between the bytes of a character.
+    Code.NOT_IMPLEMENTED.unless(
+        count == 1
+            || !wanted.isEmpty()
+            || replacement.isEmpty()
+            || text.chars().allMatch(character -> character < 0x80),
+        "$replaceAll cannot search for an empty string in text that is not ASCII");
     Substring search = new Substring(wanted);
     StringBuilder result = new StringBuilder();
     int copied = 0;
@@ -127,10 +134,7 @@ final class StringFunctions {
       arguments.context().memory().reserve(4L * replacement.length());
       result.append(text, copied, at).append(replacement);
       copied = at + wanted.length();
-      at =
-          !wanted.isEmpty()
-              ? search.in(text, copied)
-              : at < text.length() ? text.offsetByCodePoints(at, 1) : -1;
+      at = !wanted.isEmpty() ? search.in(text, copied) : at < text.length() ? at + 1 : -1;
     }
     return result.append(text, copied, text.length()).toString();
   }

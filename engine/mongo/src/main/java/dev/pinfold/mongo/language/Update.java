@@ -97,6 +97,12 @@ public final class Update {
     return isReplacement() && !Collation.areIdentical(given, before);
   }
 
+  /// Returns whether MongoDB counts this update as a change although the document stays the same,
+  /// as it does when `$unset` meets a null element or `$push` sorts a sorted array.
+  public boolean rewrites(BsonDocument before) {
+    return resolved(before, false).rewrites(before, elementFilters);
+  }
+
   /// Returns whether a filter contains `$expr`.
   public static boolean hasExpression(BsonValue filter) {
     return filter.asDocument().entrySet().stream()
@@ -124,10 +130,10 @@ public final class Update {
   private void addStep(String operator, String dotted, BsonValue value) {
     UnaryOperator<BsonValue> change = new Modifiers(context).compile(operator, value);
     List<String> path = Values.path(dotted);
-    add(new Step(path, operator, _ -> change));
+    add(new Step(path, operator, value, _ -> change));
     if (operator.equals("$rename")) {
       List<String> target = Values.path(Values.text(value));
-      add(new Step(target, Step.RENAME_TARGET, before -> moving(before, path, target)));
+      add(new Step(target, Step.RENAME_TARGET, value, before -> moving(before, path, target)));
     }
   }
 
@@ -251,6 +257,7 @@ public final class Update {
                             .map(name -> name.equals("$") ? position : name)
                             .toList(),
                         step.operator(),
+                        step.operand(),
                         step.change()))
             .toList(),
         0);
@@ -264,7 +271,9 @@ public final class Update {
       if (condition.operator().equals("$eq")
           && (!isReplacement() || condition.names().getFirst().equals("_id"))) {
         reserve(condition.names());
-        equalities.add(new Step(condition.names(), "$set", _ -> _ -> condition.operand()));
+        equalities.add(
+            new Step(
+                condition.names(), "$set", condition.operand(), _ -> _ -> condition.operand()));
       }
     }
     BsonDocument empty = new BsonDocument();

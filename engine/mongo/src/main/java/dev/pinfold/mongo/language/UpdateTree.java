@@ -36,12 +36,26 @@ final class UpdateTree {
   ///
   /// @param change returns the change, given the document as it was before the update
   record Step(
-      List<String> path, String operator, Function<BsonDocument, UnaryOperator<BsonValue>> change) {
+      List<String> path,
+      String operator,
+      BsonValue operand,
+      Function<BsonDocument, UnaryOperator<BsonValue>> change) {
     static final String RENAME_TARGET = "$rename target";
 
     /// Returns whether the step may do nothing where its path cannot exist.
     boolean isOptional() {
       return operator.equals("$unset") || operator.equals(RENAME_TARGET) || onInsert();
+    }
+
+    /// Returns whether MongoDB counts the step as a change even if the value stays the same.
+    boolean rewrites(BsonValue parent, BsonValue value) {
+      return switch (operator) {
+        case "$unset" -> parent.isArray();
+        case "$push" ->
+            !Values.at(operand, List.of("$each")).equals(new BsonArray())
+                || (operand.asDocument().containsKey("$sort") && !value.equals(new BsonArray()));
+        default -> false;
+      };
     }
 
     boolean onInsert() {
@@ -130,6 +144,30 @@ final class UpdateTree {
           }
         });
     return value.isDocument() || !copy.isEmpty() ? copy : value;
+  }
+
+  /// Returns whether a step [rewrites][Step#rewrites] a part of a value.
+  boolean rewrites(BsonValue value, Map<String, Predicate<BsonValue>> filters) {
+    Operation.progress(Operation.STEP);
+    return children.entrySet().stream()
+        .anyMatch(
+            child -> {
+              UpdateTree below = child.getValue();
+              return members(value, child.getKey(), filters)
+                  .anyMatch(
+                      member ->
+                          below.children.isEmpty()
+                              ? below.steps.getFirst().rewrites(value, member)
+                              : below.rewrites(member, filters));
+            });
+  }
+
+  /// Returns the existing fields or elements that one name of a path selects.
+  private static Stream<BsonValue> members(
+      BsonValue value, String name, Map<String, Predicate<BsonValue>> filters) {
+    return value instanceof BsonArray array && name.startsWith("$[")
+        ? array.stream().filter(Objects.requireNonNull(filters.get(name)))
+        : Stream.of(PathResolver.one(value, List.of(name))).filter(one -> !Values.isMissing(one));
   }
 
   /// Fails unless the steps may be skipped, because their parent cannot have such a field.

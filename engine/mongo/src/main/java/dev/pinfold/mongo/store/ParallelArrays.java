@@ -1,18 +1,17 @@
 package dev.pinfold.mongo.store;
 
-import dev.pinfold.documents.query.IndexDefinition;
 import dev.pinfold.mongo.language.KeyPaths;
 import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.CommandException;
 import dev.pinfold.mongo.values.Fields;
+import java.util.List;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /// Enforces MongoDB's rule that the paths of a compound index lead to at most one array. The
-/// engine's
-/// own entries have a weaker rule, and an index with a [KeyPattern] needs no further check.
+/// engine's own entries have a weaker rule, and it builds those of a [KeyPattern] only at a commit.
 record ParallelArrays(Catalog catalog, Namespace namespace) {
   /// Rejects a write that makes a document violate an index. A document from an earlier release
   /// that violates it already can still be changed.
@@ -20,8 +19,13 @@ record ParallelArrays(Catalog catalog, Namespace namespace) {
     if (!hasArray(after)) {
       return;
     }
-    for (IndexDefinition part : catalog.require(namespace).indexes()) {
-      BsonDocument noted = catalog.note(namespace, part.name());
+    List<String> names =
+        catalog.require(namespace).indexes().stream()
+            .map(part -> IndexParts.indexOf(part.name()))
+            .distinct()
+            .toList();
+    for (String name : names) {
+      BsonDocument noted = catalog.note(namespace, name);
       if (noted != null && noted.getDocument("key").size() > 1 && violates(noted, after)) {
         // The partial filter is compiled only in this rare case.
         if (before == null

@@ -16,6 +16,7 @@ import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonMinKey;
 import org.bson.BsonNumber;
+import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +43,17 @@ public record Collation(@Nullable RuleBasedCollator collator) implements Compara
     return given.isEmpty() || fields.text("locale").equals("simple")
         ? SIMPLE
         : new Collation(Collators.of(fields));
+  }
+
+  /// Returns the collation that a new collection or view gets. MongoDB ignores the locale's
+  /// defaults for three options there, but not in queries and indexes.
+  public static BsonDocument ofCollection(BsonDocument given) {
+    if (!(given.get("locale") instanceof BsonString locale) || locale.getValue().equals("simple")) {
+      return given;
+    }
+    BsonDocument completed = Values.copy(given);
+    Collators.neutralOptions(locale.getValue()).forEach(completed::putIfAbsent);
+    return completed;
   }
 
   /// Returns the sort rank of a value's type. Range conditions match only within one rank.

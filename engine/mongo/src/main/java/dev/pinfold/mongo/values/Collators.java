@@ -11,6 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.bson.BsonDocument;
 
 /// Builds the ICU collator for a collation document. ICU is loaded when the first one is needed.
 final class Collators {
@@ -77,6 +78,15 @@ final class Collators {
         "the collation option caseFirst requires caseLevel or a strength above 2");
     collator.freeze();
     return collator;
+  }
+
+  /// Returns the options that turn off a locale's case order, shifting and normalization.
+  static BsonDocument neutralOptions(String locale) {
+    RuleBasedCollator usual = (RuleBasedCollator) Collator.getInstance(locale(locale));
+    return Values.document(
+        "caseFirst", usual.isUpperCaseFirst() || usual.isLowerCaseFirst() ? "off" : null,
+        "alternate", usual.isAlternateHandlingShifted() ? "non-ignorable" : null,
+        "normalization", usual.getDecomposition() == Collator.NO_DECOMPOSITION ? null : false);
   }
 
   /// Rejects unknown locales and variants, for which ICU would silently use a default.
