@@ -16,6 +16,13 @@ class ExtendedJsonTest {
     return new String(ExtendedJson.plain(text), StandardCharsets.UTF_8).replace('"', '\'');
   }
 
+  /// A parser that guesses the encoding takes leading zeros for UTF-32.
+  @Test
+  void leavesTextThatStartsWithZerosUnchanged() {
+    String json = "\0\0\0{'a':{'$oid':'00'}}";
+    assertEquals(json, plain(json));
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
