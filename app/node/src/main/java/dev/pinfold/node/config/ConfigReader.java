@@ -25,6 +25,7 @@ final class ConfigReader {
   private final List<ConfigMistake> mistakes = new ArrayList<>();
   private final Map<String, String> given = new TreeMap<>();
   private final List<Path> privateFiles = new ArrayList<>();
+  private final Set<Setting<?>> set = new HashSet<>();
   private final Set<Setting<?>> unsound = new HashSet<>();
 
   ConfigReader(ConfigLayers layers) {
@@ -38,6 +39,7 @@ final class ConfigReader {
     try {
       ConfigLayers.Given found = layers.find(setting);
       if (found != null) {
+        set.add(setting);
         origin = found.origin();
         T value = setting.type().read(found.value(), found.base());
         if (!Objects.equals(value, fallback(setting))) {
@@ -51,6 +53,11 @@ final class ConfigReader {
       wrong(setting, "the value is not valid YAML", setting.type().allowed(), origin);
     }
     return fallback(setting);
+  }
+
+  /// Returns whether a source sets a key that has been read, even if only to its default.
+  boolean isSet(Setting<?> setting) {
+    return set.contains(setting);
   }
 
   /// Returns a value without secrets. Passwords are [Secret]s, which do not print their text.

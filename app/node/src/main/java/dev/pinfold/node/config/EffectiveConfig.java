@@ -19,21 +19,23 @@ final class EffectiveConfig {
   private EffectiveConfig() {}
 
   /// @param layers a configuration that has already been validated
-  static String print(ConfigLayers layers) {
+  static String print(ConfigLayers layers, NodeConfig config) {
     StringBuilder text = new StringBuilder();
     List<Setting<?>> all = new ArrayList<>(Settings.ALL);
     layers.feeds().forEach(feed -> all.addAll(feed.all));
     for (Setting<?> setting : all) {
-      text.append(setting.path() + ": " + value(setting, layers) + "\n");
+      text.append(setting.path() + ": " + value(setting, layers, config) + "\n");
     }
     return text.toString();
   }
 
-  private static String value(Setting<?> setting, ConfigLayers layers) {
+  private static String value(Setting<?> setting, ConfigLayers layers, NodeConfig config) {
     try {
       ConfigLayers.Given found = layers.find(setting);
       if (found == null) {
-        return setting.fallback();
+        // The default of this one key depends on the store.
+        return setting.equals(ShardsSettings.BALANCE) && config.shards() != null
+ ? Boolean.toString(config.shards().steering().balances()) : setting.fallback();
       }
       boolean isSecret = setting.equals(Settings.CLUSTER_CREDENTIALS);
       return (isSecret ? HIDDEN : written(found.value())) + "   # " + found.origin();

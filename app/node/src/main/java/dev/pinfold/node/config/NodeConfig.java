@@ -100,8 +100,7 @@ public record NodeConfig(
   static String effective(
       @Nullable Path file, Map<String, String> environment, Map<String, String> overrides) {
     ConfigLayers layers = layers(file, environment, overrides);
-    parse(layers);
-    return EffectiveConfig.print(layers);
+    return EffectiveConfig.print(layers, parse(layers));
   }
 
   private static ConfigLayers layers(

@@ -217,7 +217,7 @@ public record ShardsConfig(
         or(reader, ShardsSettings.INITIAL, initial).intValue(),
         FIRST_TIER,
         policy,
-        or(reader, ShardsSettings.BALANCE, balances),
+        reader.isSet(ShardsSettings.BALANCE) ? reader.get(ShardsSettings.BALANCE) : balances,
         reader.get(ShardsSettings.LOST_AFTER));
   }
 

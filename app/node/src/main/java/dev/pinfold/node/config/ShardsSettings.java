@@ -146,14 +146,14 @@ final class ShardsSettings {
           "null",
           "Initial number of shards. null creates one with store: replicated, and otherwise two per node.");
 
-  static final Setting<@Nullable Boolean> BALANCE =
+  static final Setting<Boolean> BALANCE =
       KEYS.define(
           "balance",
-          ValueTypes.optional(ValueTypes.flag()),
-          "null",
+          ValueTypes.flag(),
+          "false",
           "Automatically apply the plan that \"pinfold cluster plan\" shows, and spread the"
-              + " shard leaders over the nodes. null means true with store: replicated, and"
-              + " otherwise false. Lost replicas are replaced in either case.");
+              + " shard leaders over the nodes. With store: replicated, the default is true."
+              + " Lost replicas are replaced in either case.");
 
   static final Setting<Long> SPLIT_SIZE =
       KEYS.define(

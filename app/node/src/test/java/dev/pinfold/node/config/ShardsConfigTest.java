@@ -2,6 +2,7 @@ package dev.pinfold.node.config;
 
 import static dev.pinfold.node.config.ConfigAssertions.parse;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -51,6 +52,7 @@ class ShardsConfigTest {
     assertEquals(config.replicated().tls(), config.shards().tls());
     assertEquals(1, config.shards().steering().initial());
     assertTrue(config.shards().steering().balances());
+    assertFalse(parse(member + "mongodb: {enabled: true}\nshards: {balance: false}").shards().steering().balances());
   }
 
   @ParameterizedTest
