@@ -35,7 +35,8 @@ final class EffectiveConfig {
       if (found == null) {
         // The default of this one key depends on the store.
         return setting.equals(ShardsSettings.BALANCE) && config.shards() != null
- ? Boolean.toString(config.shards().steering().balances()) : setting.fallback();
+            ? Boolean.toString(config.shards().steering().balances())
+            : setting.fallback();
       }
       boolean isSecret = setting.equals(Settings.CLUSTER_CREDENTIALS);
       return (isSecret ? HIDDEN : written(found.value())) + "   # " + found.origin();

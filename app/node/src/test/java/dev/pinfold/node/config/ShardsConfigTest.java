@@ -52,7 +52,11 @@ class ShardsConfigTest {
     assertEquals(config.replicated().tls(), config.shards().tls());
     assertEquals(1, config.shards().steering().initial());
     assertTrue(config.shards().steering().balances());
-    assertFalse(parse(member + "mongodb: {enabled: true}\nshards: {balance: false}").shards().steering().balances());
+    assertFalse(
+        parse(member + "mongodb: {enabled: true}\nshards: {balance: false}")
+            .shards()
+            .steering()
+            .balances());
   }
 
   @ParameterizedTest
