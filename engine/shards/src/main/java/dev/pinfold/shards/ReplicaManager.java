@@ -61,7 +61,7 @@ final class ReplicaManager implements AutoCloseable {
     for (Shard shard : map.shards()) {
       for (Copy copy : shard.copies()) {
         if (copy.node().equals(options.self().name())) {
-          wanted.put("shard-" + shard.id() + "-" + copy.number(), Map.entry(shard, copy));
+          wanted.put(volumeName(shard, copy), Map.entry(shard, copy));
         }
       }
     }
@@ -82,6 +82,10 @@ final class ReplicaManager implements AutoCloseable {
               || start(each.getKey(), each.getValue().getKey(), each.getValue().getValue());
     }
     return all;
+  }
+
+  static String volumeName(Shard shard, Copy copy) {
+    return "shard-" + shard.id() + "-" + copy.number();
   }
 
   private boolean start(String name, Shard shard, Copy copy) {

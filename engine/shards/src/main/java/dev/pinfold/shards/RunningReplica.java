@@ -53,7 +53,7 @@ final class RunningReplica implements Tenant, AutoCloseable {
     this.host = host;
     this.directory = directory;
     ShardMap map = host.router().map();
-    Path database = directory.resolve("database");
+    Path database = databaseIn(directory);
     boolean founds = shard.stage() == Shard.Stage.NEW;
     SortedMap<String, String> members = new TreeMap<>();
     for (Copy each : founds ? List.of(copy) : shard.copies()) {
@@ -71,7 +71,7 @@ final class RunningReplica implements Tenant, AutoCloseable {
                 new InetSocketAddress(options.listenHost(), copy.port()),
                 options.tls(),
                 database,
-                directory.resolve("member"),
+                memberIn(directory),
                 options.engine(),
                 0,
                 options.tuning()),
@@ -82,6 +82,14 @@ final class RunningReplica implements Tenant, AutoCloseable {
       member.close();
       throw e;
     }
+  }
+
+  static Path databaseIn(Path volume) {
+    return volume.resolve("database");
+  }
+
+  static Path memberIn(Path volume) {
+    return volume.resolve("member");
   }
 
   @Override

@@ -1,6 +1,5 @@
 package dev.pinfold.shards;
 
-import dev.pinfold.base.Disk;
 import dev.pinfold.base.PeriodicTask;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
@@ -16,7 +15,6 @@ import dev.pinfold.shards.plan.Load;
 import dev.pinfold.shards.router.RestoreMarker;
 import dev.pinfold.shards.router.Router;
 import dev.pinfold.shards.wire.Connections;
-import dev.pinfold.shards.wire.Json;
 import dev.pinfold.shards.wire.Reply;
 import dev.pinfold.shards.wire.Request;
 import dev.pinfold.shards.wire.RetryableErrors;
@@ -24,7 +22,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -122,7 +119,8 @@ public final class ShardNode implements AutoCloseable {
 
   /// Starts a node. It joins or bootstraps its cluster in the background, once other nodes respond.
   ///
-  /// @throws ProblemException `cannot_listen`, `node_renamed`, `format_newer`, `storage_failed`
+  /// @throws ProblemException `cannot_listen`, `node_renamed`, `format_newer`,
+  /// `recovery_interrupted`, `storage_failed`
   public static ShardNode start(NodeOptions options) {
     return start(options, options.steering()::founders);
   }
@@ -144,19 +142,13 @@ public final class ShardNode implements AutoCloseable {
     }
   }
 
-  /// The content of `map.json`.
-  private record Stored(String node, MapUpdate map) {}
-
-  private Path file() {
-    return options.directory().resolve("map.json");
-  }
-
   private void start() {
     try {
       Files.createDirectories(options.directory());
       guard.load();
-      if (Files.exists(file())) {
-        Stored stored = Json.decode(Files.readAllBytes(file()), Stored.class);
+      ShardSurvivor.requireNotInterrupted(options);
+      SavedMap stored = SavedMap.read(options);
+      if (stored != null) {
         if (!stored.node().equals(options.self().name())) {
           throw new ProblemException(
               Problem.of(
@@ -174,7 +166,7 @@ public final class ShardNode implements AutoCloseable {
           Problem.of(
               Problem.Kind.UNAVAILABLE,
               "storage_failed",
-              file()
+              SavedMap.file(options)
                   + " cannot be read (if other nodes of the cluster are running, move this file aside to fetch the shard map from them): "
                   + e.getMessage()),
           e);
@@ -312,7 +304,7 @@ public final class ShardNode implements AutoCloseable {
     long epoch = map.epoch();
     if (epoch > saved) {
       MapUpdate whole = map.whole();
-      Disk.replace(file(), Json.encode(new Stored(options.self().name(), whole)));
+      SavedMap.write(options, whole);
       if (copies.follow(whole)) {
         saved = whole.header().epoch();
       } else {

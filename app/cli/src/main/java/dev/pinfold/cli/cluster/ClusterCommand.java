@@ -33,7 +33,7 @@ public final class ClusterCommand {
             .with("restore", ContentCommands.Restore::new)
             .with("load", ContentCommands.Load::new),
         arguments,
-        "Manages the members of a replicated store and the shards of documents.",
+        "Manages the nodes of a cluster and the shards of its documents.",
         "",
         "Examples:",
         "  MEMBERS=one=10.0.0.1:9098,two=10.0.0.2:9098,three=10.0.0.3:9098",

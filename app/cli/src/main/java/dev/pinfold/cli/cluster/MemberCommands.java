@@ -5,6 +5,7 @@ import dev.pinfold.cli.client.ApiClient;
 import dev.pinfold.cli.client.ServerOptions;
 import dev.pinfold.cli.command.CommonOptions;
 import dev.pinfold.cli.command.ExitCode;
+import dev.pinfold.cli.command.Output;
 import dev.pinfold.node.config.MemberAddress;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -72,7 +73,7 @@ final class MemberCommands {
         "",
         "Example:",
         "  pinfold cluster remove three",
-        "Fails if the remaining members would have no quorum."
+        "Fails if the remaining members would have no quorum. Use drain if it stores documents."
       })
   static final class Remove extends Change {
     @Parameters(paramLabel = "NAME", description = "Member name.")
@@ -80,18 +81,26 @@ final class MemberCommands {
 
     @Override
     public Integer call() {
-      JsonNode status = ask("DELETE", "members/", name, null);
-      int left = status.path("members").size();
-      return done(
-          status,
-          name,
-          name
-              + " was removed and can be stopped; of the "
-              + left
-              + " remaining members, "
-              + (left - 1) / 2
-              + " may fail");
+      return remove(server.admin(), name, common.output());
     }
+  }
+
+  /// Removes a member, prints the result and returns the exit code.
+  static int remove(ApiClient admin, String name, Output output) {
+    JsonNode status =
+        Objects.requireNonNull(
+            admin.ask("DELETE", "/v1/cluster/members/" + ApiClient.segment(name), null));
+    int left = status.path("members").size();
+    output.thing(
+        status,
+        name,
+        name
+            + " was removed and can be stopped; of the "
+            + left
+            + " remaining members, "
+            + (left - 1) / 2
+            + " may fail");
+    return ExitCode.DONE.number();
   }
 
   @Command(

@@ -172,13 +172,13 @@ final class PlacementCommands {
 
   @Command(
       name = "drain",
-      description = "Moves all replicas off a node, whether or not it is running.",
+      description = "Moves all replicas off a node and removes it, whether or not it is running.",
       footer = {
         "",
         "Examples:",
         "  pinfold cluster drain three",
         "  pinfold cluster drain three --undo",
-        "A drained node is removed from the cluster once it stops."
+        "If the command is interrupted, the moves continue; run it again to remove a member."
       })
   static final class Drain extends Waiting {
     @Parameters(paramLabel = "NODE", description = "Node name.")
@@ -188,6 +188,10 @@ final class PlacementCommands {
         names = "--undo",
         description = "Cancel the drain, so that the node accepts replicas again.")
     boolean undo;
+
+    private int removeMember() {
+      return MemberCommands.remove(server.admin(), name, common.output());
+    }
 
     private boolean hasCopies(JsonNode status) {
       return status
@@ -199,6 +203,16 @@ final class PlacementCommands {
 
     @Override
     public Integer call() throws InterruptedException {
+      JsonNode cluster = undo ? null : StatusCommand.askIfReplicated(server.admin());
+      boolean isMember =
+          cluster != null
+              && cluster
+                  .path("members")
+                  .valueStream()
+                  .anyMatch(member -> member.path("name").asText().equals(name));
+      if (cluster != null && isMember && !cluster.at("/documents/replicas").has(name)) {
+        return removeMember();
+      }
       JsonNode status =
           ask(undo ? "DELETE" : "PUT", "/nodes/" + ApiClient.segment(name) + "/drain");
       while (!undo && !noWait && hasCopies(status)) {
@@ -212,6 +226,9 @@ final class PlacementCommands {
                 .noneMatch(step -> step.path("reason").asText().equals("drain"))) {
           return end(plan);
         }
+      }
+      if (isMember && !hasCopies(status)) {
+        return removeMember();
       }
       common
           .output()

@@ -14,8 +14,10 @@ import dev.pinfold.node.backup.Archives;
 import dev.pinfold.node.config.BackupConfig;
 import dev.pinfold.node.config.MemberAddress;
 import dev.pinfold.node.config.NodeConfig;
+import dev.pinfold.node.documents.DocumentStore;
 import dev.pinfold.node.member.StandaloneConversion;
 import dev.pinfold.replication.Survivor;
+import dev.pinfold.shards.ShardSurvivor;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -27,7 +29,7 @@ import picocli.CommandLine.Option;
 /// `pinfold cluster recover`.
 @Command(
     name = "recover",
-    description = "Recovers from permanent quorum loss by making a stopped member standalone.",
+    description = "Recovers from permanent quorum loss by keeping only this stopped node's data.",
     footer = {
       "",
       "Examples:",
@@ -59,8 +61,19 @@ final class RecoverCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     NodeConfig config = node.read();
-    if (!StandaloneConversion.ofSurvivor(
-        config, (history, found) -> consent(found, compare(config.backup(), history, found)))) {
+    ShardSurvivor documents = DocumentStore.survivor(config);
+    boolean hasPins = documents == null || config.replicated() != null;
+    // The documents come first: until the pins are converted, the command can be run again.
+    boolean recovered =
+        hasPins
+            ? StandaloneConversion.ofSurvivor(
+                config,
+                (history, found) -> {
+                  explain(found, compare(config.backup(), history, found));
+                  return recover(documents);
+                })
+            : recover(documents);
+    if (!recovered) {
       throw new ProblemException(
           Problem.of(Problem.Kind.CONFLICT, "not_confirmed", "nothing was changed")
               .with(
@@ -68,11 +81,33 @@ final class RecoverCommand implements Callable<Integer> {
                   "if the other members are permanently lost, run the command again with --yes"));
     }
     Output output = common.output();
-    output.note("This is now the database of a single server. Next:");
-    output.note(
-        "  start it as the only member in --cluster, then add empty members with `pinfold cluster add`");
-    output.note("  check the pins, then run `pinfold backup release-unpins`");
+    if (hasPins) {
+      output.note("This is now the database of a single server. Next:");
+      output.note(
+          "  start it as the only member in --cluster, then add empty members with `pinfold cluster add`");
+      output.note("  check the pins, then run `pinfold backup release-unpins`");
+    } else {
+      output.note("This is now the only node of a new cluster. Start it, then add empty nodes.");
+    }
     return ExitCode.DONE.number();
+  }
+
+  /// Shows the effect on the documents, if there are any, and recovers them if that is confirmed.
+  /// @return whether the recovery is confirmed
+  private boolean recover(@Nullable ShardSurvivor documents) {
+    if (documents != null) {
+      common
+          .output()
+          .note(
+              "This node has a replica of every shard. The last changes of documents may be lost,"
+                  + " and the last cross-shard transactions may be incomplete; a restore from a"
+                  + " backup has whole transactions.");
+      if (yes) {
+        documents.others().forEach(RecoverCommand::verifyGone);
+        documents.recover();
+      }
+    }
+    return yes;
   }
 
   private static Backup compare(
@@ -120,7 +155,7 @@ final class RecoverCommand implements Callable<Integer> {
             + " `pinfold restore` with the same configuration");
   }
 
-  private boolean consent(Survivor.Findings found, Backup backup) {
+  private void explain(Survivor.Findings found, Backup backup) {
     Output output = common.output();
     output.thing(
         Json.object(
@@ -153,7 +188,7 @@ final class RecoverCommand implements Callable<Integer> {
         "Never restart these members with their old data: "
             + String.join(", ", found.others().keySet()));
     if (yes) {
-      found.others().forEach((name, address) -> verifyGone(MemberAddress.of(name + "=" + address)));
+      found.others().forEach(RecoverCommand::verifyGone);
     }
     if (backup.objection() != null && !ignoreBackup) {
       throw new ProblemException(
@@ -163,10 +198,10 @@ final class RecoverCommand implements Callable<Integer> {
                   backup.objection()
                       + "; to give up the changes that this member lacks instead, add --yes --ignore-backup"));
     }
-    return yes;
   }
 
-  private static void verifyGone(MemberAddress other) {
+  private static void verifyGone(String name, String address) {
+    MemberAddress other = MemberAddress.of(name + "=" + address);
     if (other.answers()) {
       throw new ProblemException(
           Problem.of(Problem.Kind.CONFLICT, "member_runs", other + " is still running")

@@ -23,8 +23,6 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Examples:",
-      "  NODES=one=127.0.0.1:9200,two=127.0.0.1:9300,three=127.0.0.1:9400",
-      "  pinfold serve --set shards.nodes=$NODES --set shards.name=one",
       "  pinfold cluster shards",
       "  pinfold cluster shards --nodes",
       "Exits with 1 if an alert is firing."
@@ -43,8 +41,11 @@ final class ShardsCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    ApiClient admin = server.admin();
-    Output output = common.output();
+    return print(server.admin(), nodes, common.output());
+  }
+
+  /// Prints the nodes or the shards, and returns the exit code that matches the alerts.
+  static int print(ApiClient admin, boolean nodes, Output output) {
     JsonNode status = ask(admin, 0, nodes ? 0 : 1_000);
     if (nodes) {
       printNodes(status, output);

@@ -1,6 +1,8 @@
 package dev.pinfold.node.documents;
 
 import dev.pinfold.base.Disk;
+import dev.pinfold.base.Problem;
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Database;
 import dev.pinfold.node.config.BackupConfig;
 import dev.pinfold.node.config.NodeConfig;
@@ -8,6 +10,7 @@ import dev.pinfold.node.config.ShardsConfig;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.shards.NodeOptions;
 import dev.pinfold.shards.ShardNode;
+import dev.pinfold.shards.ShardSurvivor;
 import dev.pinfold.shards.Volumes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -63,9 +66,33 @@ public record DocumentStore(Database database, @Nullable ShardNode node) {
     return config.data().resolve("documents");
   }
 
+  /// Prepares the quorum-loss recovery of a stopped server's shard replicas. Returns null if it
+  /// has none.
+  /// @throws ProblemException `shards_missing`, `shards_not_configured`
+  public static @Nullable ShardSurvivor survivor(NodeConfig config) {
+    ShardsConfig shards = config.shards();
+    if (!ShardSurvivor.isIn(shardsDirectory(config))) {
+      return null;
+    }
+    if (shards == null) {
+      throw new ProblemException(
+          Problem.of(
+              Problem.Kind.INVALID,
+              "shards_not_configured",
+              shardsDirectory(config)
+                  + " contains documents, but the configuration has no shard node: pass the"
+                  + " server's own configuration, or move that directory aside"));
+    }
+    return new ShardSurvivor(nodeOptions(config, shards));
+  }
+
+  private static Path shardsDirectory(NodeConfig config) {
+    return config.data().resolve("shards");
+  }
+
   /// Returns the options of the server's shard node, and creates its directory.
-  public static NodeOptions nodeOptions(NodeConfig config, ShardsConfig shards) {
-    Path directory = config.data().resolve("shards");
+  private static NodeOptions nodeOptions(NodeConfig config, ShardsConfig shards) {
+    Path directory = shardsDirectory(config);
     try { // A server on CQL may have no data directory yet.
       Files.createDirectories(config.data());
       Disk.makeDirectory(directory);

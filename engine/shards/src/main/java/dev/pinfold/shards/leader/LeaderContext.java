@@ -70,11 +70,19 @@ final class LeaderContext {
     this.database = leadership.database();
     this.shard = new ShardDatabase(database);
     this.tasks = new BackgroundTasks("shard " + id, leadership);
-    this.own = new RecordStore(database, "shard");
+    this.own = ownRecords(database);
     this.prepared = new RecordStore(database, "prepared");
     this.decisions = new RecordStore(database, "decisions");
-    this.assignment = own.get(ASSIGNMENT, ShardAssignment.class);
+    this.assignment = storedAssignment(database);
     this.changes = new ShardChangeLog(this);
+  }
+
+  private static RecordStore ownRecords(Database database) {
+    return new RecordStore(database, "shard");
+  }
+
+  static @Nullable ShardAssignment storedAssignment(Database database) {
+    return ownRecords(database).get(ASSIGNMENT, ShardAssignment.class);
   }
 
   /// Returns the stored assignment, or null before the first.

@@ -10,7 +10,9 @@ import dev.pinfold.shards.map.Shard;
 import dev.pinfold.shards.map.Transfer;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Stores the shard map in the directory's database.
@@ -48,7 +50,21 @@ record MapStore(Database database) {
 
   /// Writes a map update in one commit.
   void save(MapUpdate update) {
-    MapUpdate.Removed removed = update.removed();
+    save(update, update.removed());
+  }
+
+  /// Replaces the stored map with a complete one, in one commit.
+  void replace(MapUpdate whole) {
+    save(
+        whole,
+        new MapUpdate.Removed(
+            ledger(NODES).ids(),
+            ledger(SHARDS).ids().stream().map(Integer::valueOf).toList(),
+            ledger(TRANSFERS).ids().stream().map(Long::valueOf).toList(),
+            ledger(COLLECTIONS).ids().stream().map(Integer::valueOf).toList()));
+  }
+
+  private void save(MapUpdate update, MapUpdate.Removed removed) {
     database.transact(
         transaction -> {
           ledger(HEADER).put(transaction, HEADER, update.header());
@@ -72,7 +88,10 @@ record MapStore(Database database) {
       Function<T, Object> id,
       List<?> removed) {
     RecordStore ledger = ledger(collection);
+    Set<Object> written = records.stream().map(id).collect(Collectors.toSet());
     records.forEach(each -> ledger.put(transaction, id.apply(each).toString(), each));
-    removed.forEach(each -> transaction.delete(ledger.collection(), each.toString()));
+    removed.stream()
+        .filter(each -> !written.contains(each))
+        .forEach(each -> transaction.delete(ledger.collection(), each.toString()));
   }
 }

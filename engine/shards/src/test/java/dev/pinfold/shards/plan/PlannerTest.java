@@ -10,7 +10,9 @@ import dev.pinfold.shards.map.Shard;
 import dev.pinfold.shards.map.ShardMap;
 import dev.pinfold.shards.wire.Json;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -58,6 +60,25 @@ class PlannerTest {
     simulation.assertSound();
     assertEquals(simulation.leastBytes, simulation.bytes.get(Plan.Reason.REPAIR));
     assertNull(simulation.map.node("n4"));
+  }
+
+  @Test
+  void leadershipTransfersEndWithEvenCounts() {
+    ShardMap map = settled(3, 30, GIB).map;
+    Map<Integer, String> leaders = new HashMap<>();
+    map.owners().forEach(shard -> leaders.put(shard.id(), "n0"));
+    int transfers = 0;
+    for (List<LeaderBalance.Move> moves = LeaderBalance.plan(map, leaders);
+        !moves.isEmpty() && transfers < 100;
+        moves = LeaderBalance.plan(map, leaders)) {
+      moves.forEach(move -> assertEquals(move.from(), leaders.put(move.shard(), move.to())));
+      transfers += moves.size();
+    }
+    int third = map.owners().size() / 3;
+    assertEquals(2 * third, transfers);
+    for (String node : List.of("n0", "n1", "n2")) {
+      assertEquals(third, Collections.frequency(leaders.values(), node), node);
+    }
   }
 
   @Test
