@@ -15,7 +15,6 @@ import dev.pinfold.http.admin.ClusterResource;
 import dev.pinfold.http.admin.LocalResource;
 import dev.pinfold.http.admin.Membership;
 import dev.pinfold.node.config.Endpoint;
-import dev.pinfold.node.config.MemberAddress;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.config.ReplicatedConfig;
 import dev.pinfold.node.config.ShardsConfig;
@@ -48,7 +47,9 @@ import dev.pinfold.replication.Member;
 import dev.pinfold.replication.Readership;
 import dev.pinfold.replication.Tenant;
 import dev.pinfold.replication.Tenure;
+import dev.pinfold.replication.link.ClusterPort;
 import dev.pinfold.replication.link.Link;
+import dev.pinfold.replication.link.LinkRouter;
 import dev.pinfold.shards.ShardNode;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -79,6 +80,7 @@ final class ClusterMember implements Deployment, Tenant {
   private final NodeConfig config;
   private final Readiness readiness = new Readiness();
   private final StandbyChecks checks;
+  private final ClusterPort port;
   private final Member member;
   private final ReplicaReader replica = new ReplicaReader();
   private final @Nullable DocumentStore documents;
@@ -96,14 +98,19 @@ final class ClusterMember implements Deployment, Tenant {
     this.config = process.config();
     this.admitted = config;
     this.checks = new StandbyChecks(config, Parts.ALL);
-    this.member = new Member(replicated.options(config), this);
+    this.port = new ClusterPort(replicated.listen().socketAddress(), replicated.tls());
+    closing.add("cluster port", port::close);
     // The shard node stops after the roles, whose backup and feeds read the documents.
     Closing last = new Closing();
     closing.add("shard node", last::run);
+    this.member = new Member(replicated.options(config), this, LinkRouter.DEFAULT, port);
     closing.add("member", member::close);
     ShardsConfig shards = config.shards();
     this.documents =
-        shards == null ? null : DocumentStore.ofShards(config, shards, this::shardSeeds, last);
+        shards == null
+            ? null
+            : DocumentStore.ofShards(
+                config, shards, options -> ShardNode.start(options, this::shardSeeds, port), last);
     this.membership =
         new MemberPort(member, replicated, documents == null ? null : documents.node());
     this.relay = new Relay(replicated.name(), member);
@@ -128,6 +135,7 @@ final class ClusterMember implements Deployment, Tenant {
     closing.add("member metrics", process.metrics().offer(new MemberMetrics(node.member::status)));
     node.readiness.check("member", () -> node.member.status().unready());
     Listener.startAll(node.listeners, closing);
+    node.port.start();
     node.member.start();
     node.serveDocuments(closing);
     closing.add("part checks", node.checks::close);
@@ -136,17 +144,13 @@ final class ClusterMember implements Deployment, Tenant {
     return node;
   }
 
-  /// Returns the addresses of the members' shard nodes. The list is empty until this member has
+  /// Returns the addresses of the members. The list is empty until this member has
   /// joined, so a server that the cluster has not admitted neither joins nor bootstraps shards.
   private List<String> shardSeeds() {
     ClusterStatus status = member.status();
-    if (status.unready() != null) {
-      return List.of();
-    }
-    return status.members().stream()
-        .map(other -> MemberAddress.of(other.name() + "=" + other.address()))
-        .map(other -> ShardsConfig.nodeOf(other).address().toString())
-        .toList();
+    return status.unready() == null
+        ? status.members().stream().map(ClusterStatus.Seen::address).toList()
+        : List.of();
   }
 
   private void serveDocuments(Closing closing) {

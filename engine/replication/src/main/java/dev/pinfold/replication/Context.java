@@ -1,7 +1,9 @@
 package dev.pinfold.replication;
 
+import dev.pinfold.replication.link.ClusterPort;
 import dev.pinfold.replication.link.Dialer;
-import dev.pinfold.replication.link.LinkService;
+import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.jspecify.annotations.Nullable;
 
 /// The resources that a member keeps for its whole lifetime, whether or not it is in the Raft
 /// group.
@@ -14,4 +16,5 @@ record Context(
     Dialer dialer,
     PeerPoller poller,
     SplitBrainGuard guard,
-    LinkService links) {}
+    @Nullable GrpcTlsConfig tls,
+    ClusterPort port) {}

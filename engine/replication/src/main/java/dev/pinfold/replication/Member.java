@@ -2,9 +2,10 @@ package dev.pinfold.replication;
 
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.transaction.Engine;
+import dev.pinfold.replication.link.ClusterPort;
 import dev.pinfold.replication.link.Dialer;
 import dev.pinfold.replication.link.Link;
-import dev.pinfold.replication.link.LinkService;
+import dev.pinfold.replication.link.LinkRouter;
 import dev.pinfold.replication.link.Topic;
 import dev.pinfold.replication.link.Wire;
 import dev.pinfold.replication.log.Charter;
@@ -43,6 +44,9 @@ public final class Member implements AutoCloseable {
   private final PeerPoller poller;
   private final SplitBrainGuard guard;
   private final Supervisor supervisor;
+  private final ClusterPort port;
+  private final boolean ownsPort;
+  private final Runnable unroute;
 
   /// Creates a member and locks its directory.
   ///
@@ -51,13 +55,32 @@ public final class Member implements AutoCloseable {
     this(options, tenant, Engine.FORMAT);
   }
 
+  /// Creates one of several members in a process.
+  ///
+  /// @param service a name that is the same for all members of the cluster, and unique on a port
+  /// @param port the port to use instead of [MemberOptions#listen], which the caller starts and
+  ///     closes; null for a port of the member's own
+  /// @throws ProblemException as [#Member(MemberOptions, Tenant)] does
+  public Member(MemberOptions options, Tenant tenant, String service, @Nullable ClusterPort port) {
+    this(options, tenant, Engine.FORMAT, service, port);
+  }
+
   /// @param format the newest database format that the member reports as supported
   Member(MemberOptions options, Tenant tenant, int format) {
+    this(options, tenant, format, LinkRouter.DEFAULT, null);
+  }
+
+  private Member(
+      MemberOptions options,
+      Tenant tenant,
+      int format,
+      String service,
+      @Nullable ClusterPort shared) {
     GrpcTlsConfig tls = options.tls() == null ? null : options.tls().read();
     this.options = options;
     this.format = format;
     this.tenant = tenant;
-    this.dialer = new Dialer(options.name(), tls);
+    this.dialer = new Dialer(options.name(), service, tls);
     try {
       this.home = new MemberDirectory(options.directory(), options.database());
     } catch (IOException e) {
@@ -71,9 +94,17 @@ public final class Member implements AutoCloseable {
             this::others,
             this::returned);
     this.guard = new SplitBrainGuard(options, home, dialer, poller, !tenant.keepsMembers());
-    LinkService links = new LinkService(options.listen(), tls, home::cluster, this::answer);
+    this.ownsPort = shared == null;
+    this.port = shared == null ? new ClusterPort(options.listen(), options.tls()) : shared;
     this.supervisor =
-        new Supervisor(new Context(options, format, home, dialer, poller, guard, links), tenant);
+        new Supervisor(
+            new Context(options, format, home, dialer, poller, guard, tls, port), tenant);
+    this.unroute =
+        port.links()
+            .add(
+                ownsPort ? List.of(service, LinkRouter.DEFAULT) : List.of(service),
+                home::cluster,
+                this::answer);
   }
 
   /// Starts the member. It finds the other members in the background.
@@ -104,6 +135,9 @@ public final class Member implements AutoCloseable {
                 + " directory. If all addresses have changed, keep the data and run `pinfold"
                 + " cluster recover` on the most recent member");
       }
+    }
+    if (ownsPort) {
+      port.start();
     }
     supervisor.start();
     poller.start();
@@ -284,8 +318,13 @@ public final class Member implements AutoCloseable {
         poller;
         guard) {
       supervisor.stop();
+      unroute.run();
     } catch (IOException e) {
       throw ReplicationErrors.of(e);
+    } finally {
+      if (ownsPort) {
+        port.close();
+      }
     }
   }
 }

@@ -75,7 +75,8 @@ final class Session implements JournalMachine.Observer, AutoCloseable {
             context.options().address(),
             machine,
             new RaftSettings(home.raft(), tuning.election(), tuning.logBytes()),
-            context.links());
+            context.tls(),
+            context.port());
   }
 
   @Override

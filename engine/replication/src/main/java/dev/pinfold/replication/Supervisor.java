@@ -44,9 +44,6 @@ final class Supervisor implements AutoCloseable {
   private volatile @Nullable Session session;
   private volatile Absence absence = new Absence(Report.State.JOINING, "it is starting");
 
-  /// Stops the listener that runs while Raft does not; null if that listener is not running.
-  private @Nullable Runnable deafen;
-
   /// The failure that made the member leave the group, until it is repaired.
   private @Nullable Problem trouble;
 
@@ -62,7 +59,6 @@ final class Supervisor implements AutoCloseable {
   }
 
   void start() {
-    listen(true);
     thread.start();
   }
 
@@ -83,7 +79,6 @@ final class Supervisor implements AutoCloseable {
     while (!closing) {
       long start = System.nanoTime();
       try {
-        listen(true);
         repair();
         attend();
       } catch (IOException | RuntimeException e) {
@@ -94,16 +89,6 @@ final class Supervisor implements AutoCloseable {
           LockSupport.parkNanos(Backoff.delay(PAUSE_MIN, PAUSE_MAX, doublings).toNanos());
         }
       }
-    }
-    listen(false);
-  }
-
-  private void listen(boolean wanted) {
-    if (wanted && deafen == null) {
-      deafen = context.links().listen();
-    } else if (!wanted && deafen != null) {
-      deafen.run();
-      deafen = null;
     }
   }
 
@@ -147,14 +132,12 @@ final class Supervisor implements AutoCloseable {
               Set.copyOf(
                   Objects.requireNonNull(context.home().membership()).position().voters().values()),
               false);
-      listen(false);
       try (Session begun = new Session(context, replica, tenant)) {
         attend(begun);
       }
     } catch (IOException | RuntimeException e) {
       ProblemException failure = ReplicationErrors.of(e);
       trouble = failure.problem();
-      listen(true);
       throw failure;
     }
   }

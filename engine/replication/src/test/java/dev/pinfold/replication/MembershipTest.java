@@ -147,7 +147,7 @@ class MembershipTest extends OnCluster {
   }
 
   private static void echo(GrpcTlsConfig tls, String address, String id) {
-    try (Dialer dialer = new Dialer("test", tls);
+    try (Dialer dialer = new Dialer("test", "", tls);
         Link link = dialer.open(address, Topic.TENANT, id)) {
       link.send(json("1"));
       assertArrayEquals(json("1"), link.receive(Duration.ofMinutes(1)));

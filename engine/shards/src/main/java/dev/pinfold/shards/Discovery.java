@@ -4,6 +4,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.shards.map.ShardMap;
 import dev.pinfold.shards.wire.Connections;
+import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -48,6 +49,8 @@ record Discovery(Map<String, ShardMap> maps, Map<String, String> failures) {
       return new Response(address, map, null);
     } catch (ProblemException e) {
       return new Response(address, map, e.problem().message());
+    } catch (UncheckedIOException _) {
+      return new Response(address, map, "its response is not that of a shard node");
     }
   }
 

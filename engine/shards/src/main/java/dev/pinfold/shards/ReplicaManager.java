@@ -3,7 +3,6 @@ package dev.pinfold.shards;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
 import dev.pinfold.base.Threads;
-import dev.pinfold.shards.leader.Host;
 import dev.pinfold.shards.leader.Leader;
 import dev.pinfold.shards.leader.ShardLeader;
 import dev.pinfold.shards.map.Copy;
@@ -18,7 +17,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -38,17 +36,15 @@ final class ReplicaManager implements AutoCloseable {
   private static final long RESERVE_BYTES = 1L << 30;
 
   private final NodeOptions options;
-  private final Supplier<List<String>> seeds;
-  private final Host host;
+  private final NodeContext node;
   private final Seldom seldom = new Seldom();
 
   /// The running replicas by volume name.
   private final Map<String, RunningReplica> running = new ConcurrentHashMap<>();
 
-  ReplicaManager(NodeOptions options, Supplier<List<String>> seeds, Host host) {
-    this.options = options;
-    this.seeds = seeds;
-    this.host = host;
+  ReplicaManager(NodeContext node) {
+    this.options = node.options();
+    this.node = node;
   }
 
   /// Starts, stops and deletes replicas to match a shard map.
@@ -94,9 +90,7 @@ final class ReplicaManager implements AutoCloseable {
     }
     try {
       running.put(
-          name,
-          new RunningReplica(
-              shard, copy, options.volumes().open(name, shard.tier()), options, seeds, host));
+          name, new RunningReplica(shard, copy, options.volumes().open(name, shard.tier()), node));
       return true;
     } catch (IOException | ProblemException e) {
       seldom.say(
@@ -124,9 +118,9 @@ final class ReplicaManager implements AutoCloseable {
   }
 
   /// Asks the leader of a shard, if it is on this node, to hand over to the replica on another.
-  void transferLeadership(int shard, String node) {
+  void transferLeadership(int shard, String successor) {
     if (leader(shard) instanceof ShardLeader leader) {
-      leader.preferLeader(node);
+      leader.preferLeader(successor);
     }
   }
 

@@ -11,7 +11,6 @@ import dev.pinfold.replication.Tenant;
 import dev.pinfold.replication.Tenure;
 import dev.pinfold.replication.link.Link;
 import dev.pinfold.shards.leader.DirectoryLeader;
-import dev.pinfold.shards.leader.Host;
 import dev.pinfold.shards.leader.Leader;
 import dev.pinfold.shards.leader.ShardLeader;
 import dev.pinfold.shards.map.Copy;
@@ -23,7 +22,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A shard replica on this node. It is a member of the shard's Raft group, and has a [Leader] while
@@ -32,33 +30,24 @@ import org.jspecify.annotations.Nullable;
 /// Safe for use by many threads.
 final class RunningReplica implements Tenant, AutoCloseable {
   private final int shard;
-  private final NodeOptions options;
-  private final Supplier<List<String>> seeds;
-  private final Host host;
+  private final NodeContext node;
   private final Path directory;
   private final Member member;
   private volatile @Nullable Leader leader;
   private volatile @Nullable Readership readership;
 
-  RunningReplica(
-      Shard shard,
-      Copy copy,
-      Path directory,
-      NodeOptions options,
-      Supplier<List<String>> seeds,
-      Host host) {
+  RunningReplica(Shard shard, Copy copy, Path directory, NodeContext node) {
+    NodeOptions options = node.options();
     this.shard = shard.id();
-    this.options = options;
-    this.seeds = seeds;
-    this.host = host;
+    this.node = node;
     this.directory = directory;
-    ShardMap map = host.router().map();
+    ShardMap map = node.host().router().map();
     Path database = databaseIn(directory);
     boolean founds = shard.stage() == Shard.Stage.NEW;
     SortedMap<String, String> members = new TreeMap<>();
     for (Copy each : founds ? List.of(copy) : shard.copies()) {
       Optional.ofNullable(map.node(each.node()))
-          .ifPresent(node -> members.put(each.member(), node.address(each.port())));
+          .ifPresent(holder -> members.put(each.member(), holder.address(each.port())));
     }
     if (founds && !Replica.isIn(database)) {
       Engine.createShard(database, options.engine().engine(), map.hash());
@@ -75,7 +64,10 @@ final class RunningReplica implements Tenant, AutoCloseable {
                 options.engine(),
                 0,
                 options.tuning()),
-            this);
+            this,
+            "shard " + shard.id(),
+            // A replica that an earlier release created keeps its own port.
+            copy.port() == options.self().port() ? node.port() : null);
     try {
       member.start();
     } catch (RuntimeException e) {
@@ -126,20 +118,20 @@ final class RunningReplica implements Tenant, AutoCloseable {
         Leader begun =
             shard == Shard.DIRECTORY
                 ? new DirectoryLeader(
-                    options.self().name(),
-                    host.router().map(),
-                    options.steering(),
-                    seeds,
+                    node.options().self().name(),
+                    node.host().router().map(),
+                    node.options().steering(),
+                    node.seeds(),
                     member,
                     leading)
-                : new ShardLeader(shard, host, member, leading, () -> readership);
+                : new ShardLeader(shard, node.host(), member, leading, () -> readership);
         leader = begun;
         yield begun::close;
       }
     };
   }
 
-  /// Closes the link: requests use the node's port, not the replica's.
+  /// Closes the link: requests go to the node's service, not the replica's.
   @Override
   public void answer(Link link) {
     link.close();

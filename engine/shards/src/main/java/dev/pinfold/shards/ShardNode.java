@@ -5,7 +5,8 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.base.Seldom;
 import dev.pinfold.documents.storage.SlotHash;
-import dev.pinfold.replication.link.LinkService;
+import dev.pinfold.replication.link.ClusterPort;
+import dev.pinfold.replication.link.LinkRouter;
 import dev.pinfold.shards.leader.Host;
 import dev.pinfold.shards.map.Event;
 import dev.pinfold.shards.map.MapUpdate;
@@ -65,6 +66,9 @@ public final class ShardNode implements AutoCloseable {
 
   private final NodeOptions options;
   private final Supplier<List<String>> seeds;
+  private final ClusterPort port;
+  private final boolean ownsPort;
+  private final Runnable unroute;
   private final ShardMap map = new ShardMap();
   private final Connections connections;
   private final SplitBrainGuard guard;
@@ -78,7 +82,6 @@ public final class ShardNode implements AutoCloseable {
           task("shard-heartbeat", this::beat),
           task("shard-copies", this::keepCopies),
           task("shard-guard", this::watch));
-  private @Nullable Runnable deafen;
   private volatile boolean closed;
   private volatile Reply.HeartbeatAck lastAck =
       new Reply.HeartbeatAck(List.of(), Map.of(), Map.of(), null);
@@ -93,16 +96,31 @@ public final class ShardNode implements AutoCloseable {
   private long saved;
   private long measured = System.nanoTime();
 
-  private ShardNode(NodeOptions options, Supplier<List<String>> seeds) {
+  private ShardNode(
+      NodeOptions options, Supplier<List<String>> seeds, @Nullable ClusterPort shared) {
     this.options = options;
     this.seeds = seeds;
+    this.ownsPort = shared == null;
+    this.port =
+        shared == null
+            ? new ClusterPort(
+                new InetSocketAddress(options.listenHost(), options.self().port()), options.tls())
+            : shared;
     this.connections =
         new Connections(options.self().name(), options.tls(), this::clusterUnlessFenced);
     this.guard = new SplitBrainGuard(options, map, connections);
     this.router = new Router(map, connections, Cluster.TIMEOUT);
     this.host = new Host(router, () -> lastAck.pressures(), new Host.Tally());
-    this.copies = new ReplicaManager(options, seeds, host);
+    this.copies = new ReplicaManager(new NodeContext(options, seeds, port, host));
     this.dispatcher = new RequestDispatcher(map, copies, guard);
+    this.unroute =
+        port.links()
+            .add(
+                ownsPort
+                    ? List.of(Connections.SERVICE, LinkRouter.DEFAULT)
+                    : List.of(Connections.SERVICE),
+                () -> map.header().cluster(),
+                dispatcher::answer);
   }
 
   private String clusterUnlessFenced() {
@@ -122,17 +140,22 @@ public final class ShardNode implements AutoCloseable {
   /// @throws ProblemException `cannot_listen`, `node_renamed`, `format_newer`,
   /// `recovery_interrupted`, `storage_failed`
   public static ShardNode start(NodeOptions options) {
-    return start(options, options.steering()::founders);
+    return start(new ShardNode(options, options.steering()::founders, null));
   }
 
-  /// Starts a node whose initial nodes can change until the cluster has been bootstrapped.
+  /// Starts a node in a process that is also a member of another Raft cluster, with the same nodes.
   ///
-  /// @param seeds supplies the list to use instead of
-  /// [dev.pinfold.shards.leader.Steering#founders].
-  ///     While it is empty, a node without a cluster waits
+  /// @param seeds supplies the addresses of those nodes, which replace the configured initial
+  ///     nodes. While the list is empty, a node without a cluster waits
+  /// @param port the port at the node's address. The caller starts it after this call, and closes
+  /// it
   /// @throws ProblemException as [#start(NodeOptions)] does
-  public static ShardNode start(NodeOptions options, Supplier<List<String>> seeds) {
-    ShardNode node = new ShardNode(options, seeds);
+  public static ShardNode start(
+      NodeOptions options, Supplier<List<String>> seeds, ClusterPort port) {
+    return start(new ShardNode(options, seeds, port));
+  }
+
+  private static ShardNode start(ShardNode node) {
     try {
       node.start();
       return node;
@@ -171,13 +194,9 @@ public final class ShardNode implements AutoCloseable {
                   + e.getMessage()),
           e);
     }
-    deafen =
-        new LinkService(
-                new InetSocketAddress(options.listenHost(), options.self().port()),
-                options.tls() == null ? null : options.tls().read(),
-                () -> map.header().cluster(),
-                dispatcher::answer)
-            .listen();
+    if (ownsPort) {
+      port.start();
+    }
     listeningSince = System.nanoTime();
     tasks.forEach(PeriodicTask::start);
   }
@@ -229,7 +248,12 @@ public final class ShardNode implements AutoCloseable {
         router.ask(
             Shard.DIRECTORY,
             new Request.Heartbeat(
-                options.self().name(), map.epoch(), copies.loads(), copies.voters(), pressure),
+                options.self().name(),
+                map.epoch(),
+                copies.loads(),
+                copies.voters(),
+                pressure,
+                true),
             Reply.HeartbeatAck.class);
     next.amendments().forEach(map::apply);
     lastAck = next;
@@ -387,11 +411,12 @@ public final class ShardNode implements AutoCloseable {
     copies.retire();
     tasks.forEach(PeriodicTask::cancel);
     tasks.forEach(PeriodicTask::join);
-    if (deafen != null) {
-      deafen.run();
-    }
+    unroute.run();
     dispatcher.close();
     copies.close();
     connections.close();
+    if (ownsPort) {
+      port.close();
+    }
   }
 }

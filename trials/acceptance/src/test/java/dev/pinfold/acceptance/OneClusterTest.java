@@ -177,15 +177,11 @@ class OneClusterTest {
 
   /// Returns the configuration of a shard node whose pin store is its own.
   private String shardNode(int node) {
-    String nodes =
-        IntStream.range(0, 3)
-            .mapToObj(each -> "n" + each + "=127.0.0.1:" + (port(each) + 1))
-            .collect(Collectors.joining(","));
     return """
         data: n%1$d
         shards: {name: n%1$d, tls: tls/n%1$d, election-timeout: 2s, initial: 2, nodes: [%2$s]}
         """
-            .formatted(node, nodes)
+            .formatted(node, members(0, 1, 2))
         + mongodb(node);
   }
 

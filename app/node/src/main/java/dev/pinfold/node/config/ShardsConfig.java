@@ -37,7 +37,6 @@ public record ShardsConfig(
   private static final String FIRST_TIER = "hot";
 
   private static final long LOG_BYTES = 64 << 20;
-  private static final int PORT_MAX = 65_535;
 
   /// The keys for which a cluster member uses the `replicated.*` keys.
   private static final List<Setting<?>> IDENTITY =
@@ -78,7 +77,6 @@ public record ShardsConfig(
             tls == null ? null : new MutualTls(tls),
             steering(reader, nodes, 2L * nodes.size(), false));
     config.checkTls(reader, nodes);
-    config.checkPorts(reader, ShardsSettings.NODES, nodes);
     return config;
   }
 
@@ -91,8 +89,8 @@ public record ShardsConfig(
       if (reader.given().containsKey(key.path())) {
         reader.wrong(
             key,
-            "is not used by a cluster member, whose shard node has the name, the certificates and"
-                + " the host of the replicated.* keys, and the next port",
+            "is not used by a cluster member, whose shard node has the name, the address and"
+                + " the certificates of the replicated.* keys",
             "no value");
       }
     }
@@ -105,36 +103,14 @@ public record ShardsConfig(
       }
       return null;
     }
-    if (member == null) {
-      return null;
-    }
-    if (member.members().stream().anyMatch(each -> each.address().port() == PORT_MAX)
-        || member.listen().port() != member.self().address().port()) {
-      reader.wrong(
-          ReplicatedSettings.MEMBERS,
-          "a member that serves documents also listens on the ports after its own",
-          "ports below 65000, and the same port in replicated.listen");
-      return null;
-    }
-    List<MemberAddress> nodes = member.members().stream().map(ShardsConfig::nodeOf).toList();
-    ShardsConfig config =
-        of(
+    return member == null
+        ? null
+        : of(
             reader,
-            nodeOf(member.self()),
+            member.self(),
             member.listen().host(),
             member.tls(),
-            steering(reader, nodes, 1, true));
-    config.checkPorts(
-        reader,
-        ReplicatedSettings.MEMBERS,
-        Stream.concat(nodes.stream(), member.members().stream()).toList());
-    return config;
-  }
-
-  /// Returns the address of a cluster member's shard node.
-  public static MemberAddress nodeOf(MemberAddress member) {
-    ListenAddress address = member.address();
-    return new MemberAddress(member.name(), new ListenAddress(address.host(), address.port() + 1));
+            steering(reader, member.members(), 1, true));
   }
 
   private static boolean anyKeyIsSet(ConfigReader reader) {
@@ -236,35 +212,26 @@ public record ShardsConfig(
     }
   }
 
-  private void checkPorts(ConfigReader reader, Setting<?> list, List<MemberAddress> nodes) {
-    if (self.port() + self.copiesMax() > PORT_MAX
-        || nodes.stream()
-            .anyMatch(node -> !node.name().equals(self.name()) && takes(node.address()))) {
-      reader.wrong(
-          list,
-          "this node needs the ports " + self.port() + " to " + (self.port() + self.copiesMax()),
-          "ports that are further apart, or a smaller shards.copies-max");
-    }
-  }
-
-  private boolean takes(ListenAddress other) {
-    return other.port() >= self.port()
-        && other.port() <= self.port() + self.copiesMax()
-        && other.overlaps(new ListenAddress(self.host(), other.port()));
-  }
-
-  /// Checks the `shards.*` keys against the rest of the configuration.
+  /// Checks the node's port against the rest of the configuration.
   static void check(NodeConfig config, ConfigReader reader) {
     ShardsConfig own = config.shards();
+    if (own == null) {
+      return;
+    }
+    ListenAddress address = new ListenAddress(own.listenHost, own.self.port());
     Stream.concat(
             config.endpoints().stream(), Stream.of(config.mongodb()).filter(Endpoint::enabled))
-        .filter(endpoint -> own != null && own.takes(endpoint.listen()))
+        .filter(endpoint -> endpoint.listen().overlaps(address))
         .forEach(
             endpoint ->
                 reader.wrong(
                     config.replicated() == null ? ShardsSettings.NODES : ReplicatedSettings.MEMBERS,
-                    endpoint.api() + ".listen uses a port in this node's port range",
-                    "a port followed by shards.copies-max free ports"));
+                    endpoint.api()
+                        + ".listen uses the same port as "
+                        + own.self.name()
+                        + "="
+                        + own.self.address(),
+                    "a different port"));
   }
 
   /// Returns the options for starting the node.

@@ -93,8 +93,7 @@ final class ShardsSettings {
           "copies-max",
           ValueTypes.number(4, 1_000),
           "64",
-          "Maximum number of shard replicas on this node. Each needs a port, so this many"
-              + " ports after the node's own port are reserved.");
+          "Maximum number of shard replicas on this node.");
 
   static final Setting<Long> COPY_MEMORY =
       KEYS.define(

@@ -16,8 +16,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +31,7 @@ public record DocumentStore(Database database, @Nullable ShardNode node) {
   public static @Nullable DocumentStore open(NodeConfig config, Closing closing) {
     ShardsConfig shards = config.shards();
     if (shards != null) {
-      return ofShards(config, shards, shards.steering()::founders, closing);
+      return ofShards(config, shards, ShardNode::start, closing);
     }
     if (!config.mongodb().enabled()) {
       return null;
@@ -46,17 +45,19 @@ public record DocumentStore(Database database, @Nullable ShardNode node) {
     return new DocumentStore(database, null);
   }
 
-  /// Starts a shard node.
-  /// @param seeds see [ShardNode#start(NodeOptions, Supplier)]
+  /// Starts a shard node with the given function.
   public static DocumentStore ofShards(
-      NodeConfig config, ShardsConfig shards, Supplier<List<String>> seeds, Closing closing) {
+      NodeConfig config,
+      ShardsConfig shards,
+      Function<NodeOptions, ShardNode> start,
+      Closing closing) {
     if (Database.isIn(localDirectory(config))) {
       LOG.warn(
           "the documents in {} are not served; run `pinfold cluster load` to load them into"
               + " the shards",
           localDirectory(config));
     }
-    ShardNode node = ShardNode.start(nodeOptions(config, shards), seeds);
+    ShardNode node = start.apply(nodeOptions(config, shards));
     closing.add("shards", node::close);
     return new DocumentStore(node.cluster().database(), node);
   }

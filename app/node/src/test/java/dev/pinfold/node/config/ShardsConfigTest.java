@@ -30,9 +30,7 @@ class ShardsConfigTest {
       textBlock =
           """
           shards.nodes    | balance: true
-          shards.nodes    | nodes: ["a=127.0.0.1:9200", "b=127.0.0.1:9264"], name: a
-          shards.nodes    | nodes: ["a=127.0.0.1:65500"]
-          shards.nodes    | nodes: ["a=127.0.0.1:9096"], copies-max: 4
+          shards.nodes    | nodes: ["a=127.0.0.1:9096"]
           shards.name     | nodes: ["a=127.0.0.1:9200", "b=127.0.0.1:9300"]
           shards.tls      | nodes: ["a=127.0.0.1:9200", "b=192.0.2.77:9200"]
           shards.tls      | nodes: ["a=127.0.0.1:9200"], listen-host: 0.0.0.0
@@ -43,12 +41,12 @@ class ShardsConfigTest {
   }
 
   @Test
-  void aMemberThatServesDocumentsIsAShardNodeOnTheNextPort() {
+  void aMemberThatServesDocumentsIsAShardNodeAtTheSameAddress() {
     String member =
         "store: replicated\nreplicated: {members: [here=127.0.0.1, far=192.0.2.77], tls: keys}\n";
     assertNull(parse(member).shards());
     NodeConfig config = parse(member + "mongodb: {enabled: true}");
-    assertEquals("127.0.0.1:9099", config.shards().self().address());
+    assertEquals("127.0.0.1:9098", config.shards().self().address());
     assertEquals(config.replicated().tls(), config.shards().tls());
     assertEquals(1, config.shards().steering().initial());
     assertTrue(config.shards().steering().balances());
@@ -67,10 +65,7 @@ class ShardsConfigTest {
           shards.nodes       | a=127.0.0.1:9200                   | true  | nodes: ["a=127.0.0.1:9400"]
           shards.tls         | a=127.0.0.1:9200                   | true  | tls: keys
           mongodb.enabled    | a=127.0.0.1:9200                   | false | copies: 5
-          replicated.members | a=127.0.0.1:9200, b=127.0.0.1:9201 | true  | copies: 3
-          replicated.members | a=127.0.0.1:9200, b=127.0.0.1:9265 | true  | copies: 3
-          replicated.members | a=127.0.0.1:9090                   | true  | copies: 3
-          replicated.members | a=127.0.0.1:65535                  | true  | copies: 3
+          replicated.members | a=127.0.0.1:27017                  | true  | copies: 3
           """)
   void refusesOnAMember(String key, String members, boolean documents, String shards) {
     assertRejected(

@@ -42,14 +42,17 @@ public final class Dialer implements AutoCloseable {
   private record Line(String address, boolean ofTenants) {}
 
   private final String name;
+  private final String service;
   private final @Nullable SslContext tls;
   private final Map<Line, ManagedChannel> channels = new HashMap<>();
   private boolean closed;
 
   /// @param name this member's name
+  /// @param service the name of the service to call on each peer; see [LinkRouter]
   /// @param tls the TLS settings, or null to connect without TLS
-  public Dialer(String name, @Nullable GrpcTlsConfig tls) {
+  public Dialer(String name, String service, @Nullable GrpcTlsConfig tls) {
     this.name = name;
+    this.service = service;
     this.tls = GrpcUtil.buildSslContextForClient(tls);
   }
 
@@ -74,7 +77,7 @@ public final class Dialer implements AutoCloseable {
         new Outgoing(
             channel(new Line(address, topic == Topic.TENANT))
                 .newCall(topic.method(), CallOptions.DEFAULT));
-    link.start(cluster, self);
+    link.start(service, cluster, self);
     return link;
   }
 
@@ -99,7 +102,7 @@ public final class Dialer implements AutoCloseable {
                 "dns:///" + line.address().replace("[", "%5B").replace("]", "%5D"))
             .proxyDetector(_ -> null)
             .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
-            .keepAliveTime(LinkService.KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+            .keepAliveTime(ClusterPort.KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
             .userAgent("pinfold/" + name)
             .disableRetry()
             .directExecutor();
@@ -130,8 +133,9 @@ public final class Dialer implements AutoCloseable {
       this.call = call;
     }
 
-    void start(String cluster, @Nullable String self) {
+    void start(String service, String cluster, @Nullable String self) {
       Metadata headers = new Metadata();
+      headers.put(SERVICE, service);
       headers.put(CLUSTER, cluster);
       if (self != null) {
         headers.put(CALLER, self);

@@ -22,6 +22,10 @@ public abstract class Link implements AutoCloseable {
   static final Metadata.Key<String> CLUSTER =
       Metadata.Key.of("cluster", Metadata.ASCII_STRING_MARSHALLER);
 
+  /// The service that the caller wants, among those that share a port.
+  static final Metadata.Key<String> SERVICE =
+      Metadata.Key.of("service", Metadata.ASCII_STRING_MARSHALLER);
+
   /// The address at which the caller itself accepts links.
   static final Metadata.Key<String> CALLER =
       Metadata.Key.of("caller", Metadata.ASCII_STRING_MARSHALLER);

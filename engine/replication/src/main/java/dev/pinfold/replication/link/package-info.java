@@ -1,5 +1,5 @@
-/// The transport for all traffic between members other than Raft. It shares Raft's port and TLS
-/// settings.
+/// The port on which a node receives Raft calls, and the links that carry all other traffic between
+/// nodes.
 @NullMarked
 package dev.pinfold.replication.link;
 

@@ -2,9 +2,10 @@ package dev.pinfold.replication.log;
 
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
-import dev.pinfold.replication.link.LinkService;
+import dev.pinfold.replication.link.ClusterPort;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,6 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.grpc.GrpcTlsConfig;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -27,10 +29,19 @@ import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.thirdparty.io.grpc.Server;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.apache.ratis.thirdparty.io.netty.channel.DefaultEventLoopGroup;
+import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
+import org.apache.ratis.thirdparty.io.netty.channel.local.LocalAddress;
+import org.apache.ratis.thirdparty.io.netty.channel.local.LocalServerChannel;
 import org.apache.ratis.util.ExitUtils;
 import org.jspecify.annotations.Nullable;
 
-/// A member's running Raft server.
+/// A member's running Raft server. Ratis gives a server one id for all its groups, whereas a member
+/// needs a new voter id whenever it loses its log. Each member therefore has its own server, which
+/// receives its calls through the node's [ClusterPort].
 ///
 /// Safe for use by many threads.
 public final class Group implements AutoCloseable {
@@ -45,9 +56,14 @@ public final class Group implements AutoCloseable {
     ExitUtils.disableSystemExit();
   }
 
+  /// Serves the in-memory channels to which the servers are bound instead of ports.
+  private static final EventLoopGroup UNBOUND =
+      new DefaultEventLoopGroup(1, Thread.ofPlatform().daemon().name("raft-unbound").factory());
+
   private final RaftGroupId id;
   private final RaftServer server;
   private final RaftServer.Division division;
+  private final Runnable unroute;
   private final ClientId client = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
 
@@ -61,7 +77,8 @@ public final class Group implements AutoCloseable {
       String address,
       JournalMachine machine,
       RaftSettings settings,
-      LinkService links)
+      @Nullable GrpcTlsConfig tls,
+      ClusterPort port)
       throws IOException {
     id = RaftGroupId.valueOf(UUID.fromString(cluster));
     // A joining member lists itself as a voter: its vote may be needed before it has the entry that
@@ -69,16 +86,25 @@ public final class Group implements AutoCloseable {
     Map<String, String> voters = new TreeMap<>(machine.position().voters());
     voters.put(voter, address);
     Parameters parameters = new Parameters();
-    GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, _) -> links.addTo(builder));
-    if (links.tls() != null) {
-      GrpcConfigKeys.TLS.setConf(parameters, links.tls());
+    List<ServerServiceDefinition> services = new ArrayList<>();
+    GrpcConfigKeys.Server.setServicesCustomizer(
+        parameters,
+        (builder, _) -> {
+          // The server that Ratis has configured is built only to obtain its services.
+          Server unused = inMemory(builder).build();
+          services.addAll(unused.getServices());
+          unused.shutdownNow();
+          return inMemory(NettyServerBuilder.forAddress(new LocalAddress(client.toString())));
+        });
+    if (tls != null) {
+      GrpcConfigKeys.TLS.setConf(parameters, tls);
     }
     server =
         RaftServer.newBuilder()
             .setServerId(RaftPeerId.valueOf(voter))
             .setGroup(RaftGroup.valueOf(id, peers(voters)))
             .setStateMachine(machine)
-            .setProperties(settings.properties(links.address()))
+            .setProperties(settings.properties())
             .setParameters(parameters)
             .setOption(RaftStorage.StartupOption.RECOVER)
             .build();
@@ -89,6 +115,14 @@ public final class Group implements AutoCloseable {
       server.close();
       throw e;
     }
+    unroute = port.raft().add(id, voter, services);
+  }
+
+  private static NettyServerBuilder inMemory(NettyServerBuilder builder) {
+    return builder
+        .channelType(LocalServerChannel.class)
+        .bossEventLoopGroup(UNBOUND)
+        .workerEventLoopGroup(UNBOUND);
   }
 
   private static List<RaftPeer> peers(Map<String, String> voters) {
@@ -237,6 +271,7 @@ public final class Group implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
+    unroute.run();
     server.close();
   }
 }

@@ -1,12 +1,10 @@
 package dev.pinfold.replication.log;
 
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.RaftProperties;
-import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.RaftServerConfigKeys.Log;
 import org.apache.ratis.server.RaftServerConfigKeys.Rpc;
@@ -22,11 +20,9 @@ public record RaftSettings(Path storage, Duration election, long logBytes) {
 
   private static final long SEGMENT_BYTES_MAX = 8 << 20;
 
-  RaftProperties properties(InetSocketAddress address) {
+  RaftProperties properties() {
     RaftProperties p = new RaftProperties();
     RaftServerConfigKeys.setStorageDir(p, List.of(storage.toFile()));
-    GrpcConfigKeys.Server.setHost(p, address.getHostString());
-    GrpcConfigKeys.Server.setPort(p, address.getPort());
     // A single thread keeps proposals in order.
     RaftServerConfigKeys.ThreadPool.setClientCached(p, false);
     RaftServerConfigKeys.ThreadPool.setClientSize(p, 1);

@@ -119,7 +119,8 @@ public final class DirectoryLeader implements Leader {
 
   private void amend(Event event) {
     synchronized (amending) {
-      MapUpdate update = Rules.amend(map, event, System.currentTimeMillis());
+      MapUpdate update =
+          Rules.amend(map, event, System.currentTimeMillis(), tracker.allowsOnePort(map));
       if (update != null) {
         store.save(update);
         map.apply(update);

@@ -60,8 +60,7 @@ public final class RecoveredMap {
       if (number == null) {
         throw missing(List.of(old.id()));
       }
-      Copy copy =
-          new Copy(number, self.name(), self.port() + 1 + shards.size(), Copy.Role.VOTING, 0);
+      Copy copy = new Copy(number, self.name(), self.port(), Copy.Role.VOTING, 0);
       shards.add(
           new Shard(
               old.id(),
@@ -128,6 +127,7 @@ public final class RecoveredMap {
   }
 
   private void apply(Event event) {
-    Optional.ofNullable(Rules.amend(map, event, System.currentTimeMillis())).ifPresent(map::apply);
+    Optional.ofNullable(Rules.amend(map, event, System.currentTimeMillis(), true))
+        .ifPresent(map::apply);
   }
 }

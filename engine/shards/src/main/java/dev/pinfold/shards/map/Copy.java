@@ -3,6 +3,7 @@ package dev.pinfold.shards.map;
 /// A shard replica: one member of the shard's Raft group.
 ///
 /// @param number the replica's id, which is never reused
+/// @param port the node's port; one of the ports after it if an earlier release created the replica
 /// @param replaces the number of the replica to remove once this one has joined, or 0
 public record Copy(long number, String node, int port, Role role, long replaces) {
   /// The lifecycle states of a replica.

@@ -24,7 +24,7 @@ public record MapUpdate(
 
   /// Returns the first map of a cluster: one node, which has the directory's only replica.
   public static MapUpdate first(String cluster, SlotHash hash, Node node, String tier) {
-    Copy copy = new Copy(1, node.name(), node.port() + 1, Copy.Role.VOTING, 0);
+    Copy copy = new Copy(1, node.name(), node.port(), Copy.Role.VOTING, 0);
     return new MapUpdate(
         true,
         new Header(Header.FORMAT, cluster, HexFormat.of().formatHex(hash.key()), 1, 0, 0, 1, 0),

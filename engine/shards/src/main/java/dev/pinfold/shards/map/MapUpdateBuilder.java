@@ -4,10 +4,8 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,9 +28,13 @@ final class MapUpdateBuilder {
   /// Whether the update changes the catalog, so that shards must reject routes of earlier epochs.
   boolean changesCatalog;
 
-  private final Map<String, Set<Integer>> ports = new HashMap<>();
+  private final boolean onePort;
 
-  MapUpdateBuilder(ShardMap map, long now) {
+  /// The port of each replica, by node.
+  private final Map<String, List<Integer>> ports = new HashMap<>();
+
+  MapUpdateBuilder(ShardMap map, long now, boolean onePort) {
+    this.onePort = onePort;
     this.map = map;
     this.now = now;
     this.lastShard = map.header().lastShard();
@@ -100,7 +102,7 @@ final class MapUpdateBuilder {
   /// soon reused for another shard.
   Copy copyOn(String name, Copy.Role role, long replaces) {
     Node node = node(name);
-    Set<Integer> taken =
+    List<Integer> taken =
         ports.computeIfAbsent(
             name,
             _ ->
@@ -108,15 +110,16 @@ final class MapUpdateBuilder {
                     .flatMap(shard -> shard.copies().stream())
                     .filter(copy -> copy.node().equals(name))
                     .map(Copy::port)
-                    .collect(Collectors.toCollection(HashSet::new)));
+                    .collect(Collectors.toCollection(ArrayList::new)));
     if (!node.isUsable() || taken.size() >= node.copiesMax()) {
       throw conflict(
           "node_unusable", "node " + name + " is draining, lost, or at its replica limit");
     }
     long number = ++lastNumber;
     for (long turn = number; ; turn++) {
-      int port = node.port() + 1 + (int) (turn % node.copiesMax());
-      if (taken.add(port)) {
+      int port = onePort ? node.port() : node.port() + 1 + (int) (turn % node.copiesMax());
+      if (onePort || !taken.contains(port)) {
+        taken.add(port);
         return new Copy(number, name, port, role, replaces);
       }
     }

@@ -2,7 +2,7 @@ package dev.pinfold.shards.map;
 
 /// A process that hosts shard replicas.
 ///
-/// @param port the port for requests; replicas use the next `copiesMax` ports
+/// @param port the port for requests and for Raft
 /// @param zone the failure domain within the region
 /// @param capacity the disk space available to replicas, in bytes
 /// @param draining whether all replicas are being moved off the node

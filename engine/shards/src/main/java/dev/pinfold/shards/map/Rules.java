@@ -13,9 +13,10 @@ public final class Rules {
   /// Returns the update for an event, or null if the event changes nothing.
   ///
   /// @param now the time in milliseconds since 1970
+  /// @param onePort whether new replicas use their node's port, which earlier releases cannot do
   /// @throws ProblemException if the event is not valid for this map
-  public static @Nullable MapUpdate amend(ShardMap map, Event event, long now) {
-    MapUpdateBuilder draft = new MapUpdateBuilder(map, now);
+  public static @Nullable MapUpdate amend(ShardMap map, Event event, long now, boolean onePort) {
+    MapUpdateBuilder draft = new MapUpdateBuilder(map, now, onePort);
     CatalogRules catalog = new CatalogRules(draft);
     TransferRules transfers = new TransferRules(draft);
     switch (event) {
@@ -88,19 +89,9 @@ public final class Rules {
               + ": choose another name");
     }
     for (Node other : draft.map.nodes()) {
-      if (other.host().equals(node.host())
-          && other.port() <= node.port() + node.copiesMax()
-          && node.port() <= other.port() + other.copiesMax()
-          && !other.name().equals(node.name())) {
+      if (other.address().equals(node.address()) && !other.name().equals(node.name())) {
         throw MapUpdateBuilder.conflict(
-            "ports_taken",
-            other.name()
-                + " already uses ports "
-                + other.port()
-                + " to "
-                + (other.port() + other.copiesMax())
-                + " on "
-                + node.host());
+            "ports_taken", other.name() + " already has the address " + node.address());
       }
     }
     put(draft, node.with(known == null ? node.draining() : known.draining(), false));

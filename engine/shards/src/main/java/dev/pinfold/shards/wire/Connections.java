@@ -23,6 +23,9 @@ public final class Connections implements AutoCloseable {
   /// The timeout for requests that a running node can serve immediately.
   public static final Duration TIMEOUT = Duration.ofSeconds(4);
 
+  /// The name of a shard node among the services on its port.
+  public static final String SERVICE = "shards";
+
   private static final int IDLE_MAX = 256;
 
   private final Dialer dialer;
@@ -33,7 +36,7 @@ public final class Connections implements AutoCloseable {
   /// @param tls the caller's certificates, or null to connect without TLS
   /// @param cluster supplies the cluster id; if it throws, no request is sent
   public Connections(String name, @Nullable MutualTls tls, Supplier<String> cluster) {
-    this.dialer = new Dialer(name, tls == null ? null : tls.read());
+    this.dialer = new Dialer(name, SERVICE, tls == null ? null : tls.read());
     this.cluster = cluster;
   }
 

@@ -35,9 +35,15 @@ public sealed interface Request {
   /// @param loads the load of each shard that the node leads
   /// @param voters the number of responsive voters in each Raft group that the node leads
   /// @param pressure the disk pressure, from 0 (enough free space) to 1 (full)
+  /// @param onePort whether the node can run its replicas on its own port; earlier releases omit it
   @JsonTypeName("Heartbeat")
   record Heartbeat(
-      String node, long since, List<Load> loads, Map<Integer, Integer> voters, double pressure)
+      String node,
+      long since,
+      List<Load> loads,
+      Map<Integer, Integer> voters,
+      double pressure,
+      @Nullable Boolean onePort)
       implements ToDirectory {}
 
   /// Gets an [Overview] that lists shards from an id upward.

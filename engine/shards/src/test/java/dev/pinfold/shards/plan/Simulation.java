@@ -97,7 +97,7 @@ final class Simulation {
   }
 
   void tell(Event event) {
-    Optional.ofNullable(Rules.amend(map, event, now)).ifPresent(map::apply);
+    Optional.ofNullable(Rules.amend(map, event, now, true)).ifPresent(map::apply);
   }
 
   private void found(int shard) {
@@ -132,7 +132,7 @@ final class Simulation {
     map.apply(
         map.epoch() == 0
             ? MapUpdate.first("simulated", new SlotHash(1, 2, true), node, "")
-            : Rules.amend(map, new Event.Join(node), now));
+            : Rules.amend(map, new Event.Join(node), now, true));
     replan();
   }
 
