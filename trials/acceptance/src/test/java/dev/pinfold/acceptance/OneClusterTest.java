@@ -72,7 +72,7 @@ class OneClusterTest {
     }
     awaitHealthy();
     assertEquals(1, status(0).at("/documents/shards").asInt());
-    assertTrue(cluster(1, "status").orFail().output().contains("SHARDS"));
+    assertTrue(cluster(1, "status").orFail().errors().contains("SHARDS"));
     writeAndCheck();
 
     cluster(1, "split", "1").orFail();
@@ -113,7 +113,7 @@ class OneClusterTest {
     for (int node = 0; node < 3; node++) {
       awaitReady(node);
     }
-    assertTrue(cluster(0, "status").output().contains("REPLICAS"));
+    assertTrue(cluster(0, "status").errors().contains("REPLICAS"));
     token = running.get(1).newOwner("alice");
     pin(1);
     insert(0);
