@@ -2,6 +2,14 @@ package dev.pinfold.acceptance;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import org.jspecify.annotations.Nullable;
+import java.nio.file.Files;
+import javax.net.ssl.SSLContext;
+import dev.pinfold.base.tls.PemContext;
+import com.mongodb.ConnectionString;
+import com.mongodb.MongoClientSettings;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,11 +24,14 @@ final class Machines implements AutoCloseable {
 
   static final int COUNT = 3;
 
+  private static final String TOKEN = "the-admin-token-of-this-test-cluster";
+
   /// Tells these from those of tests that run beside them.
   private final int net = ThreadLocalRandom.current().nextInt(256);
 
   private final String name = "pf" + ProcessHandle.current().pid();
   private final Path directory;
+  private @Nullable Path tokenFile;
   private final ServerProcess[] servers = new ServerProcess[COUNT];
 
   Machines(Path directory) throws Exception {
@@ -74,7 +85,16 @@ final class Machines implements AutoCloseable {
                   "--set",
                   "open-to-network=true"));
       Stream.of(keys).forEach(key -> options.addAll(List.of("--set", key)));
-      String host = "198.18." + net + "." + (4 * i + 2);
+      String host = host(i);
+      if (tokenFile != null) {
+        Stream.of(
+                "admin.token-file=" + tokenFile,
+                "mongodb.enabled=true",
+                "mongodb.listen=" + host + ":27017",
+                "mongodb.tls.certificate-file=" + tls + "/m" + i + "/tls.crt",
+                "mongodb.tls.key-file=" + tls + "/m" + i + "/tls.key")
+            .forEach(key -> options.addAll(List.of("--set", key)));
+      }
       servers[i] =
           ServerProcess.start(
               log + "-m" + i,
@@ -82,8 +102,43 @@ final class Machines implements AutoCloseable {
               List.of("ip", "netns", "exec", name + "-" + i),
               List.of(host + ":9094", host + ":9097", host + ":9096"),
               options);
+      if (tokenFile != null) {
+        servers[i].useAdminToken(TOKEN);
+      }
     }
     awaitWhole();
+  }
+
+  /// Does the same as [#start], with the MongoDB listener and the admin token that it requires.
+  void startWithDocuments(String log, String... keys) throws Exception {
+    tokenFile = Files.writeString(directory.resolve("admin.token"), TOKEN);
+    start(log, keys);
+  }
+
+  private String host(int member) {
+    return "198.18." + net + "." + (4 * member + 2);
+  }
+
+  /// Returns a MongoDB driver that uses only one member.
+  MongoClient driver(int member) {
+    SSLContext trust = PemContext.of(null, null, directory.resolve("tls/ca.crt"));
+    return MongoClients.create(
+        MongoClientSettings.builder()
+            .applyConnectionString(
+                new ConnectionString("mongodb://root:" + TOKEN + "@" + host(member) + ":27017"))
+            // The certificate names the member's address on the other network.
+            .applyToSslSettings(tls -> tls.enabled(true).context(trust).invalidHostNameAllowed(true))
+            .build());
+  }
+
+  /// Runs a command against the leader's admin API.
+  Programs.Ended command(String... words) throws Exception {
+    List<String> all = new ArrayList<>(List.of(words));
+    all.addAll(List.of("--server", server(awaitWhole()).admin().base().toString()));
+    if (tokenFile != null) {
+      all.addAll(List.of("--token-file", tokenFile.toString()));
+    }
+    return PinfoldCommand.run(all.toArray(String[]::new));
   }
 
   ServerProcess server(int member) {
@@ -110,15 +165,14 @@ final class Machines implements AutoCloseable {
                     .allMatch(
                         one ->
                             one.path("alerts").isEmpty()
+ && one.at("/documents/alerts").isEmpty()
                                 && one.path("leader").equals(all.getFirst().path("leader"))));
     return Integer.parseInt(said.getFirst().path("leader").asText().substring(1));
   }
 
   /// Fails unless all have the same database.
   void compare() throws Exception {
-    PinfoldCommand.run(
-            "cluster", "compare", "--server", server(awaitWhole()).admin().base().toString())
-        .orFail();
+    command("cluster", "compare").orFail();
   }
 
   /// Drops all that a member and the others send each other.

@@ -146,12 +146,17 @@ final class MemberClients implements AutoCloseable {
   long finish() throws Exception {
     close();
     check();
+    assertExact(machines.server(0));
+    return answers.get();
+  }
+
+  /// Checks that a server has each acknowledged request once, and no request that was removed.
+  void assertExact(ServerProcess server) throws Exception {
     Set<String> found = new HashSet<>();
     String cursor = "";
     do {
       Http.Answer page =
-          machines
-              .server(0)
+          server
               .pinning(token)
               .get(
                   "/pins?limit=1000&status=queued,pinning,pinned,failed"
@@ -165,7 +170,6 @@ final class MemberClients implements AutoCloseable {
     } while (!cursor.isEmpty());
     found.removeAll(unknown);
     assertEquals(kept, found);
-    return answers.get();
   }
 
   @Override

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.node.config.MemberAddress;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.mongodb.MongoWriteException;
 import com.mongodb.client.MongoClient;
@@ -32,7 +33,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Operates a cluster that stores both pins and documents, with the commands of the manual.
+/// Operates a cluster that stores both pins and documents, with the commands of the manual. Each
+/// test starts with a cluster of the last release, and upgrades it one node at a time.
 @Tag("shards")
 class OneClusterTest {
 
@@ -60,10 +62,16 @@ class OneClusterTest {
   @Test
   void aClusterOfPinsGainsDocumentsAndReplacesItsNodes() throws Exception {
     for (int node = 0; node < 3; node++) {
-      serve(node, replicated(node, 0, 1, 2));
+      serveReleased(node, replicated(node, 0, 1, 2));
     }
     awaitHealthy();
     token = running.get(0).newOwner("alice");
+    for (int node = 0; node < 3; node++) {
+      stop(node);
+      serve(node, replicated(node, 0, 1, 2));
+      awaitHealthy();
+      pin((node + 1) % 3);
+    }
     for (int node = 0; node < 3; node++) {
       stop(node);
       serve(node, member(node, 0, 1, 2));
@@ -79,6 +87,7 @@ class OneClusterTest {
     awaitShards(2);
     cluster(2, "split", "1").orFail();
     awaitShards(3);
+    assertEquals(1, listeningPorts(0));
     // A restart leaves the node without leaderships, until the cluster gives it one.
     stop(0);
     serve(0, member(0, 0, 1, 2));
@@ -108,15 +117,32 @@ class OneClusterTest {
   @Test
   void shardNodesBecomeMembersAndOneOfThemRecoversTheCluster() throws Exception {
     for (int node = 0; node < 3; node++) {
-      serve(node, shardNode(node));
+      serveReleased(node, shardNode(node));
     }
     for (int node = 0; node < 3; node++) {
       awaitReady(node);
     }
-    assertTrue(cluster(0, "status").errors().contains("REPLICAS"));
     token = running.get(1).newOwner("alice");
     pin(1);
     insert(0);
+    for (int node = 0; node < 3; node++) {
+      stop(node);
+      serve(node, shardNode(node));
+      Await.until("the shards are healthy", this::shards, all -> all.has("count") && all.path("alerts").isEmpty());
+      insert(node);
+      insert((node + 1) % 3);
+      if (node == 1) {
+        cluster(1, "split", "1").orFail();
+        awaitShards(2);
+      }
+    }
+    assertTrue(cluster(0, "status").errors().contains("REPLICAS"));
+    long ports = listeningPorts(0);
+    assertEquals(4, ports, "the node's port, and those of the replicas from before the upgrade");
+    cluster(0, "split", "2").orFail();
+    awaitShards(3);
+    assertEquals(ports, listeningPorts(0));
+
     for (int node = 0; node < 3; node++) {
       stop(node);
       if (node != 1) {
@@ -126,7 +152,7 @@ class OneClusterTest {
       insert(node);
     }
     awaitHealthy();
-    assertEquals(2, status(0).at("/documents/shards").asInt());
+    assertEquals(3, status(0).at("/documents/shards").asInt());
     writeAndCheck();
 
     // The survivor's replicas are complete, because a majority needs them for these writes.
@@ -145,7 +171,7 @@ class OneClusterTest {
     cluster(2, "add", members(3)).orFail();
     serve(3, member(3, 2, 3));
     Await.until(
-        "all shards are replicated", () -> status(2).at("/documents/replicas/n3").asInt() == 3);
+        "all shards are replicated", () -> status(2).at("/documents/replicas/n3").asInt() == 4);
     awaitHealthy();
     writeAndCheck();
   }
@@ -179,7 +205,7 @@ class OneClusterTest {
   private String shardNode(int node) {
     return """
         data: n%1$d
-        shards: {name: n%1$d, tls: tls/n%1$d, election-timeout: 2s, initial: 2, nodes: [%2$s]}
+        shards: {name: n%1$d, tls: tls/n%1$d, election-timeout: 2s, initial: 1, nodes: [%2$s]}
         """
             .formatted(node, members(0, 1, 2))
         + mongodb(node);
@@ -205,6 +231,20 @@ class OneClusterTest {
         node,
         ServerProcess.start(
             "one-cluster-n" + node, data(node), "--config", config(node).toString()));
+  }
+
+  private void serveReleased(int node, String yaml) throws Exception {
+    Files.writeString(config(node), yaml);
+    running.put(
+        node,
+        ServerProcess.startReleased("one-cluster-released-n" + node, data(node), "--config", config(node).toString()));
+  }
+
+  /// Counts the open ports in the range that the last release reserves for a node.
+  private long listeningPorts(int node) {
+    return IntStream.rangeClosed(port(node), port(node) + 64)
+        .filter(port -> MemberAddress.of("n=127.0.0.1:" + port).answers())
+        .count();
   }
 
   private void stop(int node) throws Exception {

@@ -21,6 +21,13 @@ final class PinfoldCommand {
 
   /// The command with its arguments, not yet started.
   static ProcessBuilder of(List<String> arguments) {
+    return of(Program.classes(), arguments);
+  }
+
+  /// Returns the command of another build.
+  ///
+  /// @param classes the options of the JVM that select the build
+  static ProcessBuilder of(List<String> classes, List<String> arguments) {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -32,7 +39,7 @@ final class PinfoldCommand {
                 // As the program has it for servers.
                 "-Djdk.virtualThreadScheduler.parallelism=16",
                 "--enable-native-access=ALL-UNNAMED"));
-    command.addAll(Program.classes());
+    command.addAll(classes);
     command.add(MAIN_CLASS);
     command.addAll(arguments);
     ProcessBuilder program = new ProcessBuilder(command);

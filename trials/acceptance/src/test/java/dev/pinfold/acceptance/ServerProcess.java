@@ -2,6 +2,7 @@ package dev.pinfold.acceptance;
 
 import static org.junit.jupiter.api.Assertions.fail;
 
+import dev.pinfold.acceptance.released.Program;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.BufferedReader;
@@ -33,27 +34,32 @@ final class ServerProcess implements AutoCloseable {
   private final List<String> options;
   private final Path log;
   private final List<String> prefix;
+  private final List<String> classes;
+  private @Nullable String adminToken;
   private Process process;
   private Addresses addresses;
 
   /// Where the interfaces of a server are.
-  private record Addresses(URI cluster, URI pinning, URI admin, URI proxy) {
+  private record Addresses(URI cluster, URI pinning, URI admin, URI proxy, String mongodb) {
 
     static Addresses of(JsonNode ready) {
       return new Addresses(
           URI.create(ready.path("cluster").asText()),
           URI.create(ready.path("pinning").asText()),
           URI.create(ready.path("admin").asText()),
-          URI.create(ready.path("ipfs_proxy").asText()));
+          URI.create(ready.path("ipfs_proxy").asText()),
+          ready.path("mongodb").asText());
     }
   }
 
   private ServerProcess(
-      Path data, List<String> options, Path log, List<String> prefix, List<String> listens)
+      List<String> classes, Path data, List<String> options, String name, List<String> prefix, List<String> listens)
       throws IOException, InterruptedException {
     this.data = data;
     this.options = options;
-    this.log = log;
+    this.classes = classes;
+    this.log = Folders.target("servers").resolve(name + ".log");
+    Files.deleteIfExists(log);
     this.prefix = prefix;
     launch(listens);
   }
@@ -72,9 +78,19 @@ final class ServerProcess implements AutoCloseable {
   static ServerProcess start(
       String name, Path data, List<String> prefix, List<String> listens, List<String> options)
       throws IOException, InterruptedException {
-    Path log = Folders.target("servers").resolve(name + ".log");
-    Files.deleteIfExists(log);
-    return new ServerProcess(data, options, log, prefix, listens);
+    return new ServerProcess(Program.classes(), data, options, name, prefix, listens);
+  }
+
+  /// Starts a server of the last release.
+  static ServerProcess startReleased(String name, Path data, String... options)
+      throws IOException, InterruptedException {
+    return new ServerProcess(
+        List.of("-cp", ReleasedBuild.jar().toString()),
+        data,
+        List.of(options),
+        name,
+        List.of(),
+        Collections.nCopies(3, "127.0.0.1:0"));
   }
 
   private void launch(List<String> listens) throws IOException, InterruptedException {
@@ -85,7 +101,7 @@ final class ServerProcess implements AutoCloseable {
       arguments.add(listens.get(i));
     }
     arguments.addAll(options);
-    ProcessBuilder command = PinfoldCommand.of(arguments);
+    ProcessBuilder command = PinfoldCommand.of(classes, arguments);
     command.command().addAll(0, prefix);
     process = command.redirectError(ProcessBuilder.Redirect.appendTo(log.toFile())).start();
     String ready = firstLine(process);
@@ -210,7 +226,18 @@ final class ServerProcess implements AutoCloseable {
   }
 
   Http admin() {
-    return Http.at(addresses.admin());
+    Http admin = Http.at(addresses.admin());
+    return adminToken == null ? admin : admin.withToken(adminToken);
+  }
+
+  /// Makes [#admin] send a token.
+  void useAdminToken(String token) {
+    adminToken = token;
+  }
+
+  /// Returns the MongoDB connection string, if that listener is enabled.
+  String mongodb() {
+    return addresses.mongodb();
   }
 
   /// Makes an owner.
