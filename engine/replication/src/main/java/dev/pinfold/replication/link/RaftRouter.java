@@ -1,5 +1,6 @@
 package dev.pinfold.replication.link;
 
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -88,13 +89,13 @@ public final class RaftRouter {
   /// Ignores a call's events until its first message, and forwards them from then on.
   private final class Routed<Q, R> extends ForwardingServerCallListener<Q> {
 
-    private final ServerCall<Q, R> call;
+    private final SharedCall<Q, R> call;
     private final Metadata headers;
     private ServerCall.Listener<Q> target = new ServerCall.Listener<>() {};
-    private boolean decided;
+    private @Nullable ServerServiceDefinition service;
 
     Routed(ServerCall<Q, R> call, Metadata headers) {
-      this.call = call;
+      this.call = new SharedCall<>(call);
       this.headers = headers;
     }
 
@@ -103,33 +104,65 @@ public final class RaftRouter {
       return target;
     }
 
+    /// A stream ends when its server has stopped. That server would ignore heartbeats without
+    /// failing the stream, so the leader would never reach the server that replaces it.
     @Override
     public void onMessage(Q message) {
-      if (!decided) {
-        decided = true;
-        route(find(message));
+      ServerServiceDefinition current = find(message);
+      if (current == null || (service != null && !service.equals(current))) {
+        call.close(Status.UNAVAILABLE.withDescription("the voter is not running"), new Metadata());
+        return;
+      }
+      if (service == null) {
+        service = current;
+        @SuppressWarnings("unchecked") // Both definitions have the methods of one descriptor.
+        ServerMethodDefinition<Q, R> method =
+            (ServerMethodDefinition<Q, R>)
+                current.getMethod(call.getMethodDescriptor().getFullMethodName());
+        target = method.getServerCallHandler().startCall(call, headers);
       }
       target.onMessage(message);
     }
 
-    private void route(@Nullable ServerServiceDefinition service) {
-      if (service == null) {
-        call.close(Status.UNAVAILABLE.withDescription("the voter is not running"), new Metadata());
-        return;
-      }
-      @SuppressWarnings("unchecked") // Both definitions have the methods of one descriptor.
-      ServerMethodDefinition<Q, R> method =
-          (ServerMethodDefinition<Q, R>)
-              service.getMethod(call.getMethodDescriptor().getFullMethodName());
-      target = method.getServerCallHandler().startCall(call, headers);
-    }
-
     @Override
     public void onHalfClose() {
-      if (!decided) {
+      if (service == null) {
         call.close(Status.OK, new Metadata());
       }
       target.onHalfClose();
+    }
+  }
+
+  /// A call that the router may close while Ratis responds on another thread.
+  private static final class SharedCall<Q, R>
+      extends ForwardingServerCall.SimpleForwardingServerCall<Q, R> {
+
+    private boolean closed;
+
+    SharedCall(ServerCall<Q, R> call) {
+      super(call);
+    }
+
+    @Override
+    public synchronized void sendHeaders(Metadata headers) {
+      if (!closed) {
+        super.sendHeaders(headers);
+      }
+    }
+
+    @Override
+    public synchronized void sendMessage(R message) {
+      if (!closed) {
+        super.sendMessage(message);
+      }
+    }
+
+    @Override
+    public synchronized void close(Status status, Metadata trailers) {
+      if (!closed) {
+        closed = true;
+        super.close(status, trailers);
+      }
     }
   }
 }
