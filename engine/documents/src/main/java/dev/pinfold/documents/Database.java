@@ -152,6 +152,23 @@ public abstract class Database implements AutoCloseable {
     return transact("transaction", access(), durability, body);
   }
 
+  /// Commits a batch of writes as one transaction. On shards, that takes one round trip if all the
+  /// documents are on one shard and their collections have no unique index.
+  ///
+  /// @throws ProblemException the error of the first write that fails; nothing is written then
+  public void write(WriteBatch batch) {
+    Access access = access();
+    batch.writes().forEach(write -> access.writes(write.collection(), write.id(), write.path()));
+    transact(
+        "write",
+        access,
+        durability,
+        transaction -> {
+          batch.applyTo(transaction);
+          return true;
+        });
+  }
+
   /// Runs a transaction with declared accesses.
   public <T extends @Nullable Object> T transact(
       Access access, Function<DatabaseTransaction, T> body) {

@@ -2,6 +2,7 @@ package dev.pinfold.shards;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,6 +12,8 @@ import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseTransaction;
 import dev.pinfold.documents.DocumentCursor;
 import dev.pinfold.documents.ReadView;
+import dev.pinfold.documents.WriteBatch;
+import dev.pinfold.documents.query.IndexRule;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -56,7 +59,40 @@ class ShardNodeTest {
 
       assertEquals(Collections.nCopies(DOCUMENTS, balance(2)), balances(database));
       assertEquals(2, database.counter("commits"));
+      assertBatchesAreAtomic(database);
       assertEquals(List.of(), database.check(true, _ -> {}).findings());
+    }
+    try (Database local = Database.open(directory.resolve("local"))) {
+      assertBatchesAreAtomic(local);
+    }
+  }
+
+  /// Writes batches for one shard, for several shards, and for a collection with a unique index.
+  private static void assertBatchesAreAtomic(Database database) {
+    var n = dev.pinfold.documents.value.Path.parse("n");
+    database.collection("unique").createIndex("by-n", IndexRule.UNIQUE, n);
+    database.write(new WriteBatch());
+    for (String target : List.of("plain {tag}", "plain ", "unique {tag}")) {
+      Collection collection = database.collection(target.split(" ", 2)[0]);
+      String name = collection.name();
+      String tag = target.substring(name.length() + 1);
+      long before = collection.count();
+      WriteBatch batch = new WriteBatch();
+      for (int i = 0; i < DOCUMENTS; i++) {
+        batch.insert(name, tag + i, ("{\"n\":" + i + "}").getBytes(UTF_8));
+      }
+      database.write(batch.delete(name, tag + 0).set(name, tag + 1, n, "-1".getBytes(UTF_8)));
+      assertEquals(before + DOCUMENTS - 1, collection.count(), target);
+      assertEquals("{\"n\":-1}", new String(collection.get(tag + 1), UTF_8), target);
+
+      WriteBatch failing =
+          new WriteBatch()
+              .put(name, tag + 0, EMPTY)
+              .insert(name, tag + 2, EMPTY)
+              .delete(name, tag + 3);
+      assertCode("document_exists", () -> database.write(failing));
+      assertEquals(before + DOCUMENTS - 1, collection.count(), target);
+      assertNull(collection.get(tag + 0), target);
     }
   }
 

@@ -2,21 +2,21 @@ package dev.pinfold.acceptance;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import org.jspecify.annotations.Nullable;
-import java.nio.file.Files;
-import javax.net.ssl.SSLContext;
-import dev.pinfold.base.tls.PemContext;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.mongodb.ConnectionString;
 import com.mongodb.MongoClientSettings;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
-import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.base.tls.PemContext;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /// Three members as processes, each in a network namespace of its own. They reach each other over a
 /// bridge, whose ports can be cut and slowed; tests reach each over a link that stays.
@@ -127,7 +127,8 @@ final class Machines implements AutoCloseable {
             .applyConnectionString(
                 new ConnectionString("mongodb://root:" + TOKEN + "@" + host(member) + ":27017"))
             // The certificate names the member's address on the other network.
-            .applyToSslSettings(tls -> tls.enabled(true).context(trust).invalidHostNameAllowed(true))
+            .applyToSslSettings(
+                tls -> tls.enabled(true).context(trust).invalidHostNameAllowed(true))
             .build());
   }
 
@@ -165,7 +166,7 @@ final class Machines implements AutoCloseable {
                     .allMatch(
                         one ->
                             one.path("alerts").isEmpty()
- && one.at("/documents/alerts").isEmpty()
+                                && one.at("/documents/alerts").isEmpty()
                                 && one.path("leader").equals(all.getFirst().path("leader"))));
     return Integer.parseInt(said.getFirst().path("leader").asText().substring(1));
   }

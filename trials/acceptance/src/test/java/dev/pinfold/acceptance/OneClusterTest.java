@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.pinfold.node.config.MemberAddress;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.mongodb.MongoWriteException;
 import com.mongodb.client.MongoClient;
@@ -14,6 +13,7 @@ import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.IndexOptions;
 import dev.pinfold.base.Disk;
+import dev.pinfold.node.config.MemberAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -128,7 +128,10 @@ class OneClusterTest {
     for (int node = 0; node < 3; node++) {
       stop(node);
       serve(node, shardNode(node));
-      Await.until("the shards are healthy", this::shards, all -> all.has("count") && all.path("alerts").isEmpty());
+      Await.until(
+          "the shards are healthy",
+          this::shards,
+          all -> all.has("count") && all.path("alerts").isEmpty());
       insert(node);
       insert((node + 1) % 3);
       if (node == 1) {
@@ -237,7 +240,8 @@ class OneClusterTest {
     Files.writeString(config(node), yaml);
     running.put(
         node,
-        ServerProcess.startReleased("one-cluster-released-n" + node, data(node), "--config", config(node).toString()));
+        ServerProcess.startReleased(
+            "one-cluster-released-n" + node, data(node), "--config", config(node).toString()));
   }
 
   /// Counts the open ports in the range that the last release reserves for a node.

@@ -16,7 +16,9 @@ final class ReleasedBuild {
   static synchronized Path jar() throws IOException, InterruptedException {
     String configured = System.getenv().getOrDefault("XDG_CACHE_HOME", "");
     Path cache =
-        configured.isEmpty() ? Path.of(System.getProperty("user.home"), ".cache") : Path.of(configured);
+        configured.isEmpty()
+            ? Path.of(System.getProperty("user.home"), ".cache")
+            : Path.of(configured);
     Path checkout = cache.resolve("pinfold/releases").resolve(COMMIT);
     Path built = checkout.resolve("built");
     if (!Files.exists(built)) {

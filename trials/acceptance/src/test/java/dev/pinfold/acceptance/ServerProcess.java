@@ -2,9 +2,9 @@ package dev.pinfold.acceptance;
 
 import static org.junit.jupiter.api.Assertions.fail;
 
-import dev.pinfold.acceptance.released.Program;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.pinfold.acceptance.released.Program;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -53,7 +53,12 @@ final class ServerProcess implements AutoCloseable {
   }
 
   private ServerProcess(
-      List<String> classes, Path data, List<String> options, String name, List<String> prefix, List<String> listens)
+      List<String> classes,
+      Path data,
+      List<String> options,
+      String name,
+      List<String> prefix,
+      List<String> listens)
       throws IOException, InterruptedException {
     this.data = data;
     this.options = options;

@@ -121,7 +121,9 @@ final class Transfers implements AutoCloseable {
       expected.merge(record.getInteger("to"), record.getInteger("amount"), Integer::sum);
     }
     Map<Integer, Integer> balances = new HashMap<>();
-    accounts(driver).find().forEach(one -> balances.put(one.getInteger("_id"), one.getInteger("balance")));
+    accounts(driver)
+        .find()
+        .forEach(one -> balances.put(one.getInteger("_id"), one.getInteger("balance")));
     assertEquals(expected, balances);
     return found;
   }

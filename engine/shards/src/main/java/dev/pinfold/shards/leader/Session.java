@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The participant for one transaction attempt on one shard. See docs/locking/shards.md.
@@ -200,8 +201,10 @@ final class Session {
 
   private Object execute(Request request, Caller caller) {
     return switch (request) {
+      case Request.Do(Operation.Acquire acquire, boolean _) when acquire.then() != null ->
+          alone(Stream.concat(Stream.of(acquire), acquire.then().stream()).toList());
       case Request.Do(Operation operation, boolean commits) ->
-          commits ? alone(operation) : perform(operation);
+          commits ? alone(List.of(operation)) : perform(operation);
       case Request.Reading reading -> cursors.answer(reading, caller.link());
       case Request.Check _ -> {
         if (held.owner().isWounded()) {
@@ -224,10 +227,13 @@ final class Session {
     };
   }
 
-  private Reply.Done alone(Operation operation) {
+  /// Runs all operations of a transaction, and returns the result of the last. Only that one may
+  /// add values to a unique index, in which case the transaction stays open.
+  private Reply.Done alone(List<Operation> all) {
     Reply.Done done;
     try {
-      done = perform(operation);
+      all.subList(0, all.size() - 1).forEach(this::perform);
+      done = perform(all.getLast());
     } catch (ProblemException e) {
       confirm();
       throw e;

@@ -195,6 +195,8 @@ final class Coordinator implements ShardReader, AutoCloseable {
   /// Runs a transaction's only operation. Commits in the same round trip unless other shards must
   /// take part.
   Reply.Done alone(ShardConnection connection, Operation operation) {
+    // An earlier release must not commit the locks of a batch without its writes.
+    boolean commit = !(operation instanceof Operation.Acquire);
     Reply.Done done;
     try {
       done =
@@ -203,7 +205,7 @@ final class Coordinator implements ShardReader, AutoCloseable {
               () ->
                   send(
                           List.of(connection),
-                          _ -> new Request.Do(operation, true),
+                          _ -> new Request.Do(operation, commit),
                           Reply.Done.class,
                           () -> {})
                       .getFirst());

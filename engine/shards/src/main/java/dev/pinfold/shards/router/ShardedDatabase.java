@@ -8,6 +8,7 @@ import dev.pinfold.documents.Collection;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseTransaction;
 import dev.pinfold.documents.ReadView;
+import dev.pinfold.documents.WriteBatch;
 import dev.pinfold.documents.transaction.Check;
 import dev.pinfold.documents.transaction.Durability;
 import dev.pinfold.documents.transaction.Engine;
@@ -129,6 +130,19 @@ public final class ShardedDatabase extends Database {
   public <T extends @Nullable Object> T transact(
       String label, Access access, Durability wanted, Function<DatabaseTransaction, T> body) {
     return ShardedTransaction.run(catalog, label, access.declared(), false, body);
+  }
+
+  @Override
+  public void write(WriteBatch batch) {
+    ShardedTransaction.run(
+        catalog,
+        "write",
+        List.of(),
+        false,
+        transaction -> {
+          transaction.writeAll(batch);
+          return true;
+        });
   }
 
   /// Returns null, because shard replicas repair themselves.

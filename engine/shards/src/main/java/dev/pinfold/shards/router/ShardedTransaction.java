@@ -4,6 +4,7 @@ import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Access;
 import dev.pinfold.documents.DatabaseTransaction;
+import dev.pinfold.documents.WriteBatch;
 import dev.pinfold.documents.query.DocumentSource;
 import dev.pinfold.documents.query.Filter;
 import dev.pinfold.documents.query.FilterSlots;
@@ -18,6 +19,7 @@ import dev.pinfold.documents.value.Portable;
 import dev.pinfold.documents.value.ValueReader;
 import dev.pinfold.shards.map.CollectionInfo;
 import dev.pinfold.shards.map.CounterShare;
+import dev.pinfold.shards.map.Index;
 import dev.pinfold.shards.map.Slots;
 import dev.pinfold.shards.wire.Operation;
 import dev.pinfold.shards.wire.Reply;
@@ -36,6 +38,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// A transaction in a sharded cluster.
@@ -174,7 +177,7 @@ final class ShardedTransaction extends DatabaseTransaction {
       }
     }
     plan.forEach(
-        (connection, wanted) -> ask(List.of(connection), _ -> new Operation.Acquire(wanted)));
+        (connection, wanted) -> ask(List.of(connection), _ -> new Operation.Acquire(wanted, null)));
   }
 
   private List<ShardConnection> connections(Filter filter) {
@@ -227,6 +230,57 @@ final class ShardedTransaction extends DatabaseTransaction {
       return done;
     } catch (ProblemException e) {
       throw Catalog.named(e, listing);
+    }
+  }
+
+  /// Performs a batch as the whole transaction, in one round trip if that is possible.
+  void writeAll(WriteBatch batch) {
+    List<WriteBatch.Write> writes = batch.writes();
+    if (accesses.isEmpty()) {
+      writes.forEach(
+          write ->
+              accesses.add(new Access.ToPath(write.collection(), write.id(), write.path(), true)));
+      List<ShardConnection> shards =
+          coordinator.connections(
+              writes.stream().map(write -> catalog.slot(write.id())).collect(Collectors.toSet()));
+      if (shards.size() != 1 || writes.stream().anyMatch(this::mayNeedOtherShards)) {
+        acquire();
+      } else if (commitAtOnce(shards.getFirst(), writes)) {
+        return;
+      }
+    }
+    batch.applyTo(this);
+  }
+
+  private boolean mayNeedOtherShards(WriteBatch.Write write) {
+    return listing(write.collection()).indexes().stream().anyMatch(Index::unique);
+  }
+
+  /// Returns false if the shard has only acquired the locks, as an earlier release does.
+  private boolean commitAtOnce(ShardConnection shard, List<WriteBatch.Write> writes) {
+    List<Operation.Wanted> wanted = new ArrayList<>();
+    List<Operation> operations = new ArrayList<>();
+    for (WriteBatch.Write write : writes) {
+      int collection = listing(write.collection()).number();
+      String path = write.path().toString();
+      wanted.add(new Operation.Wanted(collection, write.id(), path, true, null));
+      operations.add(
+          switch (write) {
+            case WriteBatch.Put put ->
+                new Operation.Put(collection, put.id(), put.json(), put.insert());
+            case WriteBatch.SetPart set ->
+                new Operation.SetPart(collection, set.id(), path, set.json());
+            case WriteBatch.Delete delete -> new Operation.Delete(collection, delete.id());
+          });
+    }
+    try {
+      return coordinator.alone(shard, new Operation.Acquire(wanted, operations)).committed();
+    } catch (ProblemException e) {
+      ProblemException named = e;
+      for (CollectionInfo listing : listings.values()) {
+        named = Catalog.named(named, listing);
+      }
+      throw named;
     }
   }
 

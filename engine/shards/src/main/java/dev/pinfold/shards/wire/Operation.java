@@ -20,8 +20,11 @@ public sealed interface Operation {
   }
 
   /// Acquires the declared locks. This is the first operation of a transaction.
+  ///
+  /// @param then the transaction's other operations, to run and commit at once; null if they follow
+  ///     in later requests. Earlier releases ignore it, so their response is not `committed`
   @JsonTypeName("Acquire")
-  record Acquire(List<Wanted> accesses) implements Operation {}
+  record Acquire(List<Wanted> accesses, @Nullable List<Operation> then) implements Operation {}
 
   /// An access to a path in a document, or to the possible matches of a query.
   record Wanted(int collection, String id, String path, boolean writes, byte @Nullable [] query) {}

@@ -2,12 +2,14 @@ package dev.pinfold.bench.served;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.bench.Crew;
 import dev.pinfold.bench.InTurn;
 import dev.pinfold.bench.Report;
 import dev.pinfold.bench.Report.Goal;
 import dev.pinfold.documents.Collection;
 import dev.pinfold.documents.Database;
+import dev.pinfold.documents.WriteBatch;
 import dev.pinfold.shards.Cluster;
 import java.io.IOException;
 import java.time.Duration;
@@ -17,11 +19,13 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Measures sharded documents through the library: the overhead of a replica, single-shard and
+/// Measures sharded documents through the library: puts relative to replicated pins, the overhead
+/// of a replica, single-shard and
 /// cross-shard transactions relative to a put, and writes during rebalancing onto a fourth node.
 /// All nodes run on this machine, without TLS.
 record ShardsPart(Plan plan, PinSets sets, Report report) {
@@ -33,6 +37,7 @@ record ShardsPart(Plan plan, PinSets sets, Report report) {
       ("{\"name\":\"" + "n".repeat(200) + "\",\"size\":1}").getBytes(UTF_8);
 
   void run() throws Exception {
+    againstPins();
     cost();
     List<ServerProcess> nodes = new ArrayList<>();
     try (Cluster cluster = begin(nodes, SHARDS)) {
@@ -48,14 +53,84 @@ record ShardsPart(Plan plan, PinSets sets, Report report) {
                         String key = "{" + id() + "}";
                         pair(database, key + "a", key + "b");
                       }),
-              () -> rate(() -> pair(database, id(), id())));
+              () -> rate(() -> pair(database, id(), id())),
+              () ->
+                  rate(
+                      () -> {
+                        String key = "{" + id() + "}";
+                        database.write(
+                            new WriteBatch()
+                                .put("things", key + "a", DOCUMENT)
+                                .put("things", key + "b", DOCUMENT));
+                      }));
       InTurn.warmUp(plan.quick() ? 1 : 3, ways);
       List<Double> rates = InTurn.medians(ROUNDS, ways);
       ratio("two documents with one hash tag / a put", rates.get(1), rates.get(0), null);
       ratio("two documents on any shards / a put", rates.get(2), rates.get(0), null);
+      ratio("a batch of two with one hash tag / a put", rates.get(3), rates.get(0), null);
       grow(cluster, nodes, put);
     } finally {
       nodes.forEach(ServerProcess::close);
+    }
+  }
+
+  /// Compares puts with pins on one cluster that stores both.
+  private void againstPins() throws Exception {
+    String members =
+        IntStream.range(0, 3)
+            .mapToObj(each -> "m" + each + "=" + address(each))
+            .collect(Collectors.joining(","));
+    List<ServerProcess> nodes = new ArrayList<>();
+    try {
+      for (int node = 0; node < 3; node++) {
+        nodes.add(
+            ServerProcess.launch(
+                plan,
+                sets.empty("m" + node),
+                "--store=replicated",
+                "--cluster=" + members,
+                "--member=m" + node,
+                "--set=mongodb.enabled=true",
+                "--set=mongodb.listen=127.0.0.1:0",
+                "--set=shards.initial=" + SHARDS,
+                "--set=shards.election-timeout=2s"));
+      }
+      for (ServerProcess node : nodes) {
+        node.awaitReady();
+      }
+      try (PretendPeers _ = PretendPeers.start(nodes.getFirst());
+          Cluster cluster = connect()) {
+        Collection things = cluster.database().collection("things");
+        ClusterPart pins = new ClusterPart(plan, sets, report);
+        LongFunction<byte[]> requests = Posts.fresh(Posts.CLUSTER, "");
+        List<InTurn.Way> ways =
+            List.of(
+                () -> rate(() -> things.put(id(), DOCUMENT)),
+                () -> pins.pinsAtLeader(nodes.getFirst(), requests));
+        InTurn.warmUpWhileCold(plan.quick() ? 1 : 12, ways);
+        List<Double> rates = InTurn.medians(ROUNDS, ways);
+        ratio(
+            "puts on eight shards / replicated pins",
+            rates.get(0),
+            rates.get(1),
+            Goal.atLeast(0.7));
+      }
+    } finally {
+      nodes.forEach(ServerProcess::close);
+    }
+  }
+
+  /// Waits for the shards, which members bootstrap after they have become ready.
+  private Cluster connect() throws InterruptedException {
+    for (int attempt = 0; ; attempt++) {
+      try {
+        return Cluster.connect(List.of(address(0)), null);
+      } catch (ProblemException e) {
+        if (attempt == 120) {
+          throw e;
+        }
+        Thread.sleep(Duration.ofSeconds(1));
+      }
     }
   }
 
