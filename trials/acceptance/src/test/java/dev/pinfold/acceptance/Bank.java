@@ -135,6 +135,14 @@ final class Bank implements AutoCloseable {
     return IntStream.range(0, CLIENTS).mapToObj(counts::get).toList();
   }
 
+  /// Waits until a transfer that begins after this call is acknowledged.
+  void awaitProgress() throws Exception {
+    List<Integer> before = copy(begun);
+    Await.until(
+        "a new transfer is acknowledged",
+        () -> IntStream.range(0, CLIENTS).anyMatch(i -> acknowledged.get(i) > before.get(i)));
+  }
+
   /// Waits for more transfers of every client and then for the backup, and returns the time.
   Moment moment(Barrier archived) throws Exception {
     List<Integer> before = copy(acknowledged);

@@ -3,6 +3,7 @@ package dev.pinfold.acceptance;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.Map;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
@@ -49,49 +50,52 @@ class ClusterFaultsTest {
         "backup.lease=10s",
         "feeds.pins.to=parquet",
         "feeds.pins.directory=" + directory.resolve("pins-feed"),
-        "feeds.transfers.to=parquet",
-        "feeds.transfers.what=documents/bank.transfers",
-        "feeds.transfers.directory=" + directory.resolve("transfers-feed"));
-    List<MongoClient> drivers = new ArrayList<>();
-    for (int node = 0; node < Machines.COUNT; node++) {
-      drivers.add(keep(machines.driver(node)));
-    }
+        "feeds.receipts.to=parquet",
+        "feeds.receipts.what=documents/bank.receipts",
+        "feeds.receipts.directory=" + directory.resolve("receipts-feed"));
+    MongoClient driver = keep(machines.driver());
     MemberClients pins = keep(new MemberClients(machines));
-    Transfers transfers = keep(new Transfers(drivers));
+    Bank bank = keep(new Bank(driver));
     Random random = new Random(1);
-    Instant middle = Instant.MAX;
+    Bank.Moment middle = null;
     for (int round = 0; round < ROUNDS; round++) {
-      if (shards(machines) <= SPLITS * (round + 1) * 2 / ROUNDS && shards(machines) <= SPLITS) {
+      int shards = shards(machines);
+      if (shards <= SPLITS && shards <= 1 + SPLITS * round / ROUNDS) {
         // The fault may roll the split back, or the shard may be busy; a later round asks again.
-        machines.server(0).admin().post("/v1/shards/" + shards(machines) + "/split");
+        machines.server(0).admin().post("/v1/shards/1/split");
       }
       int leader = machines.awaitWhole();
       int victim = random.nextBoolean() ? leader : random.nextInt(Machines.COUNT);
       pins.toggleTrouble(victim);
-      fail(round % 3, victim, machines, pins, transfers);
+      fail(round % 3, victim, machines, pins, bank);
       pins.toggleTrouble(victim);
       pins.check();
       System.out.printf("round %d: %d shards%n", round + 1, shards(machines));
-      middle = round == ROUNDS / 2 ? Instant.now() : middle;
+      if (round == ROUNDS / 2) {
+        middle = bank.moment(new Backup(machines.server(0))::awaitDocuments);
+      }
     }
-    System.out.printf("%d pin responses, %d transfers%n", pins.finish(), transfers.finish());
+    bank.stop();
+    long responses = pins.finish();
+    Backup backup = new Backup(machines.server(0));
+    backup.awaitComplete();
+    Bank.Moment last = bank.moment(backup::awaitDocuments);
+    System.out.printf("%d pin responses; transfers: %s%n", responses, last.least());
     assertTrue(shards(machines) > 1, "no split has finished");
     machines.compare();
-    drivers.forEach(transfers::assertExact);
+    Bank.assertRestored(last, driver);
     assertFeedIsExact(machines, "pins");
-    assertFeedIsExact(machines, "transfers");
+    assertFeedIsExact(machines, "receipts");
 
-    awaitBackup(machines);
-    ServerProcess latest = restore("latest");
-    pins.assertExact(latest);
-    transfers.assertExact(keep(MongoClients.create(latest.mongodb())));
-    Transfers.assertWhole(
-        keep(MongoClients.create(restore("middle", "--at", middle.toString()).mongodb())));
+    Path latest = restore("latest");
+    Bank.assertRestored(last, latest.resolve("documents"));
+    pins.assertExact(keep(ServerProcess.start("cluster-faults-restored", latest)));
+    Bank.assertRestored(middle, restore("middle", "--at=" + middle.time()).resolve("documents"));
   }
 
   /// Causes one fault, waits until the other nodes have accepted writes, and repairs the fault.
   private static void fail(
-      int kind, int victim, Machines machines, MemberClients pins, Transfers transfers)
+      int kind, int victim, Machines machines, MemberClients pins, Bank bank)
       throws Exception {
     ServerProcess server = machines.server(victim);
     switch (kind) {
@@ -100,7 +104,7 @@ class ClusterFaultsTest {
       default -> machines.cut(victim);
     }
     pins.pin(victim + 1);
-    transfers.awaitProgress();
+    bank.awaitProgress();
     switch (kind) {
       case 0 -> server.restart();
       case 1 -> server.resume();
@@ -113,37 +117,28 @@ class ClusterFaultsTest {
     return machines.status(0).at("/documents/shards").asInt();
   }
 
+  /// Waits until a feed has all changes so far. Its check fails if it has to repair a row.
   private static void assertFeedIsExact(Machines machines, String feed) throws Exception {
-    JsonNode status =
-        Await.until(
-            "the feed " + feed + " has caught up",
-            () -> machines.server(0).admin().get("/v1/feeds/" + feed).json(),
-            now -> now.path("state").asText().equals("following") && now.path("lag").asLong() == 0);
-    assertEquals(0, status.path("refused").asInt());
-    System.out.println(machines.command("feed", "check", feed).orFail());
-  }
-
-  private static void awaitBackup(Machines machines) throws Exception {
+    long since = System.nanoTime();
     Await.until(
-        "the backup has caught up",
-        () -> machines.server(0).admin().get("/v1/backup").json(),
-        now -> true);
+        "the feed " + feed + " has caught up",
+        () ->
+            Map.entry(
+                (System.nanoTime() - since) / 1_000_000,
+                machines.server(0).admin().get("/v1/feeds/" + feed).json()),
+        asked ->
+            asked.getValue().path("state").asText().equals("following")
+                && asked.getValue().path("lag_ms").asLong() < asked.getKey());
+    machines.command("feed", "check", feed).orFail();
   }
 
-  private ServerProcess restore(String name, String... options) throws Exception {
+  private Path restore(String name, String... options) throws Exception {
     Path data = directory.resolve(name);
     List<String> words =
         new ArrayList<>(List.of("restore", "--from", directory.resolve("backup").toString()));
     words.addAll(List.of(options));
     words.add(data.toString());
     PinfoldCommand.run(words.toArray(String[]::new)).orFail();
-    return keep(
-        ServerProcess.start(
-            "cluster-faults-" + name,
-            data,
-            "--set",
-            "mongodb.enabled=true",
-            "--set",
-            "mongodb.listen=127.0.0.1:0"));
+    return data;
   }
 }

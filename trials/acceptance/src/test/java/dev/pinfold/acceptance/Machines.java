@@ -2,6 +2,8 @@ package dev.pinfold.acceptance;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.util.stream.IntStream;
+import java.util.stream.Collectors;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.mongodb.ConnectionString;
 import com.mongodb.MongoClientSettings;
@@ -119,13 +121,14 @@ final class Machines implements AutoCloseable {
     return "198.18." + net + "." + (4 * member + 2);
   }
 
-  /// Returns a MongoDB driver that uses only one member.
-  MongoClient driver(int member) {
+  /// Returns a MongoDB driver that uses all members, and does not wait long for a faulty one.
+  MongoClient driver() {
+    String hosts = IntStream.range(0, COUNT).mapToObj(i -> host(i) + ":27017").collect(Collectors.joining(","));
     SSLContext trust = PemContext.of(null, null, directory.resolve("tls/ca.crt"));
     return MongoClients.create(
         MongoClientSettings.builder()
             .applyConnectionString(
-                new ConnectionString("mongodb://root:" + TOKEN + "@" + host(member) + ":27017"))
+                new ConnectionString("mongodb://root:" + TOKEN + "@" + hosts + "/?socketTimeoutMS=8000"))
             // The certificate names the member's address on the other network.
             .applyToSslSettings(
                 tls -> tls.enabled(true).context(trust).invalidHostNameAllowed(true))

@@ -40,15 +40,14 @@ final class ServerProcess implements AutoCloseable {
   private Addresses addresses;
 
   /// Where the interfaces of a server are.
-  private record Addresses(URI cluster, URI pinning, URI admin, URI proxy, String mongodb) {
+  private record Addresses(URI cluster, URI pinning, URI admin, URI proxy) {
 
     static Addresses of(JsonNode ready) {
       return new Addresses(
           URI.create(ready.path("cluster").asText()),
           URI.create(ready.path("pinning").asText()),
           URI.create(ready.path("admin").asText()),
-          URI.create(ready.path("ipfs_proxy").asText()),
-          ready.path("mongodb").asText());
+          URI.create(ready.path("ipfs_proxy").asText()));
     }
   }
 
@@ -238,11 +237,6 @@ final class ServerProcess implements AutoCloseable {
   /// Makes [#admin] send a token.
   void useAdminToken(String token) {
     adminToken = token;
-  }
-
-  /// Returns the MongoDB connection string, if that listener is enabled.
-  String mongodb() {
-    return addresses.mongodb();
   }
 
   /// Makes an owner.
