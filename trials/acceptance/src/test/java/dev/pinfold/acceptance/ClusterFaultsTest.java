@@ -1,16 +1,12 @@
 package dev.pinfold.acceptance;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.Map;
-import com.fasterxml.jackson.databind.JsonNode;
 import com.mongodb.client.MongoClient;
-import com.mongodb.client.MongoClients;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -94,8 +90,7 @@ class ClusterFaultsTest {
   }
 
   /// Causes one fault, waits until the other nodes have accepted writes, and repairs the fault.
-  private static void fail(
-      int kind, int victim, Machines machines, MemberClients pins, Bank bank)
+  private static void fail(int kind, int victim, Machines machines, MemberClients pins, Bank bank)
       throws Exception {
     ServerProcess server = machines.server(victim);
     switch (kind) {

@@ -2,8 +2,6 @@ package dev.pinfold.acceptance;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.util.stream.IntStream;
-import java.util.stream.Collectors;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.mongodb.ConnectionString;
 import com.mongodb.MongoClientSettings;
@@ -16,6 +14,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -123,12 +123,16 @@ final class Machines implements AutoCloseable {
 
   /// Returns a MongoDB driver that uses all members, and does not wait long for a faulty one.
   MongoClient driver() {
-    String hosts = IntStream.range(0, COUNT).mapToObj(i -> host(i) + ":27017").collect(Collectors.joining(","));
+    String hosts =
+        IntStream.range(0, COUNT)
+            .mapToObj(i -> host(i) + ":27017")
+            .collect(Collectors.joining(","));
     SSLContext trust = PemContext.of(null, null, directory.resolve("tls/ca.crt"));
     return MongoClients.create(
         MongoClientSettings.builder()
             .applyConnectionString(
-                new ConnectionString("mongodb://root:" + TOKEN + "@" + hosts + "/?socketTimeoutMS=8000"))
+                new ConnectionString(
+                    "mongodb://root:" + TOKEN + "@" + hosts + "/?socketTimeoutMS=8000"))
             // The certificate names the member's address on the other network.
             .applyToSslSettings(
                 tls -> tls.enabled(true).context(trust).invalidHostNameAllowed(true))
