@@ -31,6 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Operates a cluster that stores both pins and documents, with the commands of the manual. Each
@@ -47,9 +48,11 @@ class OneClusterTest {
   private final Set<String> pins = new HashSet<>();
   private int documents;
   private String token = "";
+  private String log = "";
 
   @BeforeEach
-  void certify() throws Exception {
+  void certify(TestInfo test) throws Exception {
+    log = "one-cluster-" + test.getTestMethod().orElseThrow().getName();
     String tls = directory.resolve("tls").toString();
     PinfoldCommand.run("cluster", "certify", "--to", tls, members(0, 1, 2, 3)).orFail();
   }
@@ -153,6 +156,9 @@ class OneClusterTest {
       }
       serve(node, member(node, 0, 1, 2));
       insert(node);
+      int restarted = node;
+      Await.until(
+          "the shards are healthy", () -> status(restarted).at("/documents/alerts").isEmpty());
     }
     awaitHealthy();
     assertEquals(3, status(0).at("/documents/shards").asInt());
@@ -232,8 +238,7 @@ class OneClusterTest {
     Files.writeString(config(node), yaml);
     running.put(
         node,
-        ServerProcess.start(
-            "one-cluster-n" + node, data(node), "--config", config(node).toString()));
+        ServerProcess.start(log + "-n" + node, data(node), "--config", config(node).toString()));
   }
 
   private void serveReleased(int node, String yaml) throws Exception {
@@ -241,7 +246,7 @@ class OneClusterTest {
     running.put(
         node,
         ServerProcess.startReleased(
-            "one-cluster-released-n" + node, data(node), "--config", config(node).toString()));
+            log + "-released-n" + node, data(node), "--config", config(node).toString()));
   }
 
   /// Counts the open ports in the range that the last release reserves for a node.
@@ -310,7 +315,12 @@ class OneClusterTest {
 
   private MongoClient driver(int node, String credentials, String options) {
     return MongoClients.create(
-        "mongodb://" + credentials + "127.0.0.1:" + (port(node) + 99) + "/" + options);
+        "mongodb://"
+            + credentials
+            + "127.0.0.1:"
+            + (port(node) + 99)
+            + "/?serverSelectionTimeoutMS=180000"
+            + options);
   }
 
   private static MongoCollection<Document> orders(MongoClient client) {
@@ -359,7 +369,7 @@ class OneClusterTest {
             MongoWriteException.class, () -> orders(client).insertOne(new Document("number", 7)));
       }
       try (MongoClient owner =
-          driver(node, "alice:" + token + "@", "?authMechanism=PLAIN&authSource=$external")) {
+          driver(node, "alice:" + token + "@", "&authMechanism=PLAIN&authSource=$external")) {
         assertEquals(
             pins,
             owner
