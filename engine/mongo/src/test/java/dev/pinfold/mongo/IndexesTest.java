@@ -113,6 +113,21 @@ final class IndexesTest {
   }
 
   @Test
+  void aQueryInATransactionDoesNotFailOnADocumentThatItHasDeleted() {
+    MongoCollection<BsonDocument> deleted = served.collection("deleted");
+    deleted.insertMany(List.of(json("{_id: 1, a: [1], b: [1], n: 0}"), json("{_id: 2, n: 1}")));
+    try (ClientSession session = served.client.startSession()) {
+      session.startTransaction();
+      deleted.deleteOne(session, json("{_id: 1}"));
+      for (String filter : List.of("{}", "{$expr: {$divide: [1, '$n']}}")) {
+        assertEquals(
+            List.of(json("{_id: 2, n: 1}")),
+            deleted.find(session, json(filter)).sort(json("{a: 1, b: 1}")).into(new ArrayList<>()));
+      }
+    }
+  }
+
+  @Test
   void anUpsertInATransactionFailsAtOnceIfItViolatesAnIndex() {
     index("upserts", "key: {code: 1}, unique: true", "key: {'a.0': 1, b: 1}");
     MongoCollection<BsonDocument> upserts = served.collection("upserts");

@@ -16,9 +16,23 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param sort the sort; empty for the default order, or null if the order does not matter
 /// @param wanted the maximum number of results that the caller reads
+/// @param visible false for stored documents that neither the filter nor the sort may see
 public record Selection(
-    BsonDocument filter, @Nullable BsonDocument sort, long wanted, Context context) {
+    BsonDocument filter,
+    @Nullable BsonDocument sort,
+    long wanted,
+    Context context,
+    Predicate<BsonDocument> visible) {
   public static final long ALL = Long.MAX_VALUE;
+
+  public Selection(BsonDocument filter, @Nullable BsonDocument sort, long wanted, Context context) {
+    this(filter, sort, wanted, context, _ -> true);
+  }
+
+  /// Returns the same query with another sort and limit.
+  public Selection sorted(@Nullable BsonDocument otherSort, long otherWanted) {
+    return new Selection(filter, otherSort, otherWanted, context, visible);
+  }
 
   public boolean sorts() {
     return sort != null && !sort.isEmpty();
@@ -95,7 +109,7 @@ public record Selection(
         .filter(
             document -> {
               Operation.progress(Operation.STEP);
-              return matches.test(document);
+              return visible.test(document) && matches.test(document);
             });
   }
 

@@ -129,7 +129,7 @@ final class Snapshot implements AutoCloseable {
       return selection.among(
           find(
               namespace,
-              new Selection(selection.filter(), null, Selection.ALL, selection.context()),
+              selection.sorted(null, Selection.ALL),
               plans));
     }
     Filter placement = sharded ? Pushdown.placement(selection) : null;
@@ -327,7 +327,7 @@ final class Snapshot implements AutoCloseable {
     try (Stream<String> first = keys(scan.ranges())) {
       return first.skip(FEW).findAny().isPresent()
           ? selection.matching(documents)
-          : new Selection(selection.filter(), BY_ID, selection.wanted(), selection.context())
+          : selection.sorted(BY_ID, selection.wanted())
               .among(documents);
     }
   }
@@ -460,7 +460,7 @@ final class Snapshot implements AutoCloseable {
     if (ids == null) {
       return plan.estimatedRows() > FEW
           ? selection.matching(documents)
-          : new Selection(selection.filter(), BY_ID, selection.wanted(), selection.context())
+          : selection.sorted(BY_ID, selection.wanted())
               .among(documents);
     }
     if (sharded || selection.wanted() > FEW || selection.filter().isEmpty()) {

@@ -80,15 +80,14 @@ public final class Transaction implements Workspace, AutoCloseable {
         snapshot
             .find(
                 namespace,
-                new Selection(selection.filter(), selection.sort(), wanted, selection.context()),
+                new Selection(selection.filter(), selection.sort(), wanted, selection.context(), document -> !own.containsKey(Ids.key(Ids.of(document)))),
                 _ -> {})
-            .limit(wanted)
-            .filter(document -> !own.containsKey(Ids.key(Ids.of(document))));
+            .limit(wanted);
     Stream<BsonDocument> all =
         Stream.concat(others, own.values().stream().map(Change::after).filter(Objects::nonNull));
     return (selection.sort() == null || selection.sorts()
             ? selection
-            : new Selection(selection.filter(), BY_ID, selection.wanted(), selection.context()))
+            : selection.sorted(BY_ID, selection.wanted()))
         .among(all);
   }
 
