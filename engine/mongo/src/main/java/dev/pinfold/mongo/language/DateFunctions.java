@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -80,9 +81,7 @@ final class DateFunctions {
 
   static void define(Functions functions) {
     BiConsumer<String, TemporalField> part =
-        (name, field) ->
-            functions.named(
-                name, "date timezone", inZone(a -> zoned(a.get(0), a.get(1)).get(field)));
+        (name, field) -> functions.named(name, "date timezone", partOf(time -> time.get(field)));
     part.accept("$year", ChronoField.YEAR);
     part.accept("$month", ChronoField.MONTH_OF_YEAR);
     part.accept("$dayOfMonth", ChronoField.DAY_OF_MONTH);
@@ -96,9 +95,7 @@ final class DateFunctions {
     part.accept("$second", ChronoField.SECOND_OF_MINUTE);
     part.accept("$millisecond", ChronoField.MILLI_OF_SECOND);
     functions.named(
-        "$isoWeekYear",
-        "date timezone",
-        inZone(a -> zoned(a.get(0), a.get(1)).getLong(IsoFields.WEEK_BASED_YEAR)));
+        "$isoWeekYear", "date timezone", partOf(time -> time.getLong(IsoFields.WEEK_BASED_YEAR)));
     functions.named(
         "$dateToString",
         "date timezone format onNull",
@@ -280,6 +277,15 @@ final class DateFunctions {
         .filter(day -> day.name().equals(name) || day.name().substring(0, 3).equals(name))
         .findAny()
         .orElseThrow(() -> Code.BAD_VALUE.of("startOfWeek must be a day of the week"));
+  }
+
+  /// Returns an operator for a part of a date. An invalid date fails even if the zone is null.
+  private static Functions.Body partOf(Function<ZonedDateTime, Object> part) {
+    return Functions.ofSomething(
+        a -> {
+          ZonedDateTime time = zoned(a.get(0), a.get(1));
+          return a.isGivenAsNothing(1) ? BsonNull.VALUE : part.apply(time);
+        });
   }
 
   /// Wraps an operator on a date and a time zone to return null if either is null.

@@ -126,11 +126,7 @@ final class Snapshot implements AutoCloseable {
     }
     if (text != null && selection.sorts()) {
       // The engine cannot sort by the score.
-      return selection.among(
-          find(
-              namespace,
-              selection.sorted(null, Selection.ALL),
-              plans));
+      return selection.among(find(namespace, selection.sorted(null, Selection.ALL), plans));
     }
     Filter placement = sharded ? Pushdown.placement(selection) : null;
     Pushdown pushdown = pushdown(namespace, selection, placement);
@@ -327,8 +323,7 @@ final class Snapshot implements AutoCloseable {
     try (Stream<String> first = keys(scan.ranges())) {
       return first.skip(FEW).findAny().isPresent()
           ? selection.matching(documents)
-          : selection.sorted(BY_ID, selection.wanted())
-              .among(documents);
+          : selection.sorted(BY_ID, selection.wanted()).among(documents);
     }
   }
 
@@ -460,8 +455,7 @@ final class Snapshot implements AutoCloseable {
     if (ids == null) {
       return plan.estimatedRows() > FEW
           ? selection.matching(documents)
-          : selection.sorted(BY_ID, selection.wanted())
-              .among(documents);
+          : selection.sorted(BY_ID, selection.wanted()).among(documents);
     }
     if (sharded || selection.wanted() > FEW || selection.filter().isEmpty()) {
       return byIds(namespace, selection, filter, ids, documents);

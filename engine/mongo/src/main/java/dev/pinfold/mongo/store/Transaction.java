@@ -80,7 +80,12 @@ public final class Transaction implements Workspace, AutoCloseable {
         snapshot
             .find(
                 namespace,
-                new Selection(selection.filter(), selection.sort(), wanted, selection.context(), document -> !own.containsKey(Ids.key(Ids.of(document)))),
+                new Selection(
+                    selection.filter(),
+                    selection.sort(),
+                    wanted,
+                    selection.context(),
+                    document -> !own.containsKey(Ids.key(Ids.of(document)))),
                 _ -> {})
             .limit(wanted);
     Stream<BsonDocument> all =
