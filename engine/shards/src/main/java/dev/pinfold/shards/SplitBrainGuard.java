@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Keeps a node that has lost its disk from serving as a second cluster. Each node regularly calls
 /// a few others. An empty node joins the cluster of such a caller, and a node that is already in
-/// another cluster is fenced.
+/// another cluster is fenced. After a quorum-loss recovery, the old cluster's nodes are fenced.
 ///
 /// Safe for use by many threads, but only one may call [#step].
 final class SplitBrainGuard {
@@ -69,7 +69,8 @@ final class SplitBrainGuard {
     callers.note(link);
   }
 
-  /// Fetches the shard maps of the callers from other clusters that list this node's address.
+  /// Fetches the shard maps of the callers from other clusters that list this node's address,
+  /// or that a recovery has split from this cluster.
   Discovery claimants() {
     Discovery found = Discovery.of(callers.addresses(), connections);
     String self = options.self().address();
@@ -79,8 +80,14 @@ final class SplitBrainGuard {
         .removeIf(
             other ->
                 other.header().cluster().equals(map.header().cluster())
-                    || other.nodes().stream().map(Node::address).noneMatch(self::equals));
+                    || (!sharesOrigin(other)
+                        && other.nodes().stream().map(Node::address).noneMatch(self::equals)));
     return found;
+  }
+
+  /// A recovery keeps the key of the slot hash, and raises the epoch far above the old cluster's.
+  private boolean sharesOrigin(ShardMap other) {
+    return other.header().key().equals(map.header().key());
   }
 
   /// Calls other nodes and examines the callers. Returns the delay before the next step.
@@ -88,9 +95,20 @@ final class SplitBrainGuard {
     if (map.epoch() > 0 && fence == null) {
       successors().filter(calling::add).forEach(to -> Thread.startVirtualThread(() -> call(to)));
       for (Map.Entry<String, ShardMap> other : claimants().maps().entrySet()) {
+        if (sharesOrigin(other.getValue())) {
+          if (other.getValue().epoch() > map.epoch()) {
+            fence(other.getKey() + " belongs to a cluster that was recovered from this one");
+            break;
+          }
+          // The call makes the old node fence itself.
+          call(other.getKey());
+          continue;
+        }
         // A forgotten node of an old cluster has no directory, and must not stop a new cluster.
         if (map.nodes().size() == 1 || hasDirectory(other.getValue())) {
-          fence(other.getKey());
+          fence(
+              other.getKey()
+                  + " belongs to another cluster, which counts this address among its nodes");
           break;
         }
       }
@@ -137,9 +155,7 @@ final class SplitBrainGuard {
     }
   }
 
-  private void fence(String caller) throws IOException {
-    String reason =
-        caller + " belongs to another cluster, which counts this address among its nodes";
+  private void fence(String reason) throws IOException {
     Problem problem = problem(reason);
     fence = problem;
     LOG.log(System.Logger.Level.ERROR, problem.message());

@@ -164,6 +164,8 @@ class OneClusterTest {
     assertEquals(3, status(0).at("/documents/shards").asInt());
     writeAndCheck();
 
+    new Backup(running.get(0)).awaitDocuments();
+
     // The survivor's replicas are complete, because a majority needs them for these writes.
     running.remove(0).kill();
     pin(2);
@@ -176,6 +178,14 @@ class OneClusterTest {
     serve(2, member(2, 2));
     awaitHealthy();
     writeAndCheck();
+    new Backup(running.get(2)).awaitDocuments();
+
+    serve(0, member(0, 0, 1, 2));
+    Await.until(
+        "the old node is fenced",
+        () -> status(0).at("/documents/alerts/leader").asText(),
+        alert -> alert.contains("was recovered from this one"));
+    stop(0);
 
     cluster(2, "add", members(3)).orFail();
     serve(3, member(3, 2, 3));
@@ -207,7 +217,9 @@ class OneClusterTest {
   }
 
   private String member(int node, int... listed) {
-    return replicated(node, listed) + mongodb(node) + "shards: {election-timeout: 2s}\n";
+    return replicated(node, listed)
+        + mongodb(node)
+        + "shards: {election-timeout: 2s}\nbackup: {to: backup, lease: 10s}\n";
   }
 
   /// Returns the configuration of a shard node whose pin store is its own.

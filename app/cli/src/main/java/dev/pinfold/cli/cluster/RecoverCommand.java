@@ -101,7 +101,8 @@ final class RecoverCommand implements Callable<Integer> {
           .note(
               "This node has a replica of every shard. The last changes of documents may be lost,"
                   + " and the last cross-shard transactions may be incomplete; a restore from a"
-                  + " backup has whole transactions.");
+                  + " backup has whole transactions. The backup of the documents is not compared with"
+                  + " this node; `pinfold backup ls` shows how recent it is.");
       if (yes) {
         documents.others().forEach(RecoverCommand::verifyGone);
         documents.recover();
@@ -141,7 +142,7 @@ final class RecoverCommand implements Callable<Integer> {
     if (!ahead
         && HexFormat.fromHexDigitsToLong(newest.branch())
             == HexFormat.fromHexDigitsToLong(databaseAndTimeline[1])) {
-      return new Backup(newest, has + ", so it has nothing that this member lacks.", null);
+      return new Backup(newest, has + ", so it has no pins that this member lacks.", null);
     }
     return new Backup(
         newest,

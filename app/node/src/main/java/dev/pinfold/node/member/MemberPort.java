@@ -124,15 +124,7 @@ public record MemberPort(Member member, ReplicatedConfig config, @Nullable Shard
 
   @Override
   public void remove(String name) {
-    if (shards != null) {
-      leaveShards(shards, name);
-    }
-    member.administration().remove(name);
-  }
-
-  /// Keeps new shard replicas off a node that has none. Fails if it has some.
-  private static void leaveShards(ShardNode shards, String name) {
-    Integer replicas = shards.replicasByNode().get(name);
+    Integer replicas = shards == null ? null : shards.replicasByNode().get(name);
     if (replicas != null && replicas > 0) {
       throw new ProblemException(
           Problem.of(
@@ -145,7 +137,9 @@ public record MemberPort(Member member, ReplicatedConfig config, @Nullable Shard
                   + name
                   + "`, which moves them and then removes the member"));
     }
-    if (replicas != null) {
+    member.administration().remove(name);
+    if (shards != null && replicas != null) {
+      // This keeps new replicas off the node, and removes it from the shard map once it stops.
       shards.cluster().drain(name, true);
     }
   }

@@ -77,7 +77,7 @@ final class LeaderContext {
     this.changes = new ShardChangeLog(this);
   }
 
-  private static RecordStore ownRecords(Database database) {
+  static RecordStore ownRecords(Database database) {
     return new RecordStore(database, "shard");
   }
 

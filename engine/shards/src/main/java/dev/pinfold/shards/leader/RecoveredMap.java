@@ -12,11 +12,13 @@ import dev.pinfold.shards.map.Rules;
 import dev.pinfold.shards.map.Shard;
 import dev.pinfold.shards.map.ShardAssignment;
 import dev.pinfold.shards.map.ShardMap;
+import dev.pinfold.shards.map.Slots;
 import dev.pinfold.shards.map.Transfer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -26,13 +28,18 @@ import java.util.UUID;
 /// Not thread-safe.
 public final class RecoveredMap {
 
-  /// Added to the epoch and to the last collection number. A replica may have seen higher values
-  /// than the map, and they must not be assigned again.
-  private static final int MARGIN = 1_000;
+  /// Added to the last collection number, because a replica may have seen higher ones than the map.
+  private static final int LISTING_MARGIN = 1_000;
+
+  /// Added to the epoch, so that the old cluster does not reach it if its nodes return.
+  private static final long EPOCH_MARGIN = 1L << 32;
 
   private final ShardMap map = new ShardMap();
   private final Map<Integer, Long> replicas = new HashMap<>();
   private final Map<Integer, ShardAssignment> assignments = new HashMap<>();
+
+  /// The slots of which each replica has all documents, by shard id.
+  private final Map<Integer, Slots> complete = new HashMap<>();
 
   /// @param saved the map that the node had saved
   public RecoveredMap(MapUpdate saved) {
@@ -44,20 +51,40 @@ public final class RecoveredMap {
     replicas.put(shard, replica);
     if (shard == Shard.DIRECTORY) {
       Optional.ofNullable(new MapStore(database).load()).ifPresent(map::apply);
-    } else {
-      Optional.ofNullable(LeaderContext.storedAssignment(database))
-          .ifPresent(stored -> assignments.put(shard, stored));
+      return;
     }
+    ShardAssignment stored = LeaderContext.storedAssignment(database);
+    if (stored != null) {
+      assignments.put(shard, stored);
+      Transfer transfer = stored.transfer();
+      Slots slots = stored.shard().slots();
+      boolean received =
+          transfer != null
+              && transfer.isOpen()
+              && transfer.target() == shard
+              && TransferWorker.hasCopied(database, transfer);
+      complete.put(shard, received ? slots.with(Objects.requireNonNull(transfer).slots()) : slots);
+    }
+  }
+
+  /// A replica that missed the end of a split or merge lacks old documents, not just recent
+  /// changes.
+  private boolean isComplete(Shard shard) {
+    Slots stored = complete.getOrDefault(shard.id(), Slots.NONE);
+    return shard.slots().isEmpty()
+        || (stored.from() <= shard.slots().from() && shard.slots().to() <= stored.to());
   }
 
   /// Stores the map of the new cluster in the directory's database, and returns it. The cluster has
   /// a new id, so the old nodes cannot join it with their data.
+  ///
+  /// @throws ProblemException `shards_missing`
   public MapUpdate store(Node self, Database directory) {
     map.transfers().forEach(this::settle);
     List<Shard> shards = new ArrayList<>();
     for (Shard old : map.shards()) {
       Long number = replicas.get(old.id());
-      if (number == null) {
+      if (number == null || !isComplete(old)) {
         throw missing(List.of(old.id()));
       }
       Copy copy = new Copy(number, self.name(), self.port(), Copy.Role.VOTING, 0);
@@ -73,7 +100,7 @@ public final class RecoveredMap {
     }
     Header old = map.header();
     long epoch =
-        MARGIN
+        EPOCH_MARGIN
             + assignments.values().stream()
                 .mapToLong(ShardAssignment::epoch)
                 .reduce(old.epoch(), Math::max);
@@ -88,7 +115,7 @@ public final class RecoveredMap {
                 epoch,
                 old.lastShard(),
                 old.lastNumber(),
-                old.lastListing() + MARGIN),
+                old.lastListing() + LISTING_MARGIN),
             List.of(self),
             shards,
             map.transfers(),
@@ -104,8 +131,9 @@ public final class RecoveredMap {
         Problem.of(
                 Problem.Kind.CONFLICT,
                 "shards_missing",
-                "this node has no replica of some shards, so the documents cannot be recovered from"
-                    + " it: move its directory \"shards\" aside, and restore them from a backup")
+                "this node has no complete replica of some shards, so the documents cannot be recovered"
+                    + " from it: move its directory \"shards\" and any datasets of replicas aside, and restore"
+                    + " the documents from a backup")
             .with("shards", shards.stream().limit(20).toList()));
   }
 

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.pinfold.base.Problem;
 import dev.pinfold.base.ProblemException;
 import dev.pinfold.documents.Access;
+import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DocumentCursor;
 import dev.pinfold.documents.ReadView;
 import dev.pinfold.documents.lock.rules.LockRequest;
@@ -97,6 +98,12 @@ record TransferWorker(LeaderContext context, Decisions decisions) {
       report(new Event.Undo(transfer.id()));
       return false;
     }
+  }
+
+  /// Returns whether a shard's database has all documents of a transfer to it.
+  static boolean hasCopied(Database database, Transfer transfer) {
+    Progress stored = LeaderContext.ownRecords(database).get(PROGRESS, Progress.class);
+    return stored != null && stored.transfer() == transfer.id() && stored.whole();
   }
 
   private boolean take(Transfer transfer) {

@@ -31,7 +31,7 @@ public record Slots(int from, int to) {
   }
 
   /// Returns the union with an adjacent range.
-  Slots with(Slots more) {
+  public Slots with(Slots more) {
     return isEmpty() ? more : new Slots(Math.min(from, more.from), Math.max(to, more.to));
   }
 
