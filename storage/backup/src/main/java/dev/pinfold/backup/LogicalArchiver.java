@@ -127,8 +127,9 @@ public final class LogicalArchiver implements AutoCloseable {
             term = null;
             archive.claim(identity());
             guard.check(lease.current());
-            // The mark lets the database keep its archive if a recovery changes its identity.
-            if (database.collection(ORIGIN_COLLECTION).get(ORIGIN) == null) {
+            // The mark lets a cluster keep its archive if a recovery changes its identity.
+            if (database.isSharded()
+                && database.collection(ORIGIN_COLLECTION).get(ORIGIN) == null) {
               inherit(database, archive);
             }
           });

@@ -45,10 +45,10 @@ class ClusterFaultsTest {
         "backup.to=" + directory.resolve("backup"),
         "backup.lease=10s",
         "feeds.pins.to=parquet",
-        "feeds.pins.directory=" + directory.resolve("pins-feed"),
+        "feeds.pins.url=" + directory.resolve("pins-feed").toUri(),
         "feeds.receipts.to=parquet",
         "feeds.receipts.what=documents/bank.receipts",
-        "feeds.receipts.directory=" + directory.resolve("receipts-feed"));
+        "feeds.receipts.url=" + directory.resolve("receipts-feed").toUri());
     MongoClient driver = keep(machines.driver());
     MemberClients pins = keep(new MemberClients(machines));
     Bank bank = keep(new Bank(driver));
