@@ -20,6 +20,7 @@ import java.net.ServerSocket;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -152,6 +153,11 @@ public final class MongoServer implements AutoCloseable {
   /// Sets the password of `root`. Connections that used another password lose their authentication.
   public void setPassword(String password) {
     users.setRoot(password);
+  }
+
+  /// Makes `hello` fail while a node is cut off from its cluster, so that drivers use other nodes.
+  public void setIsolated(BooleanSupplier isolated) {
+    commands.setIsolated(isolated);
   }
 
   private Duration failed(String what, Exception failure, Duration backoff) {

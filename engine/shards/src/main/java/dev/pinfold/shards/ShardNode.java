@@ -361,6 +361,15 @@ public final class ShardNode implements AutoCloseable {
     return replicas;
   }
 
+  /// Returns whether this node has lost contact with both the directory and the other nodes.
+  /// Clients
+  /// should then use another node.
+  public boolean isIsolated() {
+    return map.nodes().size() > 1
+        && System.nanoTime() - heard > SILENCE.toNanos()
+        && guard.silence().compareTo(SILENCE) > 0;
+  }
+
   /// Returns why this node is not ready for requests, or null if it is ready.
   public @Nullable String unready() {
     Problem fence = guard.fence();

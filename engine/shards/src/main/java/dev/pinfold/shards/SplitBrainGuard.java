@@ -41,6 +41,7 @@ final class SplitBrainGuard {
   private final ForeignCallers callers = new ForeignCallers();
   private final Set<String> calling = ConcurrentHashMap.newKeySet();
   private volatile @Nullable Problem fence;
+  private volatile long answered = System.nanoTime();
 
   SplitBrainGuard(NodeOptions options, ShardMap map, Connections connections) {
     this.options = options;
@@ -62,6 +63,11 @@ final class SplitBrainGuard {
   /// Returns why this node must not serve, or null if it may.
   @Nullable Problem fence() {
     return fence;
+  }
+
+  /// Returns the time since another node last responded to a call.
+  Duration silence() {
+    return Duration.ofNanos(System.nanoTime() - answered);
   }
 
   /// Records the caller of an incoming link.
@@ -130,6 +136,7 @@ final class SplitBrainGuard {
   private void call(String address) {
     try {
       connections.announce(address, options.self().address());
+      answered = System.nanoTime();
     } catch (ProblemException e) {
       LOG.log(System.Logger.Level.DEBUG, () -> address + ": " + e.problem().message());
     } finally {

@@ -132,7 +132,11 @@ final class Machines implements AutoCloseable {
         MongoClientSettings.builder()
             .applyConnectionString(
                 new ConnectionString(
-                    "mongodb://root:" + TOKEN + "@" + hosts + "/?socketTimeoutMS=8000"))
+                    "mongodb://root:"
+                        + TOKEN
+                        + "@"
+                        + hosts
+                        + "/?socketTimeoutMS=8000&heartbeatFrequencyMS=2000"))
             // The certificate names the member's address on the other network.
             .applyToSslSettings(
                 tls -> tls.enabled(true).context(trust).invalidHostNameAllowed(true))

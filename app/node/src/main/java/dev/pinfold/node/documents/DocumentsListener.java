@@ -11,6 +11,7 @@ import dev.pinfold.node.config.StoreKind;
 import dev.pinfold.node.config.TlsConfig;
 import dev.pinfold.pins.service.Services;
 import dev.pinfold.pins.service.Token;
+import dev.pinfold.shards.ShardNode;
 import java.time.Clock;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +48,10 @@ public final class DocumentsListener implements AutoCloseable {
                 text -> account(authenticate(pins, text)),
                 Map.of(PinsCollection.NAME, new PinsCollection(pins)),
                 clock));
+    ShardNode node = documents.node();
+    if (node != null) {
+      server.setIsolated(node::isIsolated);
+    }
   }
 
   /// A replica may not have received a new token yet, so an unknown one is looked up again.

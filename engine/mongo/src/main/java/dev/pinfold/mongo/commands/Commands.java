@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import org.bson.BsonDocument;
@@ -69,6 +70,7 @@ public final class Commands implements AutoCloseable {
   final Users users;
   final Map<Namespace, VirtualCollection> foreign;
   final Clock clock;
+  volatile BooleanSupplier isolated = () -> false;
   final Cursors cursors = new Cursors();
   final Sessions sessions = new Sessions();
   final IntSupplier connections;
@@ -152,6 +154,10 @@ public final class Commands implements AutoCloseable {
         database.isSharded()
             ? ChangeStream.clusterTime(clock.instant())
             : new BsonTimestamp(Math.max(1, database.sequence())));
+  }
+
+  public void setIsolated(BooleanSupplier condition) {
+    isolated = condition;
   }
 
   /// Counts the bytes of a message and its response for `serverStatus`.

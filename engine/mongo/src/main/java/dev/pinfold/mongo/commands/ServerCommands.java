@@ -3,6 +3,7 @@ package dev.pinfold.mongo.commands;
 import dev.pinfold.mongo.access.Account;
 import dev.pinfold.mongo.access.Login;
 import dev.pinfold.mongo.commands.Commands.Needs;
+import dev.pinfold.mongo.values.Code;
 import dev.pinfold.mongo.values.Values;
 import java.time.Duration;
 import java.time.Instant;
@@ -128,6 +129,9 @@ public final class ServerCommands {
   /// Reports the server as a mongos router. Drivers then enable transactions and change streams,
   /// and keep using the address that they were given, even through a proxy.
   private static BsonDocument hello(Request request) {
+    Code.HOST_UNREACHABLE.unless(
+        !request.server.isolated.getAsBoolean(),
+        "this node cannot reach any other node of its cluster");
     return Values.document(
         request.command.of().equals("hello") ? "isWritablePrimary" : "ismaster",
         true,

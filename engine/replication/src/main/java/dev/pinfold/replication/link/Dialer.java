@@ -1,6 +1,7 @@
 package dev.pinfold.replication.link;
 
 import java.net.ConnectException;
+import java.net.NoRouteToHostException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -168,6 +169,9 @@ public final class Dialer implements AutoCloseable {
     private static String reason(Status status) {
       String reason = Objects.requireNonNullElse(status.getDescription(), "the link was closed");
       for (Throwable cause = status.getCause(); cause != null; cause = cause.getCause()) {
+        if (cause instanceof NoRouteToHostException) {
+          return "no route to the host";
+        }
         reason = Objects.requireNonNullElse(cause.getMessage(), reason);
       }
       return reason;
