@@ -11,6 +11,7 @@ import dev.pinfold.documents.Collection;
 import dev.pinfold.documents.Database;
 import dev.pinfold.documents.WriteBatch;
 import dev.pinfold.shards.Cluster;
+import dev.pinfold.shards.plan.Overview;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -121,17 +122,20 @@ record ShardsPart(Plan plan, PinSets sets, Report report) {
   }
 
   /// Waits for the shards, which members bootstrap after they have become ready.
-  private Cluster connect() throws InterruptedException {
-    for (int attempt = 0; ; attempt++) {
-      try {
-        return Cluster.connect(List.of(address(0)), null);
-      } catch (ProblemException e) {
-        if (attempt == 120) {
-          throw e;
+  private static Cluster connect() throws InterruptedException {
+    ProblemException failure = null;
+    for (int attempt = 0; attempt < 300; attempt++) {
+      try (Cluster cluster = Cluster.connect(List.of(address(0)), null)) {
+        Overview now = cluster.overview(0, 0);
+        if (now.allShards() == SHARDS && now.underWay() == 0) {
+          return Cluster.connect(List.of(address(0)), null);
         }
-        Thread.sleep(Duration.ofSeconds(1));
+      } catch (ProblemException e) {
+        failure = e;
       }
+      Thread.sleep(Duration.ofSeconds(1));
     }
+    throw new IllegalStateException("the shards did not become ready", failure);
   }
 
   private static String id() {
