@@ -228,6 +228,21 @@ public record NodeConfig(
         .toList();
   }
 
+  /// Reports each listener that would use the port of this node in a cluster.
+  ///
+  /// @param nodes the setting that lists the nodes
+  /// @param self this node's entry in that list
+  void checkClusterPort(ConfigReader reader, ListenAddress port, Setting<?> nodes, String self) {
+    Stream.concat(endpoints().stream(), Stream.of(mongodb).filter(Endpoint::enabled))
+        .filter(endpoint -> endpoint.listen().overlaps(port))
+        .forEach(
+            endpoint ->
+                reader.wrong(
+                    nodes,
+                    endpoint.api() + ".listen uses the same port as " + self,
+                    "a different port"));
+  }
+
   private static ProblemException invalid(List<ConfigMistake> mistakes) {
     return new ProblemException(
         Problem.of(Problem.Kind.INVALID, "invalid_configuration", "The configuration is invalid.")

@@ -88,14 +88,7 @@ public record ReplicatedConfig(
           "a directory created by \"pinfold cluster certify\" (--member-tls), or"
               + " replicated.plaintext: true");
     }
-    for (Endpoint endpoint : config.endpoints()) {
-      if (endpoint.listen().overlaps(own.listen)) {
-        reader.wrong(
-            ReplicatedSettings.MEMBERS,
-            endpoint.api() + ".listen uses the same port as " + own.self,
-            "a different port");
-      }
-    }
+    config.checkClusterPort(reader, own.listen, ReplicatedSettings.MEMBERS, own.self.toString());
     if (config.volumes().file() != null) {
       reader.wrong(
           Settings.VOLUMES_FILE,

@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The configuration of a shard node.
@@ -215,23 +214,14 @@ public record ShardsConfig(
   /// Checks the node's port against the rest of the configuration.
   static void check(NodeConfig config, ConfigReader reader) {
     ShardsConfig own = config.shards();
-    if (own == null) {
-      return;
+    // A member's port is checked with its other settings.
+    if (own != null && config.replicated() == null) {
+      config.checkClusterPort(
+          reader,
+          new ListenAddress(own.listenHost, own.self.port()),
+          ShardsSettings.NODES,
+          own.self.name() + "=" + own.self.address());
     }
-    ListenAddress address = new ListenAddress(own.listenHost, own.self.port());
-    Stream.concat(
-            config.endpoints().stream(), Stream.of(config.mongodb()).filter(Endpoint::enabled))
-        .filter(endpoint -> endpoint.listen().overlaps(address))
-        .forEach(
-            endpoint ->
-                reader.wrong(
-                    config.replicated() == null ? ShardsSettings.NODES : ReplicatedSettings.MEMBERS,
-                    endpoint.api()
-                        + ".listen uses the same port as "
-                        + own.self.name()
-                        + "="
-                        + own.self.address(),
-                    "a different port"));
   }
 
   /// Returns the options for starting the node.
