@@ -52,7 +52,7 @@ public final class DirectoryLeader implements Leader {
 
   private final String self;
   private final Steering steering;
-  private final Supplier<List<String>> founders;
+  private final Supplier<List<String>> seeds;
   private final Leadership leadership;
   private final MapStore store;
   private final BackgroundTasks tasks;
@@ -78,18 +78,18 @@ public final class DirectoryLeader implements Leader {
   ///
   /// @param self the name of this node
   /// @param known this node's copy of the map
-  /// @param founders supplies the addresses of the initial nodes, or none while they are unknown
+  /// @param seeds supplies the addresses of the initial nodes, or none while they are unknown
   /// @throws ProblemException `directory_lost`
   public DirectoryLeader(
       String self,
       ShardMap known,
       Steering steering,
-      Supplier<List<String>> founders,
+      Supplier<List<String>> seeds,
       Member member,
       Leadership leadership) {
     this.self = self;
     this.steering = steering;
-    this.founders = founders;
+    this.seeds = seeds;
     this.leadership = leadership;
     this.store = new MapStore(leadership.database());
     this.tasks = new BackgroundTasks("shard directory", leadership);
@@ -295,7 +295,7 @@ public final class DirectoryLeader implements Leader {
   /// Bootstraps the cluster once all initial nodes have joined: first replicates the directory,
   /// then creates the initial shards.
   private void beginCluster() {
-    List<String> initial = founders.get();
+    List<String> initial = seeds.get();
     if (!initial.isEmpty()
         && map.nodes().stream()
             .map(Node::address)
