@@ -2,8 +2,8 @@ package dev.pinfold.cql.capacity;
 
 /// The processor cores that the changes of a workload keep busy.
 ///
-/// The costs come from `./dev bench-cql scale-out` with four servers, where a pin
-/// takes three changes. They include the retries of servers that change the same pin.
+/// The costs come from `./dev bench-cql scale-out` with four servers and three replicas,
+/// where a pin takes three changes. They include the retries of servers that change the same pin.
 ///
 /// @param serverCores the cores of all Pinfold servers together
 /// @param databaseCores the cores of all database nodes of one data centre together
@@ -11,10 +11,10 @@ package dev.pinfold.cql.capacity;
 public record Processors(double serverCores, double databaseCores, double nodeCores) {
 
   /// The processor time of a server for one change, in seconds.
-  static final double SERVER_SECONDS = 0.0111 / 3;
+  static final double SERVER_SECONDS = 0.0149 / 3;
 
   /// The processor time of one replica for one change, in seconds.
-  static final double REPLICA_SECONDS = 0.0208 / 3;
+  static final double REPLICA_SECONDS = 0.0755 / 3 / 3;
 
   static Processors of(Demand demand, Workload workload, Cluster cluster) {
     double database = workload.changes() * demand.replication() * REPLICA_SECONDS;
