@@ -78,6 +78,7 @@ final class Committer {
 
   private final Object monitor = new Object();
   private final ArrayDeque<Commit> queue = new ArrayDeque<>();
+  private final CommitDelay delay = new CommitDelay(System::nanoTime);
   private boolean led;
 
   // The rest belongs to the leader.
@@ -171,6 +172,7 @@ final class Committer {
       led = true;
     }
     if (!lead) {
+      delay.arrived();
       boolean interrupted = false;
       while (commit.state == Commit.WAITING) {
         LockSupport.park(this);
@@ -236,8 +238,11 @@ final class Committer {
   }
 
   private void lead() {
-    journal.awaitRoom();
+    if (journal.awaitRoom()) {
+      delay.await();
+    }
     List<Commit> group = takeGroup();
+    delay.started(group.size());
     CompletableFuture<?> written;
     try {
       written = write(group);

@@ -134,11 +134,17 @@ final class Journal {
   }
 
   /// Waits until another entry may be in flight. Its commit group keeps growing meanwhile.
-  void awaitRoom() {
+  ///
+  /// @return whether it had to wait
+  boolean awaitRoom() {
+    boolean waited = false;
     while (consensus != null && underWay.size() >= consensus.underWayMax()) {
+      CompletableFuture<?> oldest = underWay.remove();
+      waited |= !oldest.isDone();
       // A failure is reported to the entry's own group, and all later groups fail too.
-      underWay.remove().handle((_, _) -> true).join();
+      oldest.handle((_, _) -> true).join();
     }
+    return waited;
   }
 
   /// Waits until the database has all entries.
