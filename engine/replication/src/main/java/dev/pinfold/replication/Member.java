@@ -92,7 +92,8 @@ public final class Member implements AutoCloseable {
             options.tuning().election(),
             address -> dialer.announce(address, home.cluster(), options.address()),
             this::others,
-            this::returned);
+            this::returned,
+            this::needsNoRecentReports);
     this.guard = new SplitBrainGuard(options, home, dialer, poller, !tenant.keepsMembers());
     this.ownsPort = shared == null;
     this.port = shared == null ? new ClusterPort(options.listen(), options.tls()) : shared;
@@ -281,6 +282,16 @@ public final class Member implements AutoCloseable {
         .forEach(other -> addresses.addAll(other.charter().members().values()));
     addresses.remove(options.address());
     return addresses;
+  }
+
+  /// A node has many shard replicas, and only their leaders report on the state of their groups.
+  private boolean needsNoRecentReports() {
+    Session session = supervisor.session();
+    return tenant.keepsMembers()
+        && session != null
+        && session.state() == Report.State.FOLLOWER
+        && session.leader() != null
+        && !session.group().leads();
   }
 
   private void returned(Report other) {

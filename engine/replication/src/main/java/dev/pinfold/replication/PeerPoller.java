@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -27,6 +28,11 @@ import org.jspecify.annotations.Nullable;
 final class PeerPoller implements AutoCloseable {
 
   private static final Duration EVERY_MAX = Duration.ofMillis(500);
+
+  /// While little depends on the reports, a responsive peer is polled only in one of this many
+  /// rounds.
+  private static final int RELAXED_ROUNDS = 10;
+
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   /// The result of the last poll.
@@ -49,6 +55,7 @@ final class PeerPoller implements AutoCloseable {
   private final Function<String, Link> call;
   private final Supplier<Set<String>> addresses;
   private final Consumer<Report> returned;
+  private final BooleanSupplier relaxed;
   private final Map<String, Heard> heard = new ConcurrentHashMap<>();
   private final Set<String> asking = ConcurrentHashMap.newKeySet();
   private final Thread thread =
@@ -56,17 +63,20 @@ final class PeerPoller implements AutoCloseable {
 
   /// @param call opens a [Topic#REPORT] link to an address
   /// @param returned is called when a member responds again after several timeouts
+  /// @param relaxed tests whether reports may be several seconds old
   PeerPoller(
       Dialer dialer,
       Duration election,
       Function<String, Link> call,
       Supplier<Set<String>> addresses,
-      Consumer<Report> returned) {
+      Consumer<Report> returned,
+      BooleanSupplier relaxed) {
     this.dialer = dialer;
     this.every = election.compareTo(EVERY_MAX) < 0 ? election : EVERY_MAX;
     this.call = call;
     this.addresses = addresses;
     this.returned = returned;
+    this.relaxed = relaxed;
   }
 
   void start() {
@@ -74,16 +84,23 @@ final class PeerPoller implements AutoCloseable {
   }
 
   private void run() {
-    while (!Thread.currentThread().isInterrupted()) {
+    for (long round = 0; !Thread.currentThread().isInterrupted(); round++) {
+      boolean all = round % RELAXED_ROUNDS == 0 || !relaxed.getAsBoolean();
       Set<String> wanted = addresses.get();
       heard.keySet().retainAll(wanted);
       for (String address : wanted) {
-        if (asking.add(address)) {
+        if ((all || !isInGroup(address)) && asking.add(address)) {
           Thread.startVirtualThread(() -> ask(address));
         }
       }
       LockSupport.parkNanos(every.toNanos());
     }
+  }
+
+  private boolean isInGroup(String address) {
+    Report last = of(address);
+    return last != null
+        && (last.state() == Report.State.LEADER || last.state() == Report.State.FOLLOWER);
   }
 
   private void ask(String address) {

@@ -63,6 +63,11 @@ final class RoleManager implements AutoCloseable {
     }
   }
 
+  /// Returns whether the roles match the Raft state, so that [#step] has nothing to do.
+  boolean isSettled(Group group) {
+    return endReading != null && (group.leads() ? activeLeader() != null : proposed == null);
+  }
+
   void step(Group group, JournalMachine machine) {
     Leadership own = proposed;
     if (own != null && (own.hasEnded() || !group.leads() || group.term() != own.term())) {

@@ -18,15 +18,18 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /// One period of a member's participation in the Raft group. It starts when the database and log
 /// are opened, and ends when either fails.
 ///
-/// One thread calls [#step]; any thread may query the session.
+/// The thread that creates a session calls [#step] and [#awaitNextStep]; any thread may query the
+/// session.
 final class Session implements JournalMachine.Observer, AutoCloseable {
 
   private static final System.Logger LOG = System.getLogger(Session.class.getName());
+  private static final Duration STEP = Duration.ofMillis(20);
   private static final Duration CHORES = Duration.ofMillis(250);
   private static final Duration FRESH = Duration.ofSeconds(1);
 
@@ -48,6 +51,8 @@ final class Session implements JournalMachine.Observer, AutoCloseable {
   private final Comparison comparison = new Comparison();
   private final Seldom seldom = new Seldom();
   private final Group group;
+  private final Thread stepping = Thread.currentThread();
+  private final boolean tracksStaleness;
   private CompletableFuture<?> errand = CompletableFuture.completedFuture(true);
   private long nextChores = System.nanoTime();
   private long lastIndex;
@@ -61,6 +66,7 @@ final class Session implements JournalMachine.Observer, AutoCloseable {
     MemberOptions.Tuning tuning = context.options().tuning();
     this.context = context;
     this.replica = replica;
+    this.tracksStaleness = !tenant.keepsMembers();
     this.self = Objects.requireNonNull(home.membership());
     this.machine = new JournalMachine(replica, self.position(), context.format(), this);
     this.readership = new Readership(replica, home.scratch(), this::leadersEnd);
@@ -92,6 +98,12 @@ final class Session implements JournalMachine.Observer, AutoCloseable {
   @Override
   public void fails() {
     roles.fails();
+    LockSupport.unpark(stepping);
+  }
+
+  @Override
+  public void leaderChanged() {
+    LockSupport.unpark(stepping);
   }
 
   Group group() {
@@ -156,7 +168,7 @@ final class Session implements JournalMachine.Observer, AutoCloseable {
       verifyFit(leader);
       retention.step(group, checkpoints.isSending());
       Duration staleness = readership.staleness();
-      if (staleness == null || staleness.compareTo(FRESH) > 0) {
+      if (tracksStaleness && (staleness == null || staleness.compareTo(FRESH) > 0)) {
         // A failure shows up as growing staleness.
         CompletableFuture<?> _ = readership.refresh();
       }
@@ -164,6 +176,12 @@ final class Session implements JournalMachine.Observer, AutoCloseable {
         errand = CompletableFuture.runAsync(() -> runErrand(leader), Thread::startVirtualThread);
       }
     }
+  }
+
+  /// Waits until the next step is due, or until the thread is unparked.
+  void awaitNextStep() {
+    boolean settled = group.leader() != null && roles.isSettled(group);
+    LockSupport.parkNanos(settled ? nextChores - System.nanoTime() : STEP.toNanos());
   }
 
   private void verifyFit(@Nullable Report leader) throws IOException {

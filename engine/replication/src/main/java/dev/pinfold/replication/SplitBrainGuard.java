@@ -52,7 +52,8 @@ final class SplitBrainGuard implements AutoCloseable {
             options.tuning().election(),
             address -> dialer.open(address, Topic.REPORT, ""),
             this::outsiderAddresses,
-            _ -> {});
+            _ -> {},
+            () -> false);
   }
 
   /// Starts the guard. The member must already be listening.

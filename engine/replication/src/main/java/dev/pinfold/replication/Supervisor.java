@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 final class Supervisor implements AutoCloseable {
 
   private static final System.Logger LOG = System.getLogger(Supervisor.class.getName());
-  private static final Duration STEP = Duration.ofMillis(20);
   private static final Duration PAUSE_MIN = Duration.ofMillis(100);
   private static final Duration PAUSE_MAX = Duration.ofSeconds(10);
 
@@ -157,7 +156,7 @@ final class Supervisor implements AutoCloseable {
                   ? "no leader is known"
                   : "member " + leader.name() + " is the leader in term " + leader.term());
         }
-        LockSupport.parkNanos(STEP.toNanos());
+        begun.awaitNextStep();
       }
       absence = new Absence(Report.State.OUT, "it is stopping");
       begun.save();

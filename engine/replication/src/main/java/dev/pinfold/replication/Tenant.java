@@ -29,6 +29,8 @@ public interface Tenant {
 
   /// Returns whether the application manages membership itself. If so, a member that is not in the
   /// member list does not log a request to add it, and members do not watch for other clusters.
+  /// Followers then also poll the other members less often, and measure their staleness only on
+  /// demand.
   default boolean keepsMembers() {
     return false;
   }

@@ -6,6 +6,7 @@ import dev.pinfold.documents.Replica;
 import dev.pinfold.documents.storage.JournalEntry;
 import dev.pinfold.replication.link.Wire;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -18,6 +19,8 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.statemachine.SnapshotInfo;
@@ -38,6 +41,9 @@ public final class JournalMachine extends BaseStateMachine {
   public interface Observer {
     /// Called when a leader role begins, before any of its entries is applied.
     default void begins(long tenure) {}
+
+    /// Called when the leader has changed, and when this member starts or stops leading.
+    default void leaderChanged() {}
 
     /// Called when the log can no longer be written.
     default void fails() {}
@@ -205,6 +211,21 @@ public final class JournalMachine extends BaseStateMachine {
     if (parts.isEmpty() && !joint) {
       position = new Position(term, index, entry, voters, charter);
     }
+  }
+
+  @Override
+  public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId leader) {
+    observer.leaderChanged();
+  }
+
+  @Override
+  public void notifyLeaderReady() {
+    observer.leaderChanged();
+  }
+
+  @Override
+  public void notifyNotLeader(Collection<TransactionContext> pending) {
+    observer.leaderChanged();
   }
 
   @Override
