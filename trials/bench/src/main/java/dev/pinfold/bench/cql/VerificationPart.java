@@ -5,21 +5,30 @@ import dev.pinfold.bench.PinLines;
 import dev.pinfold.bench.Report;
 import dev.pinfold.bench.cql.Plan.Part;
 import dev.pinfold.cql.pins.CqlPinStore;
+import dev.pinfold.cql.pins.load.LoadOptions;
 import dev.pinfold.model.Cid;
 import dev.pinfold.model.PinDigests;
 import dev.pinfold.model.RequestId;
 import dev.pinfold.pins.Allocator;
+import dev.pinfold.pins.BulkLoad;
 import dev.pinfold.pins.Command;
-import dev.pinfold.pins.Outcome;
+import dev.pinfold.pins.PinImage;
 import dev.pinfold.pins.PinStore;
-import dev.pinfold.pins.Submission;
+import dev.pinfold.pins.rules.Change;
+import dev.pinfold.pins.rules.PinRules;
+import dev.pinfold.pins.rules.RetryPolicy;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 
 /// Measures the cost of every peer verifying its pins, with the same pinset on 20 and on 200 peers.
 final class VerificationPart {
 
+  private static final String KEYSPACE = "verification";
   private static final int BATCH = 1_000;
 
   private final Plan plan;
@@ -33,21 +42,16 @@ final class VerificationPart {
     this.ring = ring;
     this.report = report;
     this.costs = new Costs(ring);
-    this.pins = plan.quick() ? 3_000 : 50_000;
+    this.pins = plan.quick() ? 30_000 : 300_000;
   }
 
   /// Each pin is on two peers of each group, so that one keyspace serves both measurements.
   void run() throws Exception {
     List<String> few = IntStream.range(0, 20).mapToObj(peer -> "few-" + peer).toList();
     List<String> many = IntStream.range(0, 200).mapToObj(peer -> "many-" + peer).toList();
+    load(few, many);
     try (CqlPinStore store =
-        BenchRing.store(costs.counting(ring.open("verification")), Clock.systemUTC(), "bench")) {
-      for (int from = 0; from < pins; from += BATCH) {
-        store
-            .apply(IntStream.range(from, from + BATCH).mapToObj(n -> want(n, few, many)).toList())
-            .forEach(Outcome::orThrow);
-        report.progress("created", from, pins);
-      }
+        BenchRing.store(costs.counting(ring.open(KEYSPACE)), Clock.systemUTC(), "bench")) {
       ring.flush();
       listAll(store, few);
       List<Costs.Totals> totals = List.of(new Costs.Totals(), new Costs.Totals());
@@ -77,7 +81,25 @@ final class VerificationPart {
     report.figure(Part.VERIFICATION, work, pins, seconds, "s", null, note);
   }
 
-  private static Submission want(int number, List<String> few, List<String> many) {
+  private void load(List<String> few, List<String> many) throws IOException {
+    report.note("loading " + pins + " pins");
+    PinRules rules = new PinRules(RetryPolicy.DEFAULT);
+    LoadOptions options = new LoadOptions(Files.createTempDirectory("pinfold-load"), "bench", null);
+    try (CqlPinStore store =
+            CqlPinStore.openToLoad(ring.open(KEYSPACE), rules, Clock.systemUTC(), "load", options);
+        BulkLoad load = Objects.requireNonNull(store.bulkLoad())) {
+      for (int number = 0; number < pins; number++) {
+        Command.Want want = want(number, few, many);
+        Change change = rules.apply(null, want, _ -> null, Instant.now(), load.version());
+        load.add(new PinImage(want.cid(), change.after(), change.put(), List.of(), load.version()));
+      }
+      while (load.step()) {
+        report.progress("loaded", load.status().pins(), pins);
+      }
+    }
+  }
+
+  private static Command.Want want(int number, List<String> few, List<String> many) {
     var pin = new PinLines(true).imported(number);
     List<String> peers =
         List.of(
@@ -85,17 +107,14 @@ final class VerificationPart {
             few.get((number + 1) % few.size()),
             many.get(number % many.size()),
             many.get((number + 1) % many.size()));
-    return new Submission(
-        new Command.Want(
-            pin.cid(),
-            RequestId.of(System.currentTimeMillis(), 1, number),
-            true,
-            pin.spec().toBuilder().replication(peers.size(), peers.size()).build(),
-            pin.created(),
-            Allocator.fixed(peers, peers),
-            null),
-        null,
-        false);
+    return new Command.Want(
+        pin.cid(),
+        RequestId.of(System.currentTimeMillis(), 1, number),
+        true,
+        pin.spec().toBuilder().replication(peers.size(), peers.size()).build(),
+        pin.created(),
+        Allocator.fixed(peers, peers),
+        null);
   }
 
   private void listAll(PinStore store, List<String> peers) {
