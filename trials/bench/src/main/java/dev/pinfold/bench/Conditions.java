@@ -62,10 +62,20 @@ public final class Conditions {
     }
     double all = (double) nanos * Runtime.getRuntime().availableProcessors();
     List<String> doubts = new ArrayList<>();
-    doubt(
-        doubts, "BUSY: other processes", (growth(others, now.others) + now.stolen - stolen) / all);
+    doubt(doubts, "BUSY: other processes", othersShare(now));
     doubt(doubts, COLD, growth(compilers, now.compilers) / all);
     return doubts;
+  }
+
+  /// Returns the share of the machine that other processes and the host have used so far.
+  public double othersShare() {
+    return othersShare(new Conditions());
+  }
+
+  private double othersShare(Conditions now) {
+    return (double) (growth(others, now.others) + now.stolen - stolen)
+        / (now.startNanos - startNanos)
+        / Runtime.getRuntime().availableProcessors();
   }
 
   /// Whether the compilers were at work since it began.

@@ -2,6 +2,7 @@ package dev.pinfold.bench.locks;
 
 import dev.pinfold.bench.Crew;
 import dev.pinfold.bench.InTurn;
+import dev.pinfold.bench.Zipf;
 import dev.pinfold.bench.locks.EngineScheme.Locking;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -7,20 +7,20 @@ import java.nio.file.Path;
 import java.util.List;
 
 /// Stores new blocks in a daemon without pinning them.
-final class LocalContent {
+public final class LocalContent {
 
   private final Kubo kubo;
   private final Path files;
   private int blocks;
 
   /// Uses `files` as a scratch directory.
-  LocalContent(Kubo kubo, Path files) {
+  public LocalContent(Kubo kubo, Path files) {
     this.kubo = kubo;
     this.files = files;
   }
 
   /// Returns the CIDs of `count` new blocks.
-  List<String> add(int count) throws IOException {
+  public List<String> add(int count) throws IOException {
     Files.createDirectories(files);
     for (int i = 0; i < count; i++) {
       Files.writeString(files.resolve("file-" + i), "block " + blocks++);

@@ -2,6 +2,7 @@ package dev.pinfold.bench.served;
 
 import dev.pinfold.bench.PinLines;
 import dev.pinfold.bench.Report;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -12,10 +13,10 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /// Creates data directories with pins on demand, and reuses them across parts and runs.
-final class PinSets {
+public final class PinSets {
 
   /// Whose the pins are: the cluster API's owner.
-  static final String OWNER = "cluster";
+  public static final String OWNER = "cluster";
 
   /// Pins that are imported first, for an owner of their own, so that no figure is of a cold
   /// virtual machine.
@@ -29,7 +30,7 @@ final class PinSets {
   private final Plan plan;
   private final Report report;
 
-  PinSets(Plan plan, Report report) {
+  public PinSets(Plan plan, Report report) {
     this.plan = plan;
     this.report = report;
   }
@@ -112,6 +113,17 @@ final class PinSets {
     return set;
   }
 
+  /// Returns a set with nothing but the pins of `pinfold load --pinned`. No server has run on it.
+  public Path loadedOnly(int pins) throws IOException, InterruptedException {
+    Path set = Path.of(path(pins, false) + "-unserved");
+    if (!has(set, "loaded")) {
+      delete(set);
+      load(set, new PinLines(false), pins, "--pinned");
+      mark(set, "loaded");
+    }
+    return set;
+  }
+
   /// Has `pinfold load` make a store.
   void load(Path data, PinLines lines, int pins, String... options)
       throws IOException, InterruptedException {
@@ -124,7 +136,7 @@ final class PinSets {
   }
 
   /// A copy of a set that may be changed; it costs nothing until then.
-  Path copy(Path set, String name) throws IOException, InterruptedException {
+  public Path copy(Path set, String name) throws IOException, InterruptedException {
     Path copy = empty(name);
     Files.createDirectories(copy);
     ServerProcess.run(
@@ -138,16 +150,18 @@ final class PinSets {
   }
 
   /// A directory without pins.
-  Path empty(String name) throws IOException {
+  public Path empty(String name) throws IOException {
     Path directory = plan.directory().resolve("changed-" + name);
     delete(directory);
     return directory;
   }
 
-  static long bytes(Path directory) throws IOException {
-    try (Stream<Path> files = Files.walk(directory)) {
-      return files.filter(Files::isRegularFile).mapToLong(file -> file.toFile().length()).sum();
-    }
+  /// Returns the size of all files in a directory, which a running server may be changing.
+  public static long bytes(Path directory) {
+    File[] entries = directory.toFile().listFiles();
+    return entries == null
+        ? directory.toFile().length()
+        : Stream.of(entries).mapToLong(entry -> bytes(entry.toPath())).sum();
   }
 
   static void delete(Path directory) throws IOException {

@@ -25,7 +25,9 @@ final class PinfoldSystem implements PinningSystem {
     this.data = data;
     this.server = ServerProcess.start(plan, data, ALL_PEERS);
     for (Kubo daemon : daemons) {
-      agents.add(server.startAgent(plan, daemon.api(), agents.isEmpty() ? firstPeer : daemon.id()));
+      agents.add(
+          ServerProcess.startAgent(
+              plan, List.of(server), daemon.api(), agents.isEmpty() ? firstPeer : daemon.id()));
     }
     awaitPeers(daemons.size());
   }

@@ -63,7 +63,7 @@ final class PinningPart {
         ServerProcess server =
             ServerProcess.start(
                 plan, data, "--set", "replication.min=1", "--set", "replication.max=1")) {
-      Process agent = server.startAgent(plan, kubo.api(), PEER);
+      Process agent = ServerProcess.startAgent(plan, List.of(server), kubo.api(), PEER);
       try {
         new PinningPart(plan, report, kubo, server, data.resolve("files")).measure();
       } finally {

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// @param plain whether the parts `import` and `load` omit names and metadata
 /// @param jvm additional JVM options for the server
 /// @param jfr the directory for Flight Recorder recordings, or null
-record Plan(
+public record Plan(
     Set<Part> parts,
     List<Integer> sizes,
     int peerPins,
@@ -70,7 +70,7 @@ record Plan(
       """;
 
   /// What can be measured.
-  enum Part implements Report.Part {
+  public enum Part implements Report.Part {
     IMPORT,
     LOAD,
     CQL_LOAD,
@@ -107,8 +107,11 @@ record Plan(
     }
   }
 
-  /// @throws IllegalArgumentException what is wrong with the arguments
-  static Plan parse(String[] arguments) throws IOException {
+  /// Parses the arguments.
+  ///
+  /// @param known the parts that the arguments may name; all of them run by default
+  /// @throws IllegalArgumentException if an argument is unknown or has an invalid value
+  public static Plan parse(String[] arguments, Set<Part> known) throws IOException {
     Deque<String> words = new ArrayDeque<>(Arrays.asList(arguments));
     Set<Part> parts = new LinkedHashSet<>();
     List<String> jvm = new ArrayList<>();
@@ -136,13 +139,13 @@ record Plan(
         case "--jfr" -> jfr = Path.of(value(words)).toAbsolutePath();
         case "--jar" -> jar = Path.of(value(words));
         case "--jvm" -> jvm.add(value(words));
-        default -> parts.add(part(word));
+        default -> parts.add(part(word, known));
       }
     }
     Path directory = data == null ? Files.createTempDirectory("pinfold-served") : data;
     Files.createDirectories(directory);
     return new Plan(
-        parts.isEmpty() ? Set.of(Part.values()) : parts,
+        parts.isEmpty() ? known : parts,
         small < pins ? List.of(small, pins) : List.of(pins),
         peerPins,
         directory,
@@ -157,8 +160,8 @@ record Plan(
         jar == null ? builtJar() : jar);
   }
 
-  private static Part part(String word) {
-    for (Part part : Part.values()) {
+  private static Part part(String word, Set<Part> known) {
+    for (Part part : known) {
       if (part.word().equals(word)) {
         return part;
       }
@@ -204,7 +207,7 @@ record Plan(
   }
 
   /// The number of pins in the large set.
-  int pins() {
+  public int pins() {
     return sizes.getLast();
   }
 

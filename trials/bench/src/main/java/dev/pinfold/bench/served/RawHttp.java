@@ -16,7 +16,7 @@ import java.util.Locale;
 /// A minimal HTTP/1.1 connection, which keeps the client's overhead out of the measurements.
 ///
 /// Not thread-safe, except that one thread may write a body while another reads the response.
-final class RawHttp implements AutoCloseable {
+public final class RawHttp implements AutoCloseable {
 
   private static final int BUFFER_BYTES = 64 << 10;
   private static final int CONNECT_MILLIS = 10_000;
@@ -28,10 +28,12 @@ final class RawHttp implements AutoCloseable {
   }
 
   /// A whole answer.
-  record Answer(int status, String body) {
+  public record Answer(int status, String body) {
 
+    /// Returns the body.
+    ///
     /// @throws IllegalStateException if the status is an error
-    String orThrow() {
+    public String orThrow() {
       if (status >= 300) {
         throw new IllegalStateException("the server returned " + status + ": " + body);
       }
@@ -46,7 +48,7 @@ final class RawHttp implements AutoCloseable {
   private int position;
   private int limit;
 
-  RawHttp(int port) throws IOException {
+  public RawHttp(int port) throws IOException {
     socket = new Socket();
     try {
       socket.setTcpNoDelay(true);
@@ -63,7 +65,13 @@ final class RawHttp implements AutoCloseable {
   /// A request as bytes.
   ///
   /// @param token of the one who asks; empty for none
-  static byte[] request(String method, String path, String token, String body) {
+  public static byte[] request(String method, String path, String token, String body) {
+    return request(method, path, token, "", body);
+  }
+
+  /// Encodes a request with further headers, each of which ends with CRLF.
+  public static byte[] request(
+      String method, String path, String token, String headers, String body) {
     byte[] bytes = body.getBytes(UTF_8);
     StringBuilder head = new StringBuilder(256);
     head.append(method).append(' ').append(path).append(" HTTP/1.1\r\nHost: localhost\r\n");
@@ -75,7 +83,7 @@ final class RawHttp implements AutoCloseable {
           .append(bytes.length)
           .append("\r\n");
     }
-    byte[] first = head.append("\r\n").toString().getBytes(ISO_8859_1);
+    byte[] first = head.append(headers).append("\r\n").toString().getBytes(ISO_8859_1);
     byte[] whole = new byte[first.length + bytes.length];
     System.arraycopy(first, 0, whole, 0, first.length);
     System.arraycopy(bytes, 0, whole, first.length, bytes.length);
@@ -83,7 +91,7 @@ final class RawHttp implements AutoCloseable {
   }
 
   /// Asks once, on a connection of its own.
-  static Answer ask(int port, String method, String path, String token, String body)
+  public static Answer ask(int port, String method, String path, String token, String body)
       throws IOException {
     try (RawHttp http = new RawHttp(port)) {
       return http.ask(method, path, token, body);
@@ -91,8 +99,12 @@ final class RawHttp implements AutoCloseable {
   }
 
   Answer ask(String method, String path, String token, String body) throws IOException {
+    return ask(request(method, path, token, body));
+  }
+
+  public Answer ask(byte[] request) throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    out.write(request(method, path, token, body));
+    out.write(request);
     int status = answer(bytes::write);
     return new Answer(status, bytes.toString(UTF_8));
   }

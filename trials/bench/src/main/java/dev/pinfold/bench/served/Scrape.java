@@ -1,7 +1,7 @@
 package dev.pinfold.bench.served;
 
 /// A response of `GET /metrics`.
-record Scrape(String text) {
+public record Scrape(String text) {
 
   /// The value of a figure.
   ///
@@ -14,6 +14,16 @@ record Scrape(String text) {
       }
     }
     throw new IllegalStateException("the server has no metric " + name);
+  }
+
+  /// Returns the sum of a metric's samples, or 0 if it has none.
+  ///
+  /// @param name the name, with labels to select one sample
+  public double sum(String name) {
+    return text.lines()
+        .filter(line -> line.startsWith(name + " ") || line.startsWith(name + "{"))
+        .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+        .sum();
   }
 
   long pins() {

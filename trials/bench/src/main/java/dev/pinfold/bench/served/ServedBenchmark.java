@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 
 /// Runs the server benchmarks. See [Plan#USAGE] for usage.
 public final class ServedBenchmark {
@@ -20,19 +21,24 @@ public final class ServedBenchmark {
     }
     Plan plan;
     try {
-      plan = Plan.parse(arguments);
+      plan = Plan.parse(arguments, Set.of(Part.values()));
     } catch (IllegalArgumentException e) {
       System.err.println(e.getMessage() + "\n" + Plan.USAGE);
       System.exit(2);
       return;
     }
+    prepare(plan);
+    System.exit(run(plan) ? 0 : 1);
+  }
+
+  /// Exits if the server's jar is missing, and arranges for the cleanup at exit.
+  public static void prepare(Plan plan) {
     if (!Files.isRegularFile(plan.jar())) {
       System.err.println("server jar not found: " + plan.jar() + "; build it or pass --jar");
       System.exit(2);
     }
     // Also when it is interrupted: the sets take gigabytes.
     Runtime.getRuntime().addShutdownHook(new Thread(() -> cleanUp(plan)));
-    System.exit(run(plan) ? 0 : 1);
   }
 
   private static void cleanUp(Plan plan) {

@@ -21,10 +21,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Runs `pinfold serve` as a separate process.
-final class ServerProcess implements AutoCloseable {
+public final class ServerProcess implements AutoCloseable {
 
   private static final long START_NANOS_MAX = 300_000_000_000L;
   private static final long STOP_SECONDS_MAX = 60;
@@ -48,19 +49,19 @@ final class ServerProcess implements AutoCloseable {
   }
 
   /// Starts one and waits until it is ready.
-  static ServerProcess start(Plan plan, Path data, String... options) throws IOException {
+  public static ServerProcess start(Plan plan, Path data, String... options) throws IOException {
     ServerProcess server = launch(plan, data, options);
     server.awaitReady();
     return server;
   }
 
   /// Starts one and does not wait.
-  static ServerProcess launch(Plan plan, Path data, String... options) throws IOException {
+  public static ServerProcess launch(Plan plan, Path data, String... options) throws IOException {
     return launch(plan, data, freePorts(3), options);
   }
 
   /// Stops this server, and starts another on the same ports without waiting for it.
-  ServerProcess restart(Plan plan, Path data, String... options) throws IOException {
+  public ServerProcess restart(Plan plan, Path data, String... options) throws IOException {
     close();
     return launch(plan, data, new int[] {clusterPort, pinningPort, adminPort}, options);
   }
@@ -116,14 +117,19 @@ final class ServerProcess implements AutoCloseable {
             .start());
   }
 
-  /// Starts an agent of this server. Its output goes to the server's log.
-  Process startAgent(Plan plan, URI daemon, String peer) throws IOException {
+  /// Starts an agent of the given servers. Its output goes to the log of the first.
+  public static Process startAgent(
+      Plan plan, List<ServerProcess> servers, URI daemon, String peer, String... options)
+      throws IOException {
+    String addresses =
+        servers.stream()
+            .map(server -> "http://127.0.0.1:" + server.adminPort)
+            .collect(Collectors.joining(","));
     List<String> words =
-        List.of(
-            "agent",
-            "--server=http://127.0.0.1:" + adminPort,
-            "--ipfs=" + daemon,
-            "--peer=" + peer);
+        new ArrayList<>(
+            List.of("agent", "--server=" + addresses, "--ipfs=" + daemon, "--peer=" + peer));
+    words.addAll(List.of(options));
+    Path log = servers.getFirst().log;
     Process agent =
         pinfold(plan, plan.jvm(), words)
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
@@ -138,7 +144,7 @@ final class ServerProcess implements AutoCloseable {
     return process;
   }
 
-  ProcessHandle handle() {
+  public ProcessHandle handle() {
     return process.toHandle();
   }
 
@@ -186,7 +192,7 @@ final class ServerProcess implements AutoCloseable {
 
   /// Ports that are below those that systems give to clients: who tries to connect to one of these
   /// before anybody listens could be given the very same, and would be connected with itself.
-  static int[] freePorts(int count) {
+  public static int[] freePorts(int count) {
     int[] ports = new int[count];
     int found = 0;
     while (found < count) {
@@ -205,7 +211,7 @@ final class ServerProcess implements AutoCloseable {
   }
 
   /// Runs a command of `pinfold` to its end, and returns what it said.
-  static String run(Plan plan, String... words) throws IOException, InterruptedException {
+  public static String run(Plan plan, String... words) throws IOException, InterruptedException {
     return run(plan, Stream.empty(), words);
   }
 
@@ -259,7 +265,7 @@ final class ServerProcess implements AutoCloseable {
     }
   }
 
-  void awaitReady() throws IOException {
+  public void awaitReady() throws IOException {
     await(adminPort, "/health/ready");
   }
 
@@ -267,11 +273,11 @@ final class ServerProcess implements AutoCloseable {
     return clusterPort;
   }
 
-  int pinningPort() {
+  public int pinningPort() {
     return pinningPort;
   }
 
-  int adminPort() {
+  public int adminPort() {
     return adminPort;
   }
 
@@ -284,7 +290,7 @@ final class ServerProcess implements AutoCloseable {
     return answer.substring(from, answer.indexOf('"', from));
   }
 
-  Scrape scrape() throws IOException {
+  public Scrape scrape() throws IOException {
     return new Scrape(RawHttp.ask(adminPort, "GET", "/metrics", "", "").orThrow());
   }
 
@@ -300,19 +306,19 @@ final class ServerProcess implements AutoCloseable {
   }
 
   /// The time of processors that it has used so far.
-  long processorNanos() {
+  public long processorNanos() {
     return process.toHandle().info().totalCpuDuration().orElse(Duration.ZERO).toNanos();
   }
 
   /// How many threads (`task`) or open files (`fd`) it has.
-  long count(String what) throws IOException {
+  public long count(String what) throws IOException {
     try (Stream<Path> all = Files.list(Path.of("/proc/" + process.pid(), what))) {
       return all.count();
     }
   }
 
   /// A figure of its memory as Linux has it, in bytes: `VmHWM` is the most that it has had.
-  long memoryBytes(String name) throws IOException {
+  public long memoryBytes(String name) throws IOException {
     for (String line : Files.readAllLines(Path.of("/proc/" + process.pid() + "/status"))) {
       if (line.startsWith(name + ":")) {
         return Long.parseLong(line.replaceAll("[^0-9]", "")) << 10;
@@ -322,7 +328,7 @@ final class ServerProcess implements AutoCloseable {
   }
 
   /// Ends it as a loss of power would.
-  void kill() throws InterruptedException {
+  public void kill() throws InterruptedException {
     process.destroyForcibly();
     process.waitFor();
     RUNNING.remove(process);

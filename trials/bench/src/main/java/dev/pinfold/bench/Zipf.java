@@ -1,14 +1,14 @@
-package dev.pinfold.bench.locks;
+package dev.pinfold.bench;
 
 import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
 /// Samples a Zipf distribution: rank k has a probability proportional to k^-exponent.
-final class Zipf {
+public final class Zipf {
 
   private final double[] upTo;
 
-  Zipf(int count, double exponent) {
+  public Zipf(int count, double exponent) {
     this.upTo = new double[count];
     double sum = 0;
     for (int i = 0; i < count; i++) {
@@ -20,7 +20,7 @@ final class Zipf {
     }
   }
 
-  int next(RandomGenerator random) {
+  public int next(RandomGenerator random) {
     int at = Arrays.binarySearch(upTo, random.nextDouble());
     return Math.min(at < 0 ? -at - 1 : at, upTo.length - 1);
   }

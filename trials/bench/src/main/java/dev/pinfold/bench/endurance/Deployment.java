@@ -1,0 +1,137 @@
+package dev.pinfold.bench.endurance;
+
+import dev.pinfold.bench.served.PinSets;
+import dev.pinfold.bench.served.Plan;
+import dev.pinfold.bench.served.RawHttp;
+import dev.pinfold.bench.served.Scrape;
+import dev.pinfold.bench.served.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// The servers under test: one server or three members, with a backup, a Parquet feed, the search
+/// index and webhooks. Retention periods are short, so that deletion runs during the benchmark.
+///
+/// Thread-safe.
+final class Deployment implements AutoCloseable {
+
+  static final String FEED = "lake";
+
+  private static final Duration DOWNTIME = Duration.ofSeconds(15);
+
+  private final Plan plan;
+  private final Path archive;
+  private final Path lake;
+  private final List<Path> directories = new ArrayList<>();
+  private final List<String[]> settings = new ArrayList<>();
+  private final List<ServerProcess> servers = new CopyOnWriteArrayList<>();
+
+  /// Starts the servers on a copy of the loaded pins, and waits until they are ready.
+  Deployment(Options options, PinSets sets) throws IOException, InterruptedException {
+    this.plan = options.plan();
+    this.archive = sets.empty("archive");
+    this.lake = sets.empty("lake");
+    int size = options.cluster() ? 3 : 1;
+    int[] ports = ServerProcess.freePorts(size);
+    String members =
+        IntStream.range(0, size)
+            .mapToObj(node -> "m" + node + "=127.0.0.1:" + ports[node])
+            .collect(Collectors.joining(","));
+    for (int node = 0; node < size; node++) {
+      String name = "m" + node;
+      List<String> words = new ArrayList<>(commonSettings());
+      if (options.cluster()) {
+        words.addAll(List.of("--store=replicated", "--cluster=" + members, "--member=" + name));
+      }
+      directories.add(node == 0 ? sets.copy(sets.loadedOnly(plan.pins()), name) : sets.empty(name));
+      settings.add(words.toArray(String[]::new));
+      servers.add(ServerProcess.launch(plan, directories.get(node), settings.get(node)));
+    }
+    for (ServerProcess server : servers) {
+      server.awaitReady();
+    }
+  }
+
+  private List<String> commonSettings() {
+    return List.of(
+        "--set=operations-kept=5m",
+        "--set=search.index=always",
+        "--set=webhooks.allowed-networks=[127.0.0.1/32]",
+        "--set=backup.to=" + archive,
+        "--set=backup.base-every=15m",
+        "--set=backup.keep-moments=15m",
+        "--set=backup.verify-every=0s",
+        "--set=feeds." + FEED + ".to=parquet",
+        "--set=feeds." + FEED + ".url=" + lake,
+        "--set=feeds." + FEED + ".heartbeat=30s");
+  }
+
+  /// Returns the current processes. A restarted server keeps its position and its ports.
+  List<ServerProcess> servers() {
+    return Collections.unmodifiableList(servers);
+  }
+
+  List<Path> directories() {
+    return Collections.unmodifiableList(directories);
+  }
+
+  Path archive() {
+    return archive;
+  }
+
+  Path lake() {
+    return lake;
+  }
+
+  /// Returns the position of the leader, waiting for an election if necessary.
+  private int leader() throws IOException, InterruptedException {
+    Await.until("a leader", () -> findLeader() >= 0);
+    int leader = findLeader();
+    return leader >= 0 ? leader : leader();
+  }
+
+  private int findLeader() throws IOException {
+    for (int node = 0; node < servers.size(); node++) {
+      ServerProcess server = servers.get(node);
+      if (servers.size() == 1
+          || (isReady(server) && server.scrape().sum("pinfold_member_leads") == 1)) {
+        return node;
+      }
+    }
+    return -1;
+  }
+
+  private static boolean isReady(ServerProcess server) {
+    try {
+      return RawHttp.ask(server.adminPort(), "GET", "/health/ready", "", "").status() == 200;
+    } catch (IOException _) {
+      return false;
+    }
+  }
+
+  /// Returns the metrics of the leader, which runs the background work.
+  Scrape scrapeLeader() throws IOException, InterruptedException {
+    return servers.get(leader()).scrape();
+  }
+
+  /// Kills the leader, and restarts it after the others have had time to elect a new one.
+  void failOver() throws IOException, InterruptedException {
+    int node = leader();
+    ServerProcess killed = servers.get(node);
+    killed.kill();
+    Thread.sleep(DOWNTIME);
+    servers.set(node, killed.restart(plan, directories.get(node), settings.get(node)));
+    servers.get(node).awaitReady();
+  }
+
+  @Override
+  public void close() {
+    servers.forEach(ServerProcess::close);
+  }
+}

@@ -1,0 +1,73 @@
+package dev.pinfold.bench.endurance;
+
+import dev.pinfold.bench.Crew;
+import dev.pinfold.bench.endurance.Workload.Kind;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import org.HdrHistogram.Histogram;
+import org.HdrHistogram.Recorder;
+
+/// Sends the workload's requests on schedule. Latency counts from the time at which a request was
+/// due, so a stall also counts for the requests that had to wait for a client.
+///
+/// Thread-safe.
+final class Generator {
+
+  private static final int CLIENTS = 64;
+
+  private final Workload workload;
+  private final Map<Kind, Recorder> latencies = new EnumMap<>(Kind.class);
+  private final AtomicLong seeds = new AtomicLong();
+
+  Generator(Workload workload) {
+    this.workload = workload;
+    for (Kind kind : Kind.values()) {
+      latencies.put(kind, new Recorder(2));
+    }
+  }
+
+  /// Runs the workload, and returns the number of requests.
+  ///
+  /// @param perSecond the request rate, or 0 to send as fast as the servers respond
+  /// @param cancelled whether to stop early
+  long run(double perSecond, Duration time, BooleanSupplier cancelled)
+      throws IOException, InterruptedException {
+    AtomicLong next = new AtomicLong();
+    long start = System.nanoTime();
+    Crew.run(
+        CLIENTS,
+        (_, crew) -> {
+          try (Workload.Session session =
+              workload.new Session(new SplittableRandom(seeds.incrementAndGet()))) {
+            while (!crew.hasFailed() && !cancelled.getAsBoolean()) {
+              long number = next.getAndIncrement();
+              long due =
+                  perSecond == 0 ? System.nanoTime() : start + (long) (number * 1e9 / perSecond);
+              if (due - start >= time.toNanos()) {
+                return;
+              }
+              for (long now = System.nanoTime(); now < due; now = System.nanoTime()) {
+                LockSupport.parkNanos(due - now);
+              }
+              Recorder recorder = Objects.requireNonNull(latencies.get(session.next()));
+              recorder.recordValue((System.nanoTime() - due) / 1_000);
+            }
+          }
+        });
+    return next.get() - CLIENTS;
+  }
+
+  /// Returns the latencies since the previous call, in microseconds.
+  Map<Kind, Histogram> takeLatencies() {
+    Map<Kind, Histogram> taken = new EnumMap<>(Kind.class);
+    latencies.forEach((kind, recorder) -> taken.put(kind, recorder.getIntervalHistogram()));
+    return taken;
+  }
+}

@@ -1,0 +1,148 @@
+package dev.pinfold.bench.endurance;
+
+import dev.pinfold.bench.Conditions;
+import dev.pinfold.bench.endurance.Workload.Kind;
+import dev.pinfold.bench.served.PinSets;
+import dev.pinfold.bench.served.Scrape;
+import dev.pinfold.bench.served.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import org.HdrHistogram.Histogram;
+
+/// Samples latencies, resources and backlogs. Resources are summed over all servers.
+///
+/// Not thread-safe.
+final class Sampler {
+
+  static final String P99 = "p99 (ms)";
+
+  private static final double MIB = 1 << 20;
+
+  private final Deployment deployment;
+  private final Generator generator;
+  private final WebhookReceiver webhooks;
+  private final Map<String, Series> series = new LinkedHashMap<>();
+
+  /// The last value of each counter, by process id and name.
+  private final Map<String, Double> counters = new HashMap<>();
+
+  private Conditions conditions = new Conditions();
+  private long sampledAt = System.nanoTime();
+
+  /// Starts the first interval.
+  Sampler(Deployment deployment, Generator generator, WebhookReceiver webhooks)
+      throws IOException, InterruptedException {
+    this.deployment = deployment;
+    this.generator = generator;
+    this.webhooks = webhooks;
+    sample();
+    series.clear();
+  }
+
+  List<Series> all() {
+    return List.copyOf(series.values());
+  }
+
+  Series get(String name) {
+    return Objects.requireNonNull(series.get(name));
+  }
+
+  /// Ends an interval. No server may be down.
+  void sample() throws IOException, InterruptedException {
+    long now = System.nanoTime();
+    double seconds = (now - sampledAt) / 1e9;
+    sampledAt = now;
+    latencies(seconds);
+    processes(seconds);
+    Scrape leader = deployment.scrapeLeader();
+    disk(leader);
+    backlogs(leader);
+  }
+
+  private void add(String name, double noise, double value) {
+    series.computeIfAbsent(name, _ -> new Series(name, noise)).values().add(value);
+  }
+
+  private void latencies(double seconds) {
+    Map<Kind, Histogram> kinds = generator.takeLatencies();
+    Histogram all = new Histogram(2);
+    kinds.values().forEach(all::add);
+    add("Requests per second", 0, all.getTotalCount() / seconds);
+    add("p50 (ms)", 0, all.getValueAtPercentile(50) / 1e3);
+    add(P99, 0, all.getValueAtPercentile(99) / 1e3);
+    add("Maximum latency (ms)", 0, all.getMaxValue() / 1e3);
+    kinds.forEach(
+        (kind, micros) ->
+            add(
+                "p99: " + kind.name().toLowerCase(Locale.ROOT).replace('_', ' ') + " (ms)",
+                0,
+                micros.getValueAtPercentile(99) / 1e3));
+  }
+
+  private void processes(double seconds) throws IOException {
+    double processor = 0;
+    double collecting = 0;
+    double memory = 0;
+    double heap = 0;
+    double threads = 0;
+    double files = 0;
+    for (ServerProcess server : deployment.servers()) {
+      Scrape scrape = server.scrape();
+      processor += increase(server, "cpu", server.processorNanos() / 1e9);
+      collecting += increase(server, "gc", scrape.sum("jvm_gc_collection_seconds_sum"));
+      memory += server.memoryBytes("RssAnon");
+      heap += scrape.sum("jvm_memory_pool_collection_used_bytes");
+      threads += server.count("task");
+      files += server.count("fd");
+    }
+    add("CPU of the servers (cores)", 0, processor / seconds);
+    add("CPU of other work (% of the machine)", 0, 100 * conditions.othersShare());
+    conditions = new Conditions();
+    add("Garbage collection (% of the time)", 0, 100 * collecting / seconds);
+    add("Memory without mapped files (MiB)", 16, memory / MIB);
+    add("Heap after collection (MiB)", 16, heap / MIB);
+    add("Threads", 8, threads);
+    add("Open files", 16, files);
+  }
+
+  private double increase(ServerProcess server, String counter, double value) {
+    Double before = counters.put(server.handle().pid() + counter, value);
+    return before == null ? value : value - before;
+  }
+
+  private void disk(Scrape leader) throws IOException {
+    double data = 0;
+    for (Path directory : deployment.directories()) {
+      data += PinSets.bytes(directory);
+    }
+    add("Data directories (MiB)", 64, data / MIB);
+    add("Backup archive (MiB)", 64, PinSets.bytes(deployment.archive()) / MIB);
+    // The feed keeps the whole history, so its files are expected to grow.
+    add("Parquet files (MiB)", 0, PinSets.bytes(deployment.lake()) / MIB);
+    add("Pins", 0, leader.sum("ipfscluster_pins"));
+  }
+
+  private void backlogs(Scrape leader) {
+    add("Pending compaction (MiB)", 256, leader.sum("pinfold_store_bytes_to_compact") / MIB);
+    add("Unfinished placements", 1_000, unfinishedPlacements(leader));
+    add("Parquet lag (s)", 30, feedLag(leader, Deployment.FEED));
+    add("Search index lag (s)", 5, feedLag(leader, "index"));
+    add("Backup lag (s)", 5, leader.sum("pinfold_backup_lag_seconds"));
+    add("Queued webhook messages", 500, leader.sum("pinfold_webhook_pending_messages"));
+    add("Overdue events and expiries", 500, (double) webhooks.overdue());
+  }
+
+  static double unfinishedPlacements(Scrape leader) {
+    return leader.sum("pinfold_placements") - leader.sum("pinfold_placements{status=\"pinned\"}");
+  }
+
+  static double feedLag(Scrape leader, String feed) {
+    return leader.sum("pinfold_feed_lag_seconds{feed=\"" + feed + "\"}");
+  }
+}

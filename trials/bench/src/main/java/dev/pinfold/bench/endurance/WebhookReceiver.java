@@ -1,0 +1,77 @@
+package dev.pinfold.bench.endurance;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+
+/// Receives webhook events, and tracks those that are still expected.
+///
+/// Thread-safe.
+final class WebhookReceiver implements AutoCloseable {
+
+  private record Event(String type, String cid) {}
+
+  private final HttpServer server;
+
+  /// The time from which each event is due, in epoch milliseconds.
+  private final Map<Event, Long> expected = new ConcurrentHashMap<>();
+
+  private final LongAdder gaps = new LongAdder();
+
+  WebhookReceiver() throws IOException {
+    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1_024);
+    server.createContext("/", this::receive);
+    server.start();
+  }
+
+  String url() {
+    return "http://127.0.0.1:" + server.getAddress().getPort() + "/";
+  }
+
+  /// Call this before sending the request, because the event can arrive before the response.
+  void expect(String type, String cid, long dueMillis) {
+    expected.put(new Event(type, cid), dueMillis);
+  }
+
+  void forget(String type, String cid) {
+    expected.remove(new Event(type, cid));
+  }
+
+  private void receive(HttpExchange exchange) throws IOException {
+    try (exchange) {
+      JsonNode event = Client.JSON.readTree(exchange.getRequestBody().readAllBytes());
+      String type = event.path("type").asText();
+      String cid = event.path("data").path("cid").asText();
+      forget(type, cid);
+      switch (type) {
+        // The server does not report a status of a request that has been removed meanwhile.
+        case "pin.removed", "pin.expired" -> forget("pin.pinned", cid);
+        case "webhook.events_missed" -> gaps.increment();
+        default -> {}
+      }
+      exchange.sendResponseHeaders(204, -1);
+    }
+  }
+
+  /// Returns the number of events that are due and have not arrived.
+  long overdue() {
+    long now = System.currentTimeMillis();
+    return expected.values().stream().filter(due -> due <= now).count();
+  }
+
+  /// Returns how often the server has announced that events were lost.
+  long gaps() {
+    return gaps.sum();
+  }
+
+  @Override
+  public void close() {
+    server.stop(0);
+  }
+}
