@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -91,9 +92,14 @@ final class Deployment implements AutoCloseable {
 
   /// Returns the position of the leader, waiting for an election if necessary.
   private int leader() throws IOException, InterruptedException {
-    Await.until("a leader", () -> findLeader() >= 0);
-    int leader = findLeader();
-    return leader >= 0 ? leader : leader();
+    AtomicInteger leader = new AtomicInteger();
+    Await.until(
+        "a leader",
+        () -> {
+          leader.set(findLeader());
+          return leader.get() >= 0;
+        });
+    return leader.get();
   }
 
   private int findLeader() throws IOException {

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/// One measurement per minute.
+/// One measurement per minute, which is NaN if the server did not export its metric.
 ///
 /// @param noise for a resource or a backlog, the growth that is too small to be a trend; otherwise
 ///     0
@@ -19,7 +19,11 @@ record Series(String name, double noise, List<Double> values) {
   }
 
   double max() {
-    return values.stream().mapToDouble(Double::doubleValue).max().orElse(0);
+    return values.stream()
+        .mapToDouble(Double::doubleValue)
+        .filter(Double::isFinite)
+        .max()
+        .orElse(0);
   }
 
   /// Returns the median of the last third of the run, relative to that of the middle third. The

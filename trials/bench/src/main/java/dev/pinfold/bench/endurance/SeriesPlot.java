@@ -49,10 +49,11 @@ final class SeriesPlot {
     label(INNER_WIDTH, INNER_HEIGHT + 13, values.size() + " min");
     put("<polyline fill=\"none\" stroke=\"#0072b2\" stroke-width=\"1.5\" points=\"");
     for (int minute = 1; minute <= values.size(); minute++) {
-      put(
-          "%.1f,%.1f ",
-          (double) INNER_WIDTH * minute / values.size(),
-          INNER_HEIGHT * (1 - values.get(minute - 1) / top));
+      double value = values.get(minute - 1);
+      if (Double.isFinite(value)) {
+        double across = (double) INNER_WIDTH * minute / values.size();
+        put("%.1f,%.1f ", across, INNER_HEIGHT * (1 - value / top));
+      }
     }
     put("\"/>%n</g>%n");
   }

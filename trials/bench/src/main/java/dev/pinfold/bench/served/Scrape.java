@@ -16,14 +16,15 @@ public record Scrape(String text) {
     throw new IllegalStateException("the server has no metric " + name);
   }
 
-  /// Returns the sum of a metric's samples, or 0 if it has none.
+  /// Returns the sum of a metric's samples, or NaN if it has none.
   ///
   /// @param name the name, with labels to select one sample
   public double sum(String name) {
     return text.lines()
         .filter(line -> line.startsWith(name + " ") || line.startsWith(name + "{"))
         .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
-        .sum();
+        .reduce(Double::sum)
+        .orElse(Double.NaN);
   }
 
   long pins() {
