@@ -86,9 +86,11 @@ abstract class ReconciliationContract extends ContractSection {
 
   @Test
   void aDigestChangesByTheTermOfEachPinnedPlacement() {
+    // Digests may jump at a failover, which the replicated store has during a test's first calls.
+    placeOnA();
     List<Long> start = store.digests("a");
     List<Long> other = store.digests("b");
-    Cid cid = v1(1);
+    Cid cid = v1(101);
     int bucket = PinDigests.bucket(cid);
     done(keyed(ALICE, cid, some(2, 2), on("a", "b")));
     done(told(cid, "a", Observation.PINNING));
@@ -101,7 +103,7 @@ abstract class ReconciliationContract extends ContractSection {
     done(new Command.Verify(cid, "a", false));
     assertEquals(Map.of(), changesOfA(start));
 
-    Cid direct = v0(2);
+    Cid direct = v0(102);
     done(keyed(ALICE, direct, some(1, 1).toBuilder().mode(PinMode.DIRECT).build(), on("a")));
     settle(direct);
     assertEquals(
