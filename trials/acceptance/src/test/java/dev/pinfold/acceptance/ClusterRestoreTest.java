@@ -165,7 +165,8 @@ class ClusterRestoreTest {
                 .substring(1));
     ServerProcess survivor = servers.get((leader + 1) % 3);
     Backup backup = new Backup(survivor);
-    Cluster cluster = Cluster.connect(List.of(address((leader + 1) % 3, 1)), null);
+    awaitShards(survivor, 2);
+    Cluster cluster = Cluster.connect(List.of(address((leader + 1) % 3, 0)), null);
     open.add(cluster);
     MongoClient client = driver("", 0, 1, 2);
     Bank bank = new Bank(client);
