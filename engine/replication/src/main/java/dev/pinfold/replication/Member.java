@@ -287,7 +287,7 @@ public final class Member implements AutoCloseable {
   /// A node has many shard replicas, and only their leaders report on the state of their groups.
   private boolean needsNoRecentReports() {
     Session session = supervisor.session();
-    return tenant.keepsMembers()
+    return tenant.sharesProcess()
         && session != null
         && session.state() == Report.State.FOLLOWER
         && session.leader() != null

@@ -66,7 +66,7 @@ final class Session implements JournalMachine.Observer, AutoCloseable {
     MemberOptions.Tuning tuning = context.options().tuning();
     this.context = context;
     this.replica = replica;
-    this.tracksStaleness = !tenant.keepsMembers();
+    this.tracksStaleness = !tenant.sharesProcess();
     this.self = Objects.requireNonNull(home.membership());
     this.machine = new JournalMachine(replica, self.position(), context.format(), this);
     this.readership = new Readership(replica, home.scratch(), this::leadersEnd);

@@ -29,9 +29,13 @@ public interface Tenant {
 
   /// Returns whether the application manages membership itself. If so, a member that is not in the
   /// member list does not log a request to add it, and members do not watch for other clusters.
-  /// Followers then also poll the other members less often, and measure their staleness only on
-  /// demand.
   default boolean keepsMembers() {
+    return false;
+  }
+
+  /// Returns whether the process runs many members, so that an idle one must use little CPU. If so,
+  /// followers poll the other members less often, and measure their staleness only on demand.
+  default boolean sharesProcess() {
     return false;
   }
 }

@@ -89,6 +89,11 @@ final class RunningReplica implements Tenant, AutoCloseable {
     return true;
   }
 
+  @Override
+  public boolean sharesProcess() {
+    return true;
+  }
+
   int shard() {
     return shard;
   }

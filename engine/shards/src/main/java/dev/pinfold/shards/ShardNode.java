@@ -362,8 +362,7 @@ public final class ShardNode implements AutoCloseable {
   }
 
   /// Returns whether this node has lost contact with both the directory and the other nodes.
-  /// Clients
-  /// should then use another node.
+  /// Clients should then use another node.
   public boolean isIsolated() {
     return map.nodes().size() > 1
         && System.nanoTime() - heard > SILENCE.toNanos()
