@@ -9,6 +9,8 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import dev.pinfold.base.tls.PemContext;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,8 +30,8 @@ final class Machines implements AutoCloseable {
 
   private static final String TOKEN = "the-admin-token-of-this-test-cluster";
 
-  /// Tells these from those of tests that run beside them.
-  private final int net = ThreadLocalRandom.current().nextInt(256);
+  /// The third byte of the client addresses. The tests of shard nodes use the values from 128.
+  private final int net = unusedNet(128);
 
   private final String name = "pf" + ProcessHandle.current().pid();
   private final Path directory;
@@ -56,6 +58,19 @@ final class Machines implements AutoCloseable {
             done
             """)
         .orFail();
+  }
+
+  /// Starts at a random value, because concurrent tests may be searching at the same time.
+  private static int unusedNet(int limit) throws IOException {
+    int first = ThreadLocalRandom.current().nextInt(limit);
+    for (int i = 0; i < limit; i++) {
+      int net = (first + i) % limit;
+      if (NetworkInterface.getByInetAddress(InetAddress.ofLiteral("198.18." + net + ".1"))
+          == null) {
+        return net;
+      }
+    }
+    throw new IOException("all test networks in 198.18.0.0/17 are in use");
   }
 
   private Programs.Ended shell(String script) throws IOException, InterruptedException {

@@ -32,8 +32,9 @@ public final class Nodes implements AutoCloseable {
 
   private static final int MOST = 6;
 
-  /// Tell these from those of tests that run beside them.
-  private final int net = ThreadLocalRandom.current().nextInt(1, 255);
+  /// The third byte of the addresses. The acceptance tests use the values below 128.
+  private final int net = ThreadLocalRandom.current().nextInt(128, 256);
+
   private final String name = "ps" + Long.toHexString(ProcessHandle.current().pid()) + "x" + net;
 
   private final Path directory;
