@@ -1,15 +1,19 @@
 package dev.pinfold.bench.endurance;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.pinfold.bench.PinLines;
 import dev.pinfold.bench.Report;
 import dev.pinfold.bench.endurance.Account.Holding;
 import dev.pinfold.bench.endurance.Account.PinSeconds;
 import dev.pinfold.bench.endurance.Account.Time;
+import dev.pinfold.bench.served.Client;
 import dev.pinfold.bench.served.Plan;
 import dev.pinfold.bench.served.ServerProcess;
+import dev.pinfold.bench.served.SimulatedPeers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -92,7 +96,7 @@ final class Audit {
   int backup(Path archive, Path data) throws IOException, InterruptedException {
     ServerProcess.run(plan, "restore", "--from=" + archive, data.toString());
     try (ServerProcess server = ServerProcess.start(plan, data);
-        SimulatedPeers _ = new SimulatedPeers(List.of(server))) {
+        SimulatedPeers _ = SimulatedPeers.working(List.of(server), PinLines.PEERS, Duration.ZERO)) {
       return store(List.of(server));
     }
   }

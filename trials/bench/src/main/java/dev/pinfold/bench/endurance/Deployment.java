@@ -26,16 +26,13 @@ final class Deployment implements AutoCloseable {
 
   private static final Duration DOWNTIME = Duration.ofSeconds(15);
 
-  private final Plan plan;
   private final Path archive;
   private final Path lake;
-  private final List<Path> directories = new ArrayList<>();
-  private final List<String[]> settings = new ArrayList<>();
   private final List<ServerProcess> servers = new CopyOnWriteArrayList<>();
 
   /// Starts the servers on a copy of the loaded pins, and waits until they are ready.
   Deployment(Options options, PinSets sets) throws IOException, InterruptedException {
-    this.plan = options.plan();
+    Plan plan = options.plan();
     this.archive = sets.empty("archive");
     this.lake = sets.empty("lake");
     int size = options.cluster() ? 3 : 1;
@@ -50,9 +47,8 @@ final class Deployment implements AutoCloseable {
       if (options.cluster()) {
         words.addAll(List.of("--store=replicated", "--cluster=" + members, "--member=" + name));
       }
-      directories.add(node == 0 ? sets.copy(sets.loadedOnly(plan.pins()), name) : sets.empty(name));
-      settings.add(words.toArray(String[]::new));
-      servers.add(ServerProcess.launch(plan, directories.get(node), settings.get(node)));
+      Path data = node == 0 ? sets.copy(sets.loadedOnly(plan.pins()), name) : sets.empty(name);
+      servers.add(ServerProcess.launch(plan, data, words.toArray(String[]::new)));
     }
     for (ServerProcess server : servers) {
       server.awaitReady();
@@ -76,10 +72,6 @@ final class Deployment implements AutoCloseable {
   /// Returns the current processes. A restarted server keeps its position and its ports.
   List<ServerProcess> servers() {
     return Collections.unmodifiableList(servers);
-  }
-
-  List<Path> directories() {
-    return Collections.unmodifiableList(directories);
   }
 
   Path archive() {
@@ -132,7 +124,7 @@ final class Deployment implements AutoCloseable {
     ServerProcess killed = servers.get(node);
     killed.kill();
     Thread.sleep(DOWNTIME);
-    servers.set(node, killed.restart(plan, directories.get(node), settings.get(node)));
+    servers.set(node, killed.restart());
     servers.get(node).awaitReady();
   }
 

@@ -2,18 +2,21 @@ package dev.pinfold.bench.endurance;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.bench.Crew;
+import dev.pinfold.bench.PinLines;
 import dev.pinfold.bench.Report;
 import dev.pinfold.bench.Report.Goal;
+import dev.pinfold.bench.served.Client;
 import dev.pinfold.bench.served.PinSets;
 import dev.pinfold.bench.served.Plan;
+import dev.pinfold.bench.served.Schedule;
 import dev.pinfold.bench.served.Scrape;
 import dev.pinfold.bench.served.ServedBenchmark;
+import dev.pinfold.bench.served.SimulatedPeers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /// Runs the endurance benchmark. See [Options#USAGE] for usage.
@@ -22,6 +25,7 @@ public final class EnduranceBenchmark {
   private static final Report.Part PART = () -> "endurance";
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final Duration REAL_PEER_STEP = Duration.ofMillis(200);
+  private static final Duration PEER_BATCH_TIME = Duration.ofMillis(50);
   private static final double P99_MILLIS_MAX = 25;
   private static final double TREND_MAX = 1.1;
 
@@ -78,7 +82,7 @@ public final class EnduranceBenchmark {
     PinSets sets = new PinSets(options.plan(), report);
     try (WebhookReceiver webhooks = new WebhookReceiver();
         Deployment deployment = new Deployment(options, sets);
-        SimulatedPeers simulated = new SimulatedPeers(deployment.servers());
+        SimulatedPeers simulated = SimulatedPeers.working(deployment.servers(), PinLines.PEERS, PEER_BATCH_TIME);
         RealPeer real = new RealPeer(options.plan(), deployment.servers(), sets.empty("blocks"))) {
       new EnduranceBenchmark(options, report, deployment, webhooks, simulated, real).run();
     }
@@ -167,10 +171,7 @@ public final class EnduranceBenchmark {
   private void sampleEachMinute(Sampler sampler, long start, Crew crew)
       throws IOException, InterruptedException {
     for (int minute = 1; minute <= options.minutes() && !crew.hasFailed(); minute++) {
-      long due = start + minute * MINUTE.toNanos();
-      for (long now = System.nanoTime(); now < due; now = System.nanoTime()) {
-        LockSupport.parkNanos(due - now);
-      }
+      Schedule.sleepUntil(start + minute * MINUTE.toNanos());
       simulated.verifyRunning();
       sampler.sample();
       Series.writeCsv(sampler.all(), options.out().resolve("minutes.csv"));

@@ -2,6 +2,7 @@ package dev.pinfold.bench.endurance;
 
 import dev.pinfold.bench.Crew;
 import dev.pinfold.bench.endurance.Workload.Kind;
+import dev.pinfold.bench.served.Schedule;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -9,7 +10,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
@@ -40,22 +40,18 @@ final class Generator {
   long run(double perSecond, Duration time, BooleanSupplier cancelled)
       throws IOException, InterruptedException {
     AtomicLong next = new AtomicLong();
-    long start = System.nanoTime();
+    Schedule schedule = Schedule.fromNow(perSecond, time);
     Crew.run(
         CLIENTS,
         (_, crew) -> {
           try (Workload.Session session =
               workload.new Session(new SplittableRandom(seeds.incrementAndGet()))) {
             while (!crew.hasFailed() && !cancelled.getAsBoolean()) {
-              long number = next.getAndIncrement();
-              long due =
-                  perSecond == 0 ? System.nanoTime() : start + (long) (number * 1e9 / perSecond);
-              if (due - start >= time.toNanos()) {
+              long due = schedule.due(next.getAndIncrement());
+              if (schedule.isOverAt(due)) {
                 return;
               }
-              for (long now = System.nanoTime(); now < due; now = System.nanoTime()) {
-                LockSupport.parkNanos(due - now);
-              }
+              Schedule.sleepUntil(due);
               Recorder recorder = Objects.requireNonNull(latencies.get(session.next()));
               recorder.recordValue((System.nanoTime() - due) / 1_000);
             }

@@ -40,7 +40,7 @@ record Options(Plan plan, int minutes, boolean cluster, int failoverMinutes, Pat
     int failoverMinutes = quick ? 1 : 10;
     boolean cluster = false;
     Path out = Path.of("target", "endurance");
-    List<String> shared = new ArrayList<>(List.of("--loaded"));
+    List<String> shared = new ArrayList<>();
     while (!words.isEmpty()) {
       String word = words.remove();
       switch (word) {

@@ -3,6 +3,7 @@ package dev.pinfold.bench.endurance;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pinfold.bench.endurance.Account.Holding;
 import dev.pinfold.bench.endurance.Account.Time;
+import dev.pinfold.bench.served.Client;
 import dev.pinfold.bench.served.LocalContent;
 import dev.pinfold.bench.served.Plan;
 import dev.pinfold.bench.served.RawHttp;

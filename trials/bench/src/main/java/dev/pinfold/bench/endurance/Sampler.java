@@ -6,7 +6,6 @@ import dev.pinfold.bench.served.PinSets;
 import dev.pinfold.bench.served.Scrape;
 import dev.pinfold.bench.served.ServerProcess;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -118,8 +117,8 @@ final class Sampler {
 
   private void disk(Scrape leader) throws IOException {
     double data = 0;
-    for (Path directory : deployment.directories()) {
-      data += PinSets.bytes(directory);
+    for (ServerProcess server : deployment.servers()) {
+      data += PinSets.bytes(server.data());
     }
     add("Data directories (MiB)", 64, data / MIB);
     add("Backup archive (MiB)", 64, PinSets.bytes(deployment.archive()) / MIB);

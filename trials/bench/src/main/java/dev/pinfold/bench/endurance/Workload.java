@@ -4,9 +4,11 @@ import dev.pinfold.bench.PinLines;
 import dev.pinfold.bench.Zipf;
 import dev.pinfold.bench.endurance.Account.Holding;
 import dev.pinfold.bench.endurance.Account.Time;
+import dev.pinfold.bench.served.Client;
 import dev.pinfold.bench.served.PinSets;
 import dev.pinfold.bench.served.RawHttp;
 import dev.pinfold.bench.served.ServerProcess;
+import dev.pinfold.bench.served.SimulatedPeers;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -86,7 +88,7 @@ final class Workload {
         if (subscribed) {
           admin.call("POST", path + "/webhooks", "{\"url\":\"" + webhooks.url() + "\"}");
         }
-        String token = field(admin.call("POST", path + "/tokens", "{}"), "token");
+        String token = admin.send(RawHttp.request("POST", path + "/tokens", "", "{}")).field("token");
         accounts.add(new Account(name, token, subscribed));
       }
       long midnight =
@@ -106,16 +108,6 @@ final class Workload {
     return loaded;
   }
 
-  /// Returns a string field without parsing the whole response, which keeps the client cheap.
-  private static String field(String json, String name) {
-    String key = "\"" + name + "\":\"";
-    int from = json.indexOf(key);
-    if (from < 0) {
-      throw new IllegalStateException("the response has no field " + name + ": " + json);
-    }
-    return json.substring(from + key.length(), json.indexOf('"', from + key.length()));
-  }
-
   /// One client of the workload. Not thread-safe.
   final class Session implements AutoCloseable {
     private final Client admin = Client.admin(servers);
@@ -126,7 +118,8 @@ final class Workload {
       this.random = random;
     }
 
-    /// Sends a random request.
+    /// Sends a random request, and returns its kind. An owner without pins lists them instead of
+    /// removing one.
     ///
     /// @throws IllegalStateException if the server rejects it
     Kind next() throws IOException, InterruptedException {
@@ -135,9 +128,9 @@ final class Workload {
       switch (kind) {
         case PIN -> pin(owner, "/pins");
         case PIN_WITH_TTL -> pinWithTtl(owner);
-        case REPLACE -> replace(owner);
-        case UNPIN -> unpin(owner);
-        case UNPIN_LOADED -> unpinLoaded(owner);
+        case REPLACE -> kind = replace(owner);
+        case UNPIN -> kind = unpin(owner);
+        case UNPIN_LOADED -> kind = unpinLoaded(owner);
         case FIRST_PAGE -> list(owner, "");
         case OLDER_PAGE -> list(owner, "&before=" + randomTime());
         case SEARCH -> search(owner);
@@ -175,9 +168,8 @@ final class Workload {
       String body = "{\"cid\":\"" + cid + "\"," + description(number, "meta") + "}";
       long sent = System.currentTimeMillis();
       expect(owner, "pin.pinned", cid, sent);
-      String response = pinning.send(creation("POST", path, owner.token(), number, body)).orThrow();
+      String id = pinning.send(creation("POST", path, owner.token(), number, body)).field("requestid");
       Time created = Time.since(sent);
-      String id = field(response, "requestid");
       owner.add(new Holding(id, cid, PinLines.name(number), SimulatedPeers.size(cid), created));
       return created;
     }
@@ -190,39 +182,41 @@ final class Workload {
       long sent = System.currentTimeMillis();
       expect(owner, "pin.expired", cid, sent + TTL.toMillis());
       String path = "/v1/owners/" + owner.name() + "/pins/" + cid;
-      String response = admin.send(creation("PUT", path, "", number, body)).orThrow();
-      long expires = Instant.parse(field(response, "expire_at")).getEpochSecond();
+      RawHttp.Answer response = admin.send(creation("PUT", path, "", number, body));
+      long expires = Instant.parse(response.field("expire_at")).getEpochSecond();
       owner.bill(Time.since(sent), new Time(expires, expires + EXPIRY_DELAY_MAX.toSeconds()));
     }
 
-    private void replace(Account owner) throws IOException, InterruptedException {
+    private Kind replace(Account owner) throws IOException, InterruptedException {
       Holding old = owner.take(random);
       if (old == null) {
         list(owner, "");
-        return;
+        return Kind.FIRST_PAGE;
       }
       expect(owner, "pin.removed", old.cid(), System.currentTimeMillis());
       owner.bill(old.created(), pin(owner, "/pins/" + old.id()));
+      return Kind.REPLACE;
     }
 
-    private void unpin(Account owner) throws IOException, InterruptedException {
+    private Kind unpin(Account owner) throws IOException, InterruptedException {
       Holding old = owner.take(random);
       if (old == null) {
         list(owner, "");
-        return;
+        return Kind.FIRST_PAGE;
       }
       expect(owner, "pin.removed", old.cid(), System.currentTimeMillis());
       owner.bill(old.created(), delete(pinning, "/pins/" + old.id(), owner.token()));
+      return Kind.UNPIN;
     }
 
-    private void unpinLoaded(Account otherwise) throws IOException, InterruptedException {
+    private Kind unpinLoaded(Account otherwise) throws IOException, InterruptedException {
       OptionalLong number = loaded.take();
       if (number.isEmpty()) {
-        unpin(otherwise);
-        return;
+        return unpin(otherwise);
       }
       String path = "/v1/owners/" + PinSets.OWNER + "/pins/" + PinLines.cid(number.getAsLong());
       accounts.getFirst().bill(loaded.billedSince(), delete(admin, path, ""));
+      return Kind.UNPIN_LOADED;
     }
 
     private Instant randomTime() {

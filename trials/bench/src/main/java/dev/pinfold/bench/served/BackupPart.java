@@ -90,7 +90,7 @@ record BackupPart(Plan plan, PinSets sets, Report report) {
   /// @return the bytes archived for those changes
   private double day(Path data, Path archive, int pins) throws IOException, InterruptedException {
     try (ServerProcess server = start(data, archive, "1d");
-        PretendPeers _ = PretendPeers.start(server)) {
+        SimulatedPeers _ = SimulatedPeers.idle(server)) {
       long begun = System.nanoTime();
       Scrape based = await(server, now -> now.value(BASE) > 0);
       figure(
@@ -150,7 +150,7 @@ record BackupPart(Plan plan, PinSets sets, Report report) {
   /// Counts the requests of a server that has changes in every second.
   private void requests() throws IOException, InterruptedException {
     try (ServerProcess server = start(sets.empty("backup"), sets.empty("archive"), "1d");
-        PretendPeers _ = PretendPeers.start(server)) {
+        SimulatedPeers _ = SimulatedPeers.idle(server)) {
       await(server, now -> now.value(BASE) > 0);
       post(server, 10, Duration.ofSeconds(2));
       Scrape before = server.scrape();

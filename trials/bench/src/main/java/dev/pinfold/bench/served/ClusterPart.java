@@ -37,8 +37,8 @@ record ClusterPart(Plan plan, PinSets sets, Report report) {
       for (ServerProcess member : all) {
         member.awaitReady();
       }
-      try (PretendPeers _ = PretendPeers.start(single);
-          PretendPeers _ = PretendPeers.start(leader)) {
+      try (SimulatedPeers _ = SimulatedPeers.idle(single);
+          SimulatedPeers _ = SimulatedPeers.idle(leader)) {
         int bytes =
             RawHttp.ask(
                     leader.clusterPort(),

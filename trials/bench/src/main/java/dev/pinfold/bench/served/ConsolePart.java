@@ -90,7 +90,7 @@ record ConsolePart(Plan plan, PinSets sets, Report report) {
     try {
       for (int pins : plan.sizes()) {
         try (ServerProcess server = ServerProcess.start(plan, sets.imported(pins, false));
-            PretendPeers _ = PretendPeers.start(server);
+            SimulatedPeers _ = SimulatedPeers.idle(server);
             Browser browser = Browser.open(port)) {
           browser.devTools("Page.addScriptToEvaluateOnNewDocument", Map.of("source", STOPWATCH));
           measure(browser, server, pins);

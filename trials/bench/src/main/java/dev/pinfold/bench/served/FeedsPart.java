@@ -29,7 +29,7 @@ record FeedsPart(Plan plan, PinSets sets, Report report) {
 
   private void measure(String words, String feed, String... options) throws Exception {
     try (ServerProcess server = ServerProcess.start(plan, sets.empty("fed"), options);
-        PretendPeers _ = PretendPeers.start(server)) {
+        SimulatedPeers _ = SimulatedPeers.idle(server)) {
       // Few clients leave a core to the compiler.
       post(server, 4, plan.phase().multipliedBy(2));
       double[] ratios = new double[ROUNDS];

@@ -51,8 +51,7 @@ final class FollowersPart {
     Path data = sets.empty("followers");
     sets.load(data, new PinLines(false), published, "--pinned");
     try (ServerProcess server = ServerProcess.start(plan, data);
-        PretendPeers _ = PretendPeers.start(server);
-        InstantAgents agents = new InstantAgents(server, PinLines.PEERS)) {
+        SimulatedPeers agents = SimulatedPeers.working(List.of(server), PinLines.PEERS, Duration.ZERO)) {
       String publication = "{\"owner\":\"" + PinSets.OWNER + "\"}";
       RawHttp.ask(server.adminPort(), "PUT", "/v1/publications/bench", "", publication).orThrow();
       RawHttp.ask(server.adminPort(), "POST", "/v1/owners", "", "{\"name\":\"own\"}").orThrow();
@@ -88,11 +87,11 @@ final class FollowersPart {
   /// Runs rounds of pins, and sums the server's processor time.
   private final class Pinning {
     private final ServerProcess server;
-    private final InstantAgents agents;
+    private final SimulatedPeers agents;
     private final LongFunction<byte[]> requests;
     private long processorNanos;
 
-    Pinning(ServerProcess server, InstantAgents agents) throws IOException {
+    Pinning(ServerProcess server, SimulatedPeers agents) throws IOException {
       this.server = server;
       this.agents = agents;
       this.requests = Posts.fresh(Posts.PINNING, server.token("own"));

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongFunction;
 import org.HdrHistogram.Histogram;
 
@@ -50,12 +49,12 @@ record OpenLoop(int port, int connections, double perSecond, Duration time) {
         open.add(new RawHttp(port));
         histograms.add(new Histogram(NANOS_MAX, 3));
       }
-      long start = System.nanoTime();
+      Schedule schedule = Schedule.fromNow(perSecond, time);
       Crew.run(
           connections,
           (member, crew) ->
-              work(open.get(member), requests, start, histograms.get(member), shared, crew));
-      double seconds = (System.nanoTime() - start) / 1e9;
+              work(open.get(member), requests, schedule, histograms.get(member), shared, crew));
+      double seconds = (System.nanoTime() - schedule.start()) / 1e9;
       Histogram all = new Histogram(NANOS_MAX, 3);
       histograms.forEach(all::add);
       return new Result(all, shared.failed.get(), shared.answered.get() / seconds);
@@ -69,28 +68,25 @@ record OpenLoop(int port, int connections, double perSecond, Duration time) {
   private void work(
       RawHttp http,
       LongFunction<byte[]> requests,
-      long start,
+      Schedule schedule,
       Histogram histogram,
       Shared shared,
       Crew crew)
       throws IOException {
-    long end = start + time.toNanos();
     while (!crew.hasFailed()) {
       long number = shared.next.getAndIncrement();
-      long now = System.nanoTime();
-      long due = perSecond == 0 ? now : start + (long) (number * 1e9 / perSecond);
-      if (due >= end) {
+      long due = schedule.due(number);
+      if (schedule.isOverAt(due)) {
         return;
       }
-      if (now > end + GRACE_NANOS) {
+      long now = System.nanoTime();
+      if (schedule.isOverAt(now - GRACE_NANOS)) {
         shared.failed.incrementAndGet();
         histogram.recordValue(Math.min(NANOS_MAX, now - due));
         continue;
       }
       byte[] request = requests.apply(number);
-      while ((now = System.nanoTime()) < due) {
-        LockSupport.parkNanos(due - now);
-      }
+      Schedule.sleepUntil(due);
       int status = http.exchange(request);
       histogram.recordValue(Math.min(NANOS_MAX, System.nanoTime() - due));
       shared.answered.incrementAndGet();

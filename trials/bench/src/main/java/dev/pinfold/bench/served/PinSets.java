@@ -54,7 +54,7 @@ public final class PinSets {
     report.note(String.format("creating a data set of %,d pins", pins));
     try (ServerProcess server = ServerProcess.start(plan, set)) {
       // Before there are pins: nothing is swept on their account.
-      try (PretendPeers _ = PretendPeers.start(server)) {
+      try (SimulatedPeers _ = SimulatedPeers.idle(server)) {
         warmUp(server, new PinLines(plain));
         Importing importing = Importing.run(server, OWNER, new PinLines(plain), 0, pins, report);
         mark(set, "imported");
@@ -89,7 +89,7 @@ public final class PinSets {
     if (!has(set, "settled")) {
       report.note("reporting the pins as pinned");
       try (ServerProcess server = ServerProcess.start(plan, set);
-          PretendPeers _ = PretendPeers.start(server)) {
+          SimulatedPeers _ = SimulatedPeers.idle(server)) {
         Settling.run(server, pins, report);
       }
       mark(set, "settled");

@@ -68,7 +68,7 @@ final class PinfoldSystem implements PinningSystem {
 
   @Override
   public double restart() throws IOException {
-    server = server.restart(plan, data, ALL_PEERS);
+    server = server.restart();
     return server.await(server.adminPort(), "/health/ready") / 1e9;
   }
 

@@ -86,7 +86,7 @@ final class PostPart {
 
   void run(Path data) throws Exception {
     try (ServerProcess server = ServerProcess.start(plan, data);
-        PretendPeers _ = PretendPeers.start(server)) {
+        SimulatedPeers _ = SimulatedPeers.idle(server)) {
       String token = server.token(PinSets.OWNER);
       List<Way> ways = new ArrayList<>();
       for (Posts posts : Posts.values()) {

@@ -39,6 +39,18 @@ public final class RawHttp implements AutoCloseable {
       }
       return body;
     }
+
+    /// Returns a string field of a successful response. The body is not parsed, which keeps the
+    /// client cheap.
+    public String field(String name) {
+      String key = "\"" + name + "\":\"";
+      int at = orThrow().indexOf(key);
+      if (at < 0) {
+        throw new IllegalStateException("the response has no field " + name + ": " + body);
+      }
+      int from = at + key.length();
+      return body.substring(from, body.indexOf('"', from));
+    }
   }
 
   private final Socket socket;

@@ -26,7 +26,7 @@ record SearchPart(Plan plan, PinSets sets, Report report) {
     boolean isNew = Files.notExists(data.resolve("search-index"));
     Map<ListKinds, Double> medians = new HashMap<>();
     try (ServerProcess server = ServerProcess.start(plan, data, INDEXED);
-        PretendPeers _ = PretendPeers.start(server)) {
+        SimulatedPeers _ = SimulatedPeers.idle(server)) {
       long start = System.nanoTime();
       awaitFeeds(server);
       if (isNew) {
@@ -65,7 +65,7 @@ record SearchPart(Plan plan, PinSets sets, Report report) {
         "");
     Path aside = Files.move(data.resolve("search-index"), sets.empty("index-aside"));
     try (ServerProcess server = ServerProcess.start(plan, data, "--set=search.index=never");
-        PretendPeers _ = PretendPeers.start(server);
+        SimulatedPeers _ = SimulatedPeers.idle(server);
         RawHttp http = new RawHttp(server.pinningPort())) {
       String token = server.token(PinSets.OWNER);
       for (ListKinds kind : kinds) {

@@ -32,17 +32,21 @@ public final class ServerProcess implements AutoCloseable {
   private static final Set<Process> RUNNING = ConcurrentHashMap.newKeySet();
   private static final AtomicInteger RECORDINGS = new AtomicInteger();
 
+  private final ProcessBuilder command;
   private final Process process;
+  private final Path data;
   private final Path log;
   private final long startNanos;
   private final int clusterPort;
   private final int pinningPort;
   private final int adminPort;
 
-  private ServerProcess(Process process, Path log, long startNanos, int[] ports) {
-    this.process = process;
-    this.log = log;
-    this.startNanos = startNanos;
+  private ServerProcess(ProcessBuilder command, Path data, int... ports) throws IOException {
+    this.command = command;
+    this.data = data;
+    this.log = data.resolve("server.log");
+    this.startNanos = System.nanoTime();
+    this.process = track(command.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())).start());
     this.clusterPort = ports[0];
     this.pinningPort = ports[1];
     this.adminPort = ports[2];
@@ -57,41 +61,33 @@ public final class ServerProcess implements AutoCloseable {
 
   /// Starts one and does not wait.
   public static ServerProcess launch(Plan plan, Path data, String... options) throws IOException {
-    return launch(plan, data, freePorts(3), options);
-  }
-
-  /// Stops this server, and starts another on the same ports without waiting for it.
-  public ServerProcess restart(Plan plan, Path data, String... options) throws IOException {
-    close();
-    return launch(plan, data, new int[] {clusterPort, pinningPort, adminPort}, options);
-  }
-
-  private static ServerProcess launch(Plan plan, Path data, int[] ports, String... options)
-      throws IOException {
+    int[] ports = freePorts(3);
     Files.createDirectories(data);
     List<String> command = new ArrayList<>();
-    List<String> jvm = jvmOptions(plan);
     command.addAll(List.of("serve", "--data", data.toString()));
     command.addAll(List.of("--cluster-listen", "127.0.0.1:" + ports[0]));
     command.addAll(List.of("--pinning-listen", "127.0.0.1:" + ports[1]));
     command.addAll(List.of("--admin-listen", "127.0.0.1:" + ports[2]));
     command.addAll(List.of("--set", "replication.min=2", "--set", "replication.max=2"));
     command.addAll(List.of(options));
-    Path log = data.resolve("server.log");
-    long start = System.nanoTime();
-    Process process =
-        pinfold(plan, jvm, command)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
-            .start();
-    RUNNING.add(process);
-    return new ServerProcess(process, log, start, ports);
+    return new ServerProcess(pinfold(plan, jvmOptions(plan), command), data, ports);
+  }
+
+  /// Stops this server, and starts another with the same options and ports without waiting for it.
+  public ServerProcess restart() throws IOException {
+    close();
+    return new ServerProcess(command, data, clusterPort, pinningPort, adminPort);
+  }
+
+  public Path data() {
+    return data;
   }
 
   private static List<String> jvmOptions(Plan plan) throws IOException {
     List<String> jvm = new ArrayList<>(plan.jvm());
     if (plan.jfr() != null) {
       Files.createDirectories(plan.jfr());
-      Path file = plan.jfr().resolve("server-" + RECORDINGS.incrementAndGet() + ".jfr");
+      Path file = plan.jfr().resolve("server-" + RECORDINGS.incrementAndGet() + "-%p.jfr");
       jvm.add("-XX:StartFlightRecording=settings=profile,filename=" + file);
     }
     return jvm;
@@ -283,11 +279,7 @@ public final class ServerProcess implements AutoCloseable {
 
   /// A token of an owner, for the Pinning Service API.
   String token(String owner) throws IOException {
-    String answer =
-        RawHttp.ask(adminPort, "POST", "/v1/owners/" + owner + "/tokens", "", "{}").orThrow();
-    String key = "\"token\":\"";
-    int from = answer.indexOf(key) + key.length();
-    return answer.substring(from, answer.indexOf('"', from));
+    return RawHttp.ask(adminPort, "POST", "/v1/owners/" + owner + "/tokens", "", "{}").field("token");
   }
 
   public Scrape scrape() throws IOException {

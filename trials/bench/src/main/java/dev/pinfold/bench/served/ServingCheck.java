@@ -45,7 +45,7 @@ record ServingCheck(Plan plan, Part part, Report report, ServerProcess server, i
           token,
           n -> LIST + "name=" + URLEncoder.encode(PinLines.name(n), StandardCharsets.UTF_8));
     }
-    try (PretendPeers _ = PretendPeers.start(server)) {
+    try (SimulatedPeers _ = SimulatedPeers.idle(server)) {
       asAgents("placements listed to 3 agents", this::placements);
       asAgents("placements pinned by 3 agents", this::work);
     }

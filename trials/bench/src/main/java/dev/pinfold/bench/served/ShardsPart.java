@@ -99,7 +99,7 @@ record ShardsPart(Plan plan, PinSets sets, Report report) {
       for (ServerProcess node : nodes) {
         node.awaitReady();
       }
-      try (PretendPeers _ = PretendPeers.start(nodes.getFirst());
+      try (SimulatedPeers _ = SimulatedPeers.idle(nodes.getFirst());
           Cluster cluster = connect()) {
         Collection things = cluster.database().collection("things");
         ClusterPart pins = new ClusterPart(plan, sets, report);

@@ -39,8 +39,8 @@ final class VerificationPart {
 
   void run() throws Exception {
     try (ServerProcess server = ServerProcess.start(plan, load());
-        PretendPeers _ = PretendPeers.start(server, ids(FEW));
-        PretendPeers _ = PretendPeers.start(server, ids(MANY))) {
+        SimulatedPeers _ = SimulatedPeers.idle(server, ids(FEW));
+        SimulatedPeers _ = SimulatedPeers.idle(server, ids(MANY))) {
       List<InTurn.Way> listings = List.of(() -> listAll(server, FEW), () -> listAll(server, MANY));
       InTurn.warmUp(plan.quick() ? 1 : ROUNDS, listings);
       List<Double> millis = InTurn.medians(ROUNDS, listings);

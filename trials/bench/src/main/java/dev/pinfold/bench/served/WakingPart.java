@@ -25,15 +25,14 @@ final class WakingPart {
   void run(Path data, int peers) throws Exception {
     List<String> ids = IntStream.range(0, peers).mapToObj(peer -> "peer-" + peer).toList();
     try (ServerProcess server = ServerProcess.start(plan, data);
-        PretendPeers _ = PretendPeers.start(server, ids);
-        InstantAgents agents = new InstantAgents(server, ids)) {
+        SimulatedPeers agents = SimulatedPeers.working(List.of(server), ids, Duration.ZERO)) {
       post(server);
       measure(server, agents, peers);
     }
     PinSets.delete(data);
   }
 
-  private void measure(ServerProcess server, InstantAgents agents, int peers) throws Exception {
+  private void measure(ServerProcess server, SimulatedPeers agents, int peers) throws Exception {
     Duration time = plan.phase();
     report.begin();
     double before = lookUps(server);

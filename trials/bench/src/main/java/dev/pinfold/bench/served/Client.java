@@ -1,9 +1,7 @@
-package dev.pinfold.bench.endurance;
+package dev.pinfold.bench.served;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import dev.pinfold.bench.served.RawHttp;
-import dev.pinfold.bench.served.ServerProcess;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -15,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 /// or responds with 503.
 ///
 /// Not thread-safe.
-final class Client implements AutoCloseable {
+public final class Client implements AutoCloseable {
 
-  static final JsonMapper JSON = new JsonMapper();
+  public static final JsonMapper JSON = new JsonMapper();
 
   private static final Duration RETRY_FOR = Duration.ofMinutes(2);
   private static final Duration BACKOFF = Duration.ofMillis(100);
@@ -32,25 +30,25 @@ final class Client implements AutoCloseable {
     this.current = ThreadLocalRandom.current().nextInt(ports.length);
   }
 
-  static Client admin(List<ServerProcess> servers) {
+  public static Client admin(List<ServerProcess> servers) {
     return new Client(servers, ServerProcess::adminPort);
   }
 
-  static Client pinning(List<ServerProcess> servers) {
+  public static Client pinning(List<ServerProcess> servers) {
     return new Client(servers, ServerProcess::pinningPort);
   }
 
   /// Sends a request without credentials, and returns the body of its successful response.
-  String call(String method, String path, String body) throws IOException, InterruptedException {
+  public String call(String method, String path, String body) throws IOException, InterruptedException {
     return send(RawHttp.request(method, path, "", body)).orThrow();
   }
 
-  JsonNode get(String path) throws IOException, InterruptedException {
+  public JsonNode get(String path) throws IOException, InterruptedException {
     return JSON.readTree(call("GET", path, ""));
   }
 
   /// Returns the first response that is not 503.
-  RawHttp.Answer send(byte[] request) throws IOException, InterruptedException {
+  public RawHttp.Answer send(byte[] request) throws IOException, InterruptedException {
     long start = System.nanoTime();
     for (retries = 0; ; retries++) {
       try {
@@ -74,7 +72,7 @@ final class Client implements AutoCloseable {
   }
 
   /// Returns whether the last request was sent more than once.
-  boolean wasRetried() {
+  public boolean wasRetried() {
     return retries > 0;
   }
 
