@@ -20,6 +20,7 @@ import dev.pinfold.node.config.ReplicatedConfig;
 import dev.pinfold.node.config.ShardsConfig;
 import dev.pinfold.node.documents.DocumentStore;
 import dev.pinfold.node.documents.DocumentsListener;
+import dev.pinfold.node.feeds.SearchIndex;
 import dev.pinfold.node.lifecycle.Closing;
 import dev.pinfold.node.lifecycle.Readiness;
 import dev.pinfold.node.listen.Apis;
@@ -80,6 +81,7 @@ final class ClusterMember implements Deployment, Tenant {
   private final NodeConfig config;
   private final Readiness readiness = new Readiness();
   private final StandbyChecks checks;
+  private final SearchIndex index;
   private final ClusterPort port;
   private final Member member;
   private final ReplicaReader replica = new ReplicaReader();
@@ -98,6 +100,7 @@ final class ClusterMember implements Deployment, Tenant {
     this.config = process.config();
     this.admitted = config;
     this.checks = new StandbyChecks(config, Parts.ALL);
+    this.index = new SearchIndex(config);
     this.port = new ClusterPort(replicated.listen().socketAddress(), replicated.tls());
     closing.add("cluster port", port::close);
     // The shard node stops after the roles, whose backup and feeds read the documents.
@@ -227,7 +230,7 @@ final class ClusterMember implements Deployment, Tenant {
             name -> tenure.scratch().resolve(name + "-" + UUID.randomUUID());
         Leader leader =
             Leader.start(
-                process, Parts.of(membership), backends, () -> documents, scratch, closing);
+                process, Parts.of(membership, index), backends, () -> documents, scratch, closing);
         leader.announce("this member is now the leader", closing);
         DocumentPinStore.expectRelayed(tenure.database());
         leader.take(admitted);
@@ -236,6 +239,7 @@ final class ClusterMember implements Deployment, Tenant {
       }
       case Readership readership -> {
         Follower follower = Follower.start(process, backends, closing);
+        index.maintain(follower.store(), closing);
         follower.apis().policies().admit(admitted);
         reading = new Running<>(tenure, follower);
         replica.begin(readership, follower.services());

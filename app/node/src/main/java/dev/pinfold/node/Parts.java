@@ -5,6 +5,7 @@ import dev.pinfold.node.backup.BackupPart;
 import dev.pinfold.node.config.NodeConfig;
 import dev.pinfold.node.denylist.DenylistPart;
 import dev.pinfold.node.feeds.FeedsPart;
+import dev.pinfold.node.feeds.SearchIndex;
 import dev.pinfold.node.member.ReplicationPart;
 import dev.pinfold.node.part.Part;
 import dev.pinfold.node.shards.ShardsPart;
@@ -18,19 +19,19 @@ import org.jspecify.annotations.Nullable;
 public final class Parts {
 
   /// The parts of a process that is not a running cluster member.
-  public static final List<Part> ALL = of(null);
+  public static final List<Part> ALL = of(null, null);
 
   private Parts() {}
 
   /// Returns the parts in start order. The volume must be mounted before anything touches the data
   /// directory, and the backup must outlive the feeds to archive their last positions.
-  static List<Part> of(@Nullable Membership membership) {
+  static List<Part> of(@Nullable Membership membership, @Nullable SearchIndex index) {
     return List.of(
         new VolumesPart(),
         new ReplicationPart(membership),
         new ShardsPart(),
         new BackupPart(),
-        new FeedsPart(),
+        new FeedsPart(index),
         new DenylistPart(),
         new WebhooksPart(),
         new ServerInfoPart());

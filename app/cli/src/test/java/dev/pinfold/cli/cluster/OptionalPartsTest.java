@@ -8,10 +8,13 @@ import dev.pinfold.base.Disk;
 import dev.pinfold.base.tls.Authority;
 import dev.pinfold.cli.CommandRun;
 import dev.pinfold.cli.client.RunningServer;
+import dev.pinfold.model.Cid;
+import dev.pinfold.model.Multihash;
 import dev.pinfold.node.config.MemberAddress;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +29,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -147,6 +151,40 @@ class OptionalPartsTest {
     Files.writeString(directory.resolve("missing"), KEY);
     until(first, "cluster", "status");
     until(first, "backup", "verify");
+  }
+
+  @Test
+  @Tag("members")
+  void aFollowerBuildsItsSearchIndexOnceTheLeaderHasOne() throws IOException {
+    RunningServer first = member(1, List.of(1, 2), Map.of());
+    RunningServer second = member(2, List.of(1, 2), Map.of());
+    until(first, "cluster", "status");
+    until(first, "cluster", "transfer", "m1");
+    until(first, "import", pins("early", 0, 10_000));
+    Path index = directory.resolve("m2/search-index/index");
+    assertFalse(Files.exists(index));
+
+    assertTrue(second.run("search", "early-9999.").out().contains("early-9999."));
+    // Lucene writes this file for each segment.
+    await(
+        () -> Stream.ofNullable(index.toFile().list()).flatMap(Stream::of).toList(),
+        files -> files.stream().anyMatch(name -> name.endsWith(".si")));
+    until(first, "import", pins("late", 10_000, 10_001));
+    until(first, "cluster", "transfer", "m2");
+    await(() -> second.run("feed", "status", "index").out(), said -> said.contains("following"));
+    assertTrue(second.run("search", "early-9999.").out().contains("early-9999."));
+    assertTrue(second.run("search", "late-").out().contains("late-10000."));
+  }
+
+  /// Writes a file of pins that are named `PREFIX-NUMBER.jpg`, and returns its path.
+  private String pins(String prefix, int from, int to) throws IOException {
+    List<String> lines = new ArrayList<>();
+    for (int n = from; n < to; n++) {
+      byte[] digest = ByteBuffer.allocate(32).putInt(n).array();
+      Cid cid = Cid.v1(Cid.RAW, Multihash.of(Multihash.SHA2_256, digest));
+      lines.add("{\"cid\": \"%s\", \"name\": \"%s-%d.jpg\"}".formatted(cid, prefix, n));
+    }
+    return Files.write(directory.resolve(prefix + ".json"), lines).toString();
   }
 
   @Test

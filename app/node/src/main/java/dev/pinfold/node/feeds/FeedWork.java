@@ -1,6 +1,5 @@
 package dev.pinfold.node.feeds;
 
-import dev.pinfold.base.Disk;
 import dev.pinfold.base.Threads;
 import dev.pinfold.documents.Database;
 import dev.pinfold.feeds.Sink;
@@ -9,8 +8,6 @@ import dev.pinfold.feeds.carrier.Feed;
 import dev.pinfold.feeds.carrier.FeedPlan;
 import dev.pinfold.feeds.carrier.Notes;
 import dev.pinfold.feeds.search.OpenSearchSink;
-import dev.pinfold.feeds.search.lucene.LuceneIndex;
-import dev.pinfold.feeds.search.lucene.LuceneSink;
 import dev.pinfold.feeds.sources.ChosenPins;
 import dev.pinfold.feeds.sources.CollectionRows;
 import dev.pinfold.feeds.sources.OwnerChoice;
@@ -24,35 +21,25 @@ import dev.pinfold.node.config.SinkKind;
 import dev.pinfold.node.config.StoreKind;
 import dev.pinfold.node.documents.DocumentStore;
 import dev.pinfold.node.part.Part;
+import dev.pinfold.node.store.Store;
 import dev.pinfold.pins.RequestIndex;
 import dev.pinfold.pins.move.Serving;
-import dev.pinfold.pins.service.Services;
 import dev.pinfold.shards.router.ShardedDatabase;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs the change feeds and the embedded search index of a writable node. By default the index is
-/// built on first use, so it costs nothing if nobody searches.
+/// Runs the change feeds of a writable node, and selects the index for its searches.
 /// Thread-safe.
-public final class FeedWork implements Feeds, AutoCloseable {
+final class FeedWork implements Feeds, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FeedWork.class);
-
-  /// Below this number of requests, a scan takes only milliseconds.
-  private static final long INDEXED_FROM = 10_000;
-
-  /// A larger index needs so much disk space that the operator must enable it explicitly.
-  private static final long UNASKED_MAX = 100_000_000;
 
   private static final String SHARDED_NOTES = ShardedDatabase.INTERNAL + "feeds";
 
@@ -66,32 +53,25 @@ public final class FeedWork implements Feeds, AutoCloseable {
   private final Serving serving;
   private final Clock clock;
   private final PinSource pins;
+  private final SearchIndex index;
   private final List<Feed> running = new CopyOnWriteArrayList<>();
   private volatile RequestIndex search = RequestIndex.NONE;
-  private @Nullable LuceneSink index;
   private boolean closed;
 
-  public FeedWork(NodeConfig config, Serving serving, Services services) {
+  FeedWork(NodeConfig config, Store store, SearchIndex index) {
     this.config = config.feeds();
     this.data = config.data().toAbsolutePath();
     this.localDocuments = DocumentStore.localDirectory(config);
     this.isElected = config.replicated() != null;
-    this.serving = serving;
-    this.clock = services.clock();
-    this.pins = new PinSource(() -> serving.now().pins(), services.owners()::nameOf);
+    this.serving = store.mover().serving();
+    this.clock = store.services().clock();
+    this.pins = SearchIndex.pins(store);
+    this.index = index;
   }
 
   /// Starts the feeds without waiting for their sinks.
-  public void start(Part.Context context) {
-    if (config.index() == FeedsConfig.Index.NEVER) {
-      deleteIndex();
-    } else {
-      search = new LuceneIndex(pins, INDEXED_FROM, () -> index(false));
-      serving.use(search);
-      if (config.index() == FeedsConfig.Index.ALWAYS || Files.exists(indexDirectory())) {
-        index(true);
-      }
-    }
+  void start(Part.Context context) {
+    search = index.serve(context.store(), context.closing());
     for (FeedConfig feed : config.all()) {
       DocumentStore documents = context.documents();
       if (feed.collection() == null) {
@@ -157,41 +137,11 @@ public final class FeedWork implements Feeds, AutoCloseable {
     return feed;
   }
 
-  private Path indexDirectory() {
-    return data.resolve("search-index");
-  }
-
-  private void deleteIndex() {
-    try {
-      Disk.deleteTree(indexDirectory());
-    } catch (IOException e) {
-      LOG.warn("cannot delete the search index: {}", e.toString());
-    }
-  }
-
-  private synchronized @Nullable LuceneSink index(boolean isWanted) {
-    if (index == null && !closed && (isWanted || pins.count() <= UNASKED_MAX)) {
-      index = new LuceneSink(indexDirectory(), pins);
-      FeedPlan plan =
-          new FeedPlan(
-              FeedsConfig.INDEX,
-              "lucene " + indexDirectory(),
-              index.pace(),
-              Duration.ofDays(1),
-              Duration.ofMinutes(15),
-              true);
-      Feed feed = new Feed(plan, pins, index, new Notes.InDirectory(indexDirectory()), clock);
-      running.add(feed);
-      feed.start(() -> false);
-    }
-    return index;
-  }
-
   @Override
   public List<Feed> all() {
     // The feeds start concurrently, but are listed in the order of the configuration.
     List<String> names = config.all().stream().map(FeedConfig::name).toList();
-    return running.stream()
+    return Stream.concat(Stream.ofNullable(index.feed()), running.stream())
         .sorted(Comparator.comparingInt(feed -> names.indexOf(feed.plan().name())))
         .toList();
   }

@@ -20,10 +20,19 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Change feeds and the search index.
 public final class FeedsPart implements Part {
   private static final String SUBJECT = "feeds";
+
+  private final @Nullable SearchIndex maintained;
+
+  /// @param maintained the index of a cluster member, which outlives a leader term; null to
+  ///     maintain one in this part
+  public FeedsPart(@Nullable SearchIndex maintained) {
+    this.maintained = maintained;
+  }
 
   @Override
   public Routes<?> routes() {
@@ -34,7 +43,12 @@ public final class FeedsPart implements Part {
   public Starter prepare(NodeConfig config, Closing closing) {
     return context -> {
       Services services = context.store().services();
-      FeedWork feeds = new FeedWork(config, context.store().mover().serving(), services);
+      SearchIndex index = maintained;
+      if (index == null) {
+        index = new SearchIndex(config);
+        index.maintain(context.store(), context.closing());
+      }
+      FeedWork feeds = new FeedWork(config, context.store(), index);
       context.closing().add("feeds", feeds::close);
       feeds.start(context);
       return new Running(

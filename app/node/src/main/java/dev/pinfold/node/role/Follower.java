@@ -11,7 +11,7 @@ import java.util.List;
 
 /// The read-only role, which a cluster member runs while it belongs to the Raft group. It
 /// authenticates requests and serves reads that allow stale data.
-public record Follower(Services services, RoleApis apis) {
+public record Follower(Store store, RoleApis apis) {
 
   /// Starts a follower on the member's database.
   public static Follower start(ServerProcess process, Backends backends, Closing closing) {
@@ -20,8 +20,12 @@ public record Follower(Services services, RoleApis apis) {
     Services services = store.services();
     closing.add("peers", PeerRefresh.start(services.peers(), config.service().heartbeat()));
     return new Follower(
-        services,
+        store,
         RoleApis.build(
             process, store, new Readiness(), new Jobs(services), null, List.of(), closing));
+  }
+
+  public Services services() {
+    return store.services();
   }
 }
