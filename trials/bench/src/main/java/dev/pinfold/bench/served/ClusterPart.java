@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Compares a three-member cluster with a standalone server and with etcd for single pins, and
@@ -84,6 +85,31 @@ record ClusterPart(Plan plan, PinSets sets, Report report) {
         rates.get(3),
         Goal.atLeast(1.5));
     ratio("pins at all members / etcd at all members", rates.get(2), rates.get(4), null);
+    cost("one server", List.of(single.handle()), ways.getFirst());
+    cost("leader, followers", all.stream().map(ServerProcess::handle).toList(), ways.get(1));
+    cost("etcd's members", etcd.processes(), ways.get(3));
+  }
+
+  /// Reports the CPU time that processes use for a write during one more round.
+  private void cost(String who, List<ProcessHandle> processes, InTurn.Way way) throws Exception {
+    List<Duration> before = processes.stream().map(ClusterPart::cpuTime).toList();
+    double writes = way.run() * phase().toSeconds();
+    double[] micros = new double[processes.size()];
+    Arrays.setAll(
+        micros, i -> cpuTime(processes.get(i)).minus(before.get(i)).toNanos() / 1e3 / writes);
+    String each = Arrays.stream(micros).mapToObj(Report::print).collect(Collectors.joining(" + "));
+    report.figure(
+        Plan.Part.CLUSTER,
+        "CPU per write: " + who,
+        0,
+        Arrays.stream(micros).sum(),
+        "us",
+        null,
+        each);
+  }
+
+  private static Duration cpuTime(ProcessHandle process) {
+    return process.info().totalCpuDuration().orElseThrow();
   }
 
   private void reads(ServerProcess leader, ServerProcess follower) throws Exception {

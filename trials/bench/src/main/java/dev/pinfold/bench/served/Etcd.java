@@ -75,6 +75,10 @@ final class Etcd implements AutoCloseable {
     }
   }
 
+  List<ProcessHandle> processes() {
+    return members.stream().map(Process::toHandle).toList();
+  }
+
   private String url(int port) {
     return "http://127.0.0.1:" + ports[port];
   }
