@@ -37,6 +37,9 @@ final class Coordinator implements ShardReader, AutoCloseable {
   private final Set<ShardConnection> begun = new HashSet<>();
   private final Set<ShardConnection> written = new LinkedHashSet<>();
 
+  /// The shards that may be prepared, and have not acknowledged the outcome.
+  private List<ShardConnection> inDoubt = List.of();
+
   /// The catalog epoch in which the transaction looks up collections.
   private final long catalog;
 
@@ -245,6 +248,8 @@ final class Coordinator implements ShardReader, AutoCloseable {
       ended = true;
       return;
     }
+    List<ShardConnection> prepared = written.stream().skip(1).toList();
+    inDoubt = prepared;
     reading(
         () ->
             send(
@@ -255,11 +260,11 @@ final class Coordinator implements ShardReader, AutoCloseable {
                         : new Request.Confirm(),
                 Boolean.class,
                 () -> {}));
-    List<ShardConnection> prepared = written.stream().skip(1).toList();
     reading(() -> decide(decider, prepared));
     ended = true;
     try {
       send(prepared, _ -> new Request.Commit(null), Boolean.class, () -> {});
+      inDoubt = List.of();
     } catch (ProblemException e) {
       // That shard will ask for the decision itself, and blocks readers until it knows.
       LOG.log(
@@ -328,6 +333,9 @@ final class Coordinator implements ShardReader, AutoCloseable {
   @Override
   public void close() {
     ended = true;
+    // A participant reads nothing from its link until it has the decision. If the link returned to
+    // the pool, a participant on this node could send its question to itself, and wait forever.
+    inDoubt.forEach(connection -> connection.conversation().abandon());
     connections.values().forEach(ShardConnection::end);
   }
 }

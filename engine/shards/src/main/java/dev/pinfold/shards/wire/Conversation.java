@@ -110,6 +110,11 @@ public final class Conversation implements AutoCloseable {
     close();
   }
 
+  /// Closes the link instead of returning it to the pool. This also ends a view or transaction.
+  public void abandon() {
+    link.close();
+  }
+
   /// Returns the link to the pool, or closes it if a response is outstanding.
   @Override
   public void close() {
