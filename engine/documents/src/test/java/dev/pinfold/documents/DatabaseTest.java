@@ -250,6 +250,7 @@ class DatabaseTest {
                           assertThrows(
                               ProblemException.class,
                               () -> transaction.put("pins", "a", json("{'x':[1,2],'y':[1,2]}")));
+                          transaction.put("pins", "b", json("{}"));
                           return null;
                         }))));
     assertEquals("{'x':1,'y':2}", text(pins.get("a")));

@@ -48,8 +48,9 @@ public final class Transaction {
   /// Documents with a record above its maximum size.
   private final List<Grown> grown = new ArrayList<>(0);
 
-  /// Set while a write is half done: a failure then leaves a state that must not be committed.
-  private boolean changing;
+  /// The writes that have begun and not finished. One that failed leaves a state that must not be
+  /// committed, even if later writes succeed.
+  private int unfinishedWrites;
 
   private long sequence;
 
@@ -246,7 +247,7 @@ public final class Transaction {
       byte @Nullable [] first,
       byte @Nullable [] packed,
       TypeCounts added) {
-    changing = true;
+    unfinishedWrites++;
     Commit.Counts counts = counts(collection);
     byte[] old = null;
     if (first != null) {
@@ -266,7 +267,7 @@ public final class Transaction {
             : packed == null ? Change.Kind.DELETED : Change.Kind.REPLACED,
         id,
         "");
-    changing = false;
+    unfinishedWrites--;
   }
 
   private void layOut(CollectionState collection, byte[] key, byte[] packed) {
@@ -465,7 +466,7 @@ public final class Transaction {
     CollectionState collection = part.collection();
     boolean indexed = !part.indexes().isEmpty();
     byte[] before = indexed ? DocumentLayout.read(records, part.key()) : null;
-    changing = true;
+    unfinishedWrites++;
     Commit.Counts counts = counts(collection);
     if (old != null) {
       counts.removed().addAll(old, 0, node, collection.schema());
@@ -477,7 +478,7 @@ public final class Transaction {
           part.indexes(), collection, part.key(), before, DocumentLayout.read(records, part.key()));
     }
     commit.change(collection, Change.Kind.UPDATED, part.id(), part.path().toString());
-    changing = false;
+    unfinishedWrites--;
   }
 
   private void apply(Locked part, DocumentLayout.Change change) {
@@ -565,7 +566,7 @@ public final class Transaction {
 
   private void checkWhole() {
     locks.checkRunning();
-    if (changing) {
+    if (unfinishedWrites > 0) {
       throw new ProblemException(
           Problem.of(
               Problem.Kind.INVALID,
