@@ -67,6 +67,40 @@ class ShardNodeTest {
     }
   }
 
+  /// The prepared shard asks for the outcome through the connection pool of the coordinator.
+  @Test
+  void resolvesAPreparedTransactionThatItsOwnNodeCoordinated(@TempDir Path directory)
+      throws IOException {
+    try (TestNode node = new TestNode(directory, 2)) {
+      Database database = node.database();
+      database.transact(transaction -> setAll(transaction, 1));
+      var x = dev.pinfold.documents.value.Path.parse("x");
+      var y = dev.pinfold.documents.value.Path.parse("y");
+      database.collection("accounts").createIndex("two", x, y);
+      // The shard of the first account decides, so this tries both shards in both roles.
+      for (int i = 1; i <= DOCUMENTS / 4; i++) {
+        String first = "a" + i;
+        assertCode(
+            "transaction_broken",
+            () -> database.transact(transaction -> failOnTheDecidingShard(transaction, first)));
+        long aborted = i;
+        node.await(
+            "the prepared shard has the outcome",
+            () -> node.status().tally().orphaned.sum() == aborted);
+      }
+      assertEquals(Collections.nCopies(DOCUMENTS, balance(1)), balances(database));
+    }
+  }
+
+  /// Writes all accounts, and ignores a failed write to the first, whose shard then cannot commit.
+  private static boolean failOnTheDecidingShard(DatabaseTransaction transaction, String first) {
+    transaction.put("accounts", first, EMPTY);
+    setAll(transaction, 2);
+    byte[] unindexable = "{\"x\":[1,2],\"y\":[1,2]}".getBytes(UTF_8);
+    assertThrows(ProblemException.class, () -> transaction.put("accounts", first, unindexable));
+    return true;
+  }
+
   /// Writes batches for one shard, for several shards, and for a collection with a unique index.
   private static void assertBatchesAreAtomic(Database database) {
     var n = dev.pinfold.documents.value.Path.parse("n");

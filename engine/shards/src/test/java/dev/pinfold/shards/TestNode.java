@@ -2,6 +2,7 @@ package dev.pinfold.shards;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.pinfold.documents.Database;
 import dev.pinfold.documents.DatabaseOptions;
 import dev.pinfold.documents.storage.StoreOptions;
 import dev.pinfold.documents.transaction.EngineOptions;
@@ -82,6 +83,12 @@ final class TestNode implements AutoCloseable {
   Cluster connect() {
     await("the node is ready", () -> node.unready() == null);
     return Cluster.connect(List.of(SELF.address()), null);
+  }
+
+  /// Waits until the node is ready, and returns the database that its own server would use.
+  Database database() {
+    await("the node is ready", () -> node.unready() == null);
+    return node.cluster().database();
   }
 
   String unready() {
