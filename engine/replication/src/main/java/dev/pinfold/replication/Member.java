@@ -99,7 +99,7 @@ public final class Member implements AutoCloseable {
     this.port = shared == null ? new ClusterPort(options.listen(), options.tls()) : shared;
     this.supervisor =
         new Supervisor(
-            new Context(options, format, home, dialer, poller, guard, tls, port), tenant);
+            new Context(options, format, home, dialer, poller, guard, tls, port), tenant, service);
     this.unroute =
         port.links()
             .add(

@@ -35,6 +35,7 @@ final class Supervisor implements AutoCloseable {
 
   private final Context context;
   private final Tenant tenant;
+  private final String logPrefix;
   private final Joining joining;
   private final Seldom seldom = new Seldom();
   private final Thread thread =
@@ -46,7 +47,9 @@ final class Supervisor implements AutoCloseable {
   /// The failure that made the member leave the group, until it is repaired.
   private @Nullable Problem trouble;
 
-  Supervisor(Context context, Tenant tenant) {
+  /// @param group the name of the Raft group in log messages, or empty
+  Supervisor(Context context, Tenant tenant, String group) {
+    this.logPrefix = group.isEmpty() ? "" : group + ": ";
     this.context = context;
     this.tenant = tenant;
     this.joining =
@@ -152,9 +155,10 @@ final class Supervisor implements AutoCloseable {
           known = leader;
           LOG.log(
               System.Logger.Level.INFO,
-              leader == null
-                  ? "no leader is known"
-                  : "member " + leader.name() + " is the leader in term " + leader.term());
+              logPrefix
+                  + (leader == null
+                      ? "no leader is known"
+                      : "member " + leader.name() + " is the leader in term " + leader.term()));
         }
         begun.awaitNextStep();
       }
@@ -228,7 +232,13 @@ final class Supervisor implements AutoCloseable {
         _ ->
             LOG.log(
                 state == Report.State.OUT ? System.Logger.Level.WARNING : System.Logger.Level.INFO,
-                "member " + context.options().name() + " is " + state.word() + ": " + reason));
+                logPrefix
+                    + "member "
+                    + context.options().name()
+                    + " is "
+                    + state.word()
+                    + ": "
+                    + reason));
   }
 
   /// Signals the thread to stop, without waiting.

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.RaftServerConfigKeys.Log;
@@ -22,6 +23,7 @@ public record RaftSettings(Path storage, Duration election, long logBytes) {
 
   RaftProperties properties() {
     RaftProperties p = new RaftProperties();
+    RaftConfigKeys.Rpc.setType(p, new PacedGrpc());
     RaftServerConfigKeys.setStorageDir(p, List.of(storage.toFile()));
     // A single thread keeps proposals in order.
     RaftServerConfigKeys.ThreadPool.setClientCached(p, false);
