@@ -200,6 +200,10 @@ final class Session implements JournalMachine.Observer, AutoCloseable {
     if (leader != null && behind) {
       Joining.verifyListed(leader, context.options());
     }
+    if (group.hasLostVote()) {
+      throw ReplicationErrors.unavailable(
+          ReplicationErrors.FULL, "the member cannot store its Raft term: its disk may be full");
+    }
     if (!group.isRunning()) {
       throw ReplicationErrors.unavailable("member_failed", "the Raft server has stopped");
     }

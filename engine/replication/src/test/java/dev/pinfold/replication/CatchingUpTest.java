@@ -2,6 +2,7 @@ package dev.pinfold.replication;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,7 +18,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -61,6 +65,36 @@ class CatchingUpTest extends OnCluster {
     // A slower machine only raises the limit. Ratis sends up to four per election timeout.
     long limit = 10 + 5 * (System.nanoTime() - start) / cluster.election.toNanos();
     assertTrue(heartbeats.sum() <= limit, heartbeats + " heartbeats; the limit is " + limit);
+  }
+
+  /// Ratis leaves `raft-meta` empty if it writes that file to a full disk.
+  @Test
+  void aLostVoteIsRestoredByARunningMemberAndOtherwiseEndsItsVoterId() throws IOException {
+    cluster.startAll();
+    put(0, 1);
+    Map<String, String> voters = new TreeMap<>();
+    Map<String, Path> files = new TreeMap<>();
+    for (String name : List.of("m1", "m2", "m3")) {
+      voters.put(name, cluster.report(name).voter());
+      files.put(name, largest(cluster.home(name), "log_").resolveSibling("raft-meta"));
+    }
+    long term = cluster.leadership().term();
+    for (Path file : files.values()) {
+      Files.write(file, new byte[0]);
+    }
+    cluster.await(
+        "the votes are restored",
+        () -> files.values().stream().allMatch(file -> file.toFile().length() > 0));
+    put(1, 2);
+    assertAllHave(2);
+    assertTrue(cluster.leadership().term() > term);
+    voters.forEach((name, voter) -> assertEquals(voter, cluster.report(name).voter()));
+
+    cluster.stop("m3");
+    Files.write(files.get("m3"), new byte[0]);
+    cluster.start("m3");
+    assertAllHave(2);
+    assertNotEquals(voters.get("m3"), cluster.report("m3").voter());
   }
 
   /// Starts all with a database of three megabytes in tables, and stops a follower.

@@ -29,6 +29,7 @@ import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
@@ -63,6 +64,7 @@ public final class Group implements AutoCloseable {
   private final RaftGroupId id;
   private final RaftServer server;
   private final RaftServer.Division division;
+  private final VoteFile votes;
   private final Runnable unroute;
   private final ClientId client = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
@@ -108,8 +110,10 @@ public final class Group implements AutoCloseable {
             .setParameters(parameters)
             .setOption(RaftStorage.StartupOption.RECOVER)
             .build();
+    votes = new LogFiles(settings.storage(), cluster).votes();
     try {
       server.start();
+      votes.reserveSpare();
       division = server.getDivision(id);
     } catch (IOException | RuntimeException e) {
       server.close();
@@ -155,6 +159,11 @@ public final class Group implements AutoCloseable {
 
   public boolean isRunning() {
     return division.getInfo().isAlive();
+  }
+
+  /// Returns whether Ratis has failed to store its term and vote. [#close] restores them.
+  public boolean hasLostVote() {
+    return votes.isEmpty();
   }
 
   /// Returns whether the whole log is synced to disk.
@@ -273,5 +282,10 @@ public final class Group implements AutoCloseable {
   public void close() throws IOException {
     unroute.run();
     server.close();
+    if (votes.isEmpty()) {
+      // Ratis remembers the last version that it stored. It has granted no vote in a later term.
+      RaftStorageMetadata stored = division.getRaftStorage().getMetadataFile().getMetadata();
+      votes.restore(term(), stored.getTerm() == term() ? stored.getVotedFor().toString() : "");
+    }
   }
 }

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /// Reads and repairs the files of a Raft log while Ratis does not have them open.
 ///
 /// ```
-/// raft-meta                         term and vote
+/// raft-meta, raft-meta.spare        term and vote; see VoteFile
 /// log_FIRST-LAST, log_inprogress_FIRST    "RaftLog1" (length:varint entry crc32c:4)… zeros
 /// ```
 ///
@@ -50,6 +50,10 @@ public final class LogFiles {
   /// @param storage the Ratis storage directory
   public LogFiles(Path storage, String cluster) {
     this.directory = storage.resolve(cluster).resolve("current");
+  }
+
+  VoteFile votes() {
+    return new VoteFile(directory);
   }
 
   private List<Segment> segments() {
@@ -79,8 +83,8 @@ public final class LogFiles {
     AtomicReference<TermIndex> last = new AtomicReference<>(TermIndex.INITIAL_VALUE);
     byte[] open = read(entry -> last.set(TermIndex.valueOf(entry)));
     List<Segment> segments = segments();
-    if (!segments.isEmpty() && !Files.exists(directory.resolve("raft-meta"))) {
-      throw damaged(directory, "lacks raft-meta");
+    if (votes().isEmpty() || (!segments.isEmpty() && !votes().exists())) {
+      throw damaged(directory, "has lost the term and vote in raft-meta");
     }
     if (TermIndex.valueOf(position.term(), position.index()).compareTo(last.get()) > 0) {
       if (!foreign) {

@@ -33,7 +33,7 @@ class LogFilesTest {
   @BeforeEach
   void write() throws IOException {
     Path current = Files.createDirectories(directory.resolve("id/current"));
-    Files.createFile(current.resolve("raft-meta"));
+    Files.writeString(current.resolve("raft-meta"), "term=1\nvotedFor=\n");
     segment = current.resolve("log_inprogress_0");
     try (var out =
         new SegmentedRaftLogOutputStream(
