@@ -32,6 +32,8 @@ run_part() {
         maven verify "${common[@]}" -pl trials/acceptance -am -Dtests.groups=packages -Dtests.excludedGroups=long "$@"
       ;;
     feeds) maven verify "${common[@]}" -Pdrivers -Dtests.groups=feeds -Dtests.excludedGroups=long "$@" ;;
+    # Each of these tests runs up to five servers. With more at once, a small machine starves their elections.
+    shards) maven verify "${common[@]}" -Dtests.groups=shards -Dtests.excludedGroups=long -Dtests.forks=2 "$@" ;;
     lengths) maven verify "${common[@]}" -Dtests.groups=lengths -Dtests.atLength=true -Djqwik.tries.default=20000 "$@" ;;
     long) maven verify "${common[@]}" -Dtests.groups=long -Dtests.excludedGroups=none "$@" ;;
     *) maven verify "${common[@]}" -Dtests.groups="$part" -Dtests.excludedGroups=long "$@" ;;

@@ -16,6 +16,8 @@
 
   <properties>
     <skipTests>false</skipTests>
+    <!-- The tests spend half of their time waiting for other processes. -->
+    <tests.forks>4</tests.forks>
   </properties>
 
   <dependencies>
@@ -106,8 +108,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Its tests wait for others half of their time. -->
-          <forkCount>4</forkCount>
+          <forkCount>${tests.forks}</forkCount>
         </configuration>
       </plugin>
     </plugins>

@@ -12,7 +12,8 @@ import java.nio.file.StandardOpenOption;
 /// The file `raft-meta`, in which Ratis stores a member's term and vote.
 ///
 /// If Ratis cannot write a new version because the disk is full, it replaces the file with an empty
-/// one. A member that forgets its vote cannot rejoin without a majority, and the disks of all members
+/// one. A member that forgets its vote cannot rejoin without a majority, and the disks of all
+/// members
 /// tend to fill up together. A spare file therefore reserves the space to restore the content.
 ///
 /// @param directory the directory of the Raft log

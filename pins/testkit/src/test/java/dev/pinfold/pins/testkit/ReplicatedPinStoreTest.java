@@ -13,9 +13,14 @@ import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/// Runs the store contract on three members, with a failover in each test.
+/// Runs the store contract on three members, with a failover in each test. The tests mostly wait
+/// for
+/// elections, so they run in parallel.
 @Tag("members")
+@Execution(ExecutionMode.CONCURRENT)
 class ReplicatedPinStoreTest extends PinStoreContract {
 
   private static final Random CHANCE = new Random(24);
