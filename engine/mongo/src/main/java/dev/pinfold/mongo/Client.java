@@ -1,6 +1,7 @@
 package dev.pinfold.mongo;
 
 import dev.pinfold.base.Operation;
+import dev.pinfold.base.ProblemException;
 import dev.pinfold.mongo.access.Account;
 import dev.pinfold.mongo.access.Login;
 import dev.pinfold.mongo.commands.Commands;
@@ -78,6 +79,9 @@ final class Client {
       LOG.log(
           System.Logger.Level.DEBUG,
           () -> "connection from " + socket.getRemoteSocketAddress() + " closed: " + e);
+    } catch (ProblemException e) {
+      // The account is looked up before a message is read, so there is no request to respond to.
+      LOG.log(System.Logger.Level.WARNING, "closing a MongoDB connection: " + e.getMessage());
     } catch (RuntimeException | StackOverflowError e) {
       LOG.log(System.Logger.Level.ERROR, "internal error on a MongoDB connection", e);
     }
