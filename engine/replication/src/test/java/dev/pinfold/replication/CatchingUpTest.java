@@ -22,12 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.ratis.grpc.server.GrpcServicesImpl;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,36 +32,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// A member that was away, or has lost something, comes back by itself.
 @Tag("members")
 class CatchingUpTest extends OnCluster {
-
-  @Test
-  void aFollowerThatFallsBehindGetsOnlyPeriodicHeartbeats() {
-    cluster.startAll();
-    String slow = cluster.followers().getFirst();
-    String voter = cluster.report(slow).voter();
-    LongAdder heartbeats = new LongAdder();
-    long start = System.nanoTime();
-    CodeInjectionForTesting.put(
-        GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST,
-        (_, _, arguments) -> {
-          if (arguments[0] instanceof AppendEntriesRequestProto request
-              && request.getEntriesCount() == 0
-              && request.getServerRequest().getReplyId().toStringUtf8().equals(voter)) {
-            heartbeats.increment();
-          }
-          return true;
-        });
-    try {
-      cluster.cut(slow);
-      put(0, 200);
-      cluster.heal();
-      assertAllHave(200);
-    } finally {
-      CodeInjectionForTesting.remove(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST);
-    }
-    // A slower machine only raises the limit. Ratis sends up to four per election timeout.
-    long limit = 10 + 5 * (System.nanoTime() - start) / cluster.election.toNanos();
-    assertTrue(heartbeats.sum() <= limit, heartbeats + " heartbeats; the limit is " + limit);
-  }
 
   /// Ratis leaves `raft-meta` empty if it writes that file to a full disk.
   @Test

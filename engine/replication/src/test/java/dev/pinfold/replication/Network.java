@@ -22,8 +22,11 @@ final class Network implements AutoCloseable {
 
   private static final Pattern CALLER = Pattern.compile("pinfold/(m\\d)|(m\\d)\\.\\p{XDigit}{8}");
 
+  private static final Duration SLOW = Duration.ofMillis(100);
+
   private final Set<Closeable> open = ConcurrentHashMap.newKeySet();
   private final Set<String> cut = ConcurrentHashMap.newKeySet();
+  private final Set<String> slow = ConcurrentHashMap.newKeySet();
   private volatile Duration delay = Duration.ZERO;
 
   /// Begins to relay to a member, and returns where.
@@ -38,6 +41,11 @@ final class Network implements AutoCloseable {
           }
         });
     return "127.0.0.1:" + server.getLocalPort();
+  }
+
+  /// Limits each connection of a member to 64 KiB per 100 ms, with that latency.
+  void slow(String member) {
+    slow.add(member);
   }
 
   private void connect(Socket caller, String member, InetSocketAddress to) throws Exception {
@@ -60,6 +68,9 @@ final class Network implements AutoCloseable {
             .ifPresent(name -> ends.add(name.group(name.group(1) == null ? 2 : 1)));
       }
       LockSupport.parkNanos(delay.toNanos());
+      if (!Collections.disjoint(ends, slow)) {
+        LockSupport.parkNanos(SLOW.toNanos());
+      }
       while (!Collections.disjoint(ends, cut)) {
         Thread.sleep(10);
       }

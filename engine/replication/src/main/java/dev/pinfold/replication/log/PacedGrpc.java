@@ -1,5 +1,6 @@
 package dev.pinfold.replication.log;
 
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
@@ -13,11 +14,18 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.jspecify.annotations.Nullable;
 
-/// Ratis's gRPC transport, except that it sends heartbeats only when they are due.
+/// Ratis's gRPC transport, with flow control for followers that are behind. Without it, two
+/// feedback
+/// loops can use all the bandwidth or CPU time that such a follower needs to catch up:
 ///
-/// While a follower has the maximum number of unacknowledged requests, Ratis sends it a heartbeat
-/// for every new entry and for every response, including the responses to these heartbeats. They
-/// can use all the bandwidth or CPU time that a slow follower needs to catch up.
+/// - While its window of unacknowledged requests is full, Ratis sends it a heartbeat for every new
+///   entry and for every response, including the responses to these heartbeats. Here, heartbeats
+/// are
+///   sent only when they are due.
+/// - When it rejects a request, Ratis resends a whole window. The follower rejects the requests
+/// that
+///   it has received twice, and each of them causes another window. Here, a rejection limits the
+///   window to one request until the follower has accepted one.
 ///
 /// The class is public because Ratis instantiates it by name.
 public final class PacedGrpc implements RpcType {
@@ -40,16 +48,48 @@ public final class PacedGrpc implements RpcType {
 
   private static final class Appender extends GrpcLogAppender {
 
+    private enum State {
+      PIPELINING,
+      REJECTED,
+      PROBING
+    }
+
+    private final AtomicReference<State> state = new AtomicReference<>(State.PIPELINING);
+
     Appender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
       super(server, leader, follower);
     }
 
+    /// Ratis calls this for each rejected request, and then forgets all pending requests.
+    @Override
+    protected long getNextIndexForInconsistency(long requestFirstIndex, long replyNextIndex) {
+      state.set(State.REJECTED);
+      return super.getNextIndexForInconsistency(requestFirstIndex, replyNextIndex);
+    }
+
+    private boolean awaitsProbe() {
+      return state.get() != State.PIPELINING && hasPendingDataRequests();
+    }
+
+    @Override
+    public long getWaitTimeMs() {
+      return awaitsProbe() ? getHeartbeatWaitTimeMs() : super.getWaitTimeMs();
+    }
+
+    /// @param onlyHeartbeat whether no entries may be sent
+    /// @return null to send nothing
     @Override
     public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(
-        long callId, boolean heartbeat) throws RaftLogIOException {
-      return heartbeat && getHeartbeatWaitTimeMs() > 0
-          ? null
-          : super.newAppendEntriesRequest(callId, heartbeat);
+        long callId, boolean onlyHeartbeat) throws RaftLogIOException {
+      if (onlyHeartbeat || awaitsProbe()) {
+        return getHeartbeatWaitTimeMs() > 0 ? null : super.newAppendEntriesRequest(callId, true);
+      }
+      state.compareAndSet(State.PROBING, State.PIPELINING);
+      AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, false);
+      if (request != null && request.getEntriesCount() > 0) {
+        state.compareAndSet(State.REJECTED, State.PROBING);
+      }
+      return request;
     }
   }
 }
