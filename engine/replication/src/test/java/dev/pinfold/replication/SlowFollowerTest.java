@@ -63,6 +63,10 @@ class SlowFollowerTest extends OnCluster {
     countRequestsTo(follower);
     cluster.start(follower);
     for (int i = WRITES / 4; i < WRITES; i++) {
+      if (cluster.report(follower).progress() == null) {
+        // Requests are lost until the follower's Raft server is running.
+        entries.reset();
+      }
       put(i, i + 1);
       Thread.sleep(30);
     }

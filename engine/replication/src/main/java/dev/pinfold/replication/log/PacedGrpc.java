@@ -1,6 +1,5 @@
 package dev.pinfold.replication.log;
 
-import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
@@ -11,6 +10,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.jspecify.annotations.Nullable;
 
@@ -22,10 +22,9 @@ import org.jspecify.annotations.Nullable;
 ///   entry and for every response, including the responses to these heartbeats. Here, heartbeats
 /// are
 ///   sent only when they are due.
-/// - When it rejects a request, Ratis resends a whole window. The follower rejects the requests
-/// that
-///   it has received twice, and each of them causes another window. Here, a rejection limits the
-///   window to one request until the follower has accepted one.
+/// - After each rejection, Ratis resends a whole window. The follower rejects the requests that it
+///   has received twice, and each of them causes another window. Here, a rejection is followed by a
+///   single request, the probe, and repetitions of the same rejection are ignored.
 ///
 /// The class is public because Ratis instantiates it by name.
 public final class PacedGrpc implements RpcType {
@@ -46,29 +45,46 @@ public final class PacedGrpc implements RpcType {
     };
   }
 
+  /// Its own state is guarded by its monitor: responses arrive on another thread.
   private static final class Appender extends GrpcLogAppender {
 
-    private enum State {
-      PIPELINING,
-      REJECTED,
-      PROBING
-    }
+    private static final long NONE = RaftLog.INVALID_LOG_INDEX;
 
-    private final AtomicReference<State> state = new AtomicReference<>(State.PIPELINING);
+    /// The next index that the follower asked for in its last rejection, until it accepts a probe.
+    private long wanted = NONE;
+
+    /// The last index of the probe, once that has been sent.
+    private long probeEnd = NONE;
+
+    private long probeNanos;
+
+    /// Whether Ratis has stopped tracking the probe, and so does not notice if it is lost.
+    private boolean untracked;
 
     Appender(RaftServer.Division server, LeaderState leader, FollowerInfo follower) {
       super(server, leader, follower);
     }
 
-    /// Ratis calls this for each rejected request, and then forgets all pending requests.
+    /// Ratis calls this for each rejection, and then stops tracking all pending requests.
+    ///
+    /// @param requestFirstIndex `NONE` for a heartbeat or an untracked request
     @Override
-    protected long getNextIndexForInconsistency(long requestFirstIndex, long replyNextIndex) {
-      state.set(State.REJECTED);
+    protected synchronized long getNextIndexForInconsistency(
+        long requestFirstIndex, long replyNextIndex) {
+      untracked = requestFirstIndex == NONE && replyNextIndex == wanted && awaitsProbe();
+      if (untracked) {
+        return probeEnd + 1;
+      }
+      wanted = replyNextIndex;
+      probeEnd = NONE;
       return super.getNextIndexForInconsistency(requestFirstIndex, replyNextIndex);
     }
 
-    private boolean awaitsProbe() {
-      return state.get() != State.PIPELINING && hasPendingDataRequests();
+    private synchronized boolean awaitsProbe() {
+      return getFollower().getMatchIndex() < probeEnd
+          && (untracked
+              ? System.nanoTime() - probeNanos < RaftSettings.REQUEST_TIMEOUT.toNanos()
+              : hasPendingDataRequests());
     }
 
     @Override
@@ -84,12 +100,20 @@ public final class PacedGrpc implements RpcType {
       if (onlyHeartbeat || awaitsProbe()) {
         return getHeartbeatWaitTimeMs() > 0 ? null : super.newAppendEntriesRequest(callId, true);
       }
-      state.compareAndSet(State.PROBING, State.PIPELINING);
       AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, false);
       if (request != null && request.getEntriesCount() > 0) {
-        state.compareAndSet(State.REJECTED, State.PROBING);
+        sending(request.getEntriesList().getLast().getIndex());
       }
       return request;
+    }
+
+    private synchronized void sending(long lastIndex) {
+      if (probeEnd != NONE && getFollower().getMatchIndex() >= probeEnd) {
+        wanted = NONE;
+      }
+      probeEnd = wanted == NONE ? NONE : lastIndex;
+      probeNanos = System.nanoTime();
+      untracked = false;
     }
   }
 }

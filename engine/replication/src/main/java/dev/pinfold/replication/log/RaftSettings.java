@@ -19,6 +19,8 @@ import org.apache.ratis.util.TimeDuration;
 /// @param logBytes the maximum size of the Raft log
 public record RaftSettings(Path storage, Duration election, long logBytes) {
 
+  static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
+
   private static final long SEGMENT_BYTES_MAX = 8 << 20;
 
   RaftProperties properties() {
@@ -40,7 +42,7 @@ public record RaftSettings(Path storage, Duration election, long logBytes) {
     TimeDuration least = TimeDuration.valueOf(election.toMillis(), TimeUnit.MILLISECONDS);
     Rpc.setTimeoutMin(p, least);
     Rpc.setTimeoutMax(p, least.multiply(1.6));
-    Rpc.setRequestTimeout(p, TimeDuration.valueOf(10, TimeUnit.SECONDS));
+    Rpc.setRequestTimeout(p, TimeDuration.valueOf(REQUEST_TIMEOUT.toSeconds(), TimeUnit.SECONDS));
     RaftServerConfigKeys.setStagingTimeout(p, TimeDuration.valueOf(10, TimeUnit.SECONDS));
     // A leader that lost its majority may be the only electable member, so keep this wait short.
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(p, least.multiply(2));
