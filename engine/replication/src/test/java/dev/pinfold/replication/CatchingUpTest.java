@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -122,6 +123,8 @@ class CatchingUpTest extends OnCluster {
     cluster.await(
         "it is short",
         () -> {
+          // The log keeps what was written between two checks, which are half a second apart.
+          LockSupport.parkNanos(100_000_000);
           put(0, 1);
           return cluster.report("m1").progress() != null
               && cluster.report("m1").progress().logBytes() < 300_000;
